@@ -129,7 +129,7 @@ describe('in the report of rekeyCluster, a node that was down', () => {
   });
 });
 
-describe('after a rekey, the KeyMark that identifies the new shares', () => {
+describe('after a rekey, the key generation (KeyMark) that a key store records', () => {
   it('is passed to saveMark() even if the key store has no loadMark()', async () => {
     const saveMark = vi.fn(async () => {});
     const { mark } = await rekey(singleNode(), { keyStore: { ...memoryStore(), saveMark } });

@@ -480,7 +480,7 @@ describe.each([
     expect(await kv.write('app', { colour })).toMatchObject({ version: 2 });
   });
 
-  it('is retried if the client has just written the same data', async () => {
+  it('is retried, and not mistaken for the client’s previous write of equal data', async () => {
     const kv = await redirectedOnce({ passes: 1 });
     await kv.write('app', { colour: 'red' });
     expect(await kv.write('app', { colour: 'red' })).toMatchObject({ version: 3 });

@@ -143,7 +143,7 @@ it.each([
   ['stays, as after an earlier restore', Number.POSITIVE_INFINITY, [restartsAll, checksAll]],
   ['is deleted in a moment, as after an election', 1, []],
 ])(
-  'restoreSnapshot advises a restart only if a second core/leader record persists: it %s',
+  "restoreSnapshot advises a restart only if a former leader's storage entry persists: the entry %s",
   async (_, reads, nextSteps) => {
     const cluster = new ScriptedCluster('leader');
     const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });

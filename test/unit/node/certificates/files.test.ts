@@ -57,7 +57,7 @@ it('certificateFiles rejects a mismatched key, and does not overwrite a folder n
   expect(readdirSync(folder)).toEqual(['current']);
 });
 
-it('certificateFiles emits events, reports health and closes when its signal aborts', async () => {
+it('certificateFiles reports a failed reload and an expired certificate in health(), and stops writing on abort', async () => {
   const tls = await (await onFake()).open();
   const stop = new AbortController();
   const types: string[] = [];
