@@ -2,8 +2,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Short files that run for long, or wait for real time. */
 const long = [
-  /\/(?:history|histories|failure-sequences|failover\/fake|snapshots\/auto-unseal|failing-observers)\.test\.ts$/,
-  /\/(?:histories|failures|package|one-rule|growth|fidelity|sha256|cluster-run)\.slow\.ts$/,
+  /\/(?:history|histories|failure-sequences|snapshots\/auto-unseal|failing-observers)\.test\.ts$/,
+  /\/(?:histories|fixed-seeds|more-seeds|failover\/fake|failures|package|one-rule|growth|fidelity|sha256|cluster-run)\.slow\.ts$/,
   /\/common-mistakes\.contract\.ts$/,
 ];
 

@@ -63,7 +63,7 @@ export interface History {
   readonly isQuick?: boolean;
 }
 
-/** The history that CI plays on real servers. histories.test.ts checks that it still has every kind of step. */
+/** The history that CI plays on real servers. fixed-seeds.slow.ts checks that it still has every kind of step. */
 export const ciHistory: History = { seed: 24, length: 15, isQuick: true };
 
 /**
