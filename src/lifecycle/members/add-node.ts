@@ -124,16 +124,14 @@ async function planAddition(
   return join.nonVoter === true ? { ...plan, after: plan.before, refusals: [] } : plan;
 }
 
-async function joinAndCatchUp(
-  vault: VaultClient,
+/** Rejects a join that would lose the quorum, or put an empty server in the place of a member. */
+async function expectSafeJoin(
+  leader: VaultClient,
   node: ClusterNode,
   join: Join,
   options: AddOptions,
-): Promise<Added> {
-  const { signal, timeoutMs = 120_000 } = options;
-  const report = stepReporter(addSteps, node.id, options.onProgress);
-  report('plan');
-  const leader = await raftLeader(vault, 'addNode', options);
+): Promise<void> {
+  const { signal } = options;
   const { servers: members } = await leader.raft.configuration({ signal });
   const id = await memberIdOf(node, members, signal);
   const listed = members.find(member => member.node_id === id);
@@ -146,6 +144,23 @@ async function joinAndCatchUp(
     const plan = await planAddition(leader, id, join, options);
     if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   }
+}
+
+async function joinAndCatchUp(
+  vault: VaultClient,
+  node: ClusterNode,
+  join: Join,
+  options: AddOptions,
+): Promise<Added> {
+  const { signal, timeoutMs = 120_000 } = options;
+  const report = stepReporter(addSteps, node.id, options.onProgress);
+  report('plan');
+  const leader = await raftLeader(vault, 'addNode', options);
+  await expectSafeJoin(leader, node, join, options).catch((error: unknown) => {
+    // A plan rejects its id only if the leader lists that member, as when it has just joined through retry_join.
+    if (!(error instanceof InvalidInputError && error.where === 'id')) throw error;
+    return expectSafeJoin(leader, node, join, options);
+  });
   const { raft_committed_index } = await leader.sys.leader({ signal });
   report('join');
   const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs });

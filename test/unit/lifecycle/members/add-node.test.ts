@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { failure } from '../../../support/failure.ts';
-import { clusterWithSpare } from './cluster-with-spare.ts';
+import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
 
 describe('addNode', () => {
   it('changes nothing if the new voter would raise the quorum above the healthy voters', async () => {
@@ -36,6 +36,37 @@ describe('addNode', () => {
     fake.faults.on({ path: '/v1/sys/storage/raft/join' }).respond(500);
     const error = await failure(addNode(vault, node, join, { timeoutMs: 1000 }));
     expect(error.message).toContain('joinNode: not reached within 1 s');
+  });
+});
+
+describe('addNode with a node that becomes a member while the change is planned', () => {
+  function hideFromFirstRead({ edit }: ClusterWithSpare, id: string): void {
+    let reads = 0;
+    edit('raft/configuration', ({ data: { config } }) => {
+      if (reads++ === 0) config.servers = config.servers.filter(({ node_id }) => node_id !== id);
+    });
+  }
+
+  it('waits until a node that joined through retry_join is a voter', async () => {
+    const cluster = clusterWithSpare();
+    const { vault, node, join } = cluster;
+    await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
+    await joinNode(node, { ...join, member: vault });
+    hideFromFirstRead(cluster, 'node4');
+    await addNode(vault, node, {});
+    expect((await vault.raft.configuration()).servers.at(-1)).toMatchObject({
+      node_id: 'node4',
+      voter: true,
+    });
+  });
+
+  it('rejects an empty server if the new member is another server with its ID', async () => {
+    const cluster = clusterWithSpare();
+    const { vault, node, join, writes } = cluster;
+    hideFromFirstRead(cluster, 'node3');
+    const error = await failure(addNode(vault, { ...node, id: 'node3' }, join));
+    expect(error.message).toMatch(/node3 is a member already, and \S+ is an empty server/);
+    expect(writes()).toEqual([]);
   });
 });
 
