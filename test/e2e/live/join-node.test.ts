@@ -4,9 +4,12 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
+import { findLeader } from '../../../src/cluster/find-leader.ts';
+import type { Transport } from '../../../src/http/transport.ts';
 import { addNode } from '../../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../src/lifecycle/members/replace-node.ts';
+import { nodeTransport } from '../../../src/node/index.ts';
 import {
   createCertificateAuthority,
   initAndUnseal,
@@ -16,6 +19,8 @@ import {
 } from '../../servers/index.ts';
 import { describeOnServer, describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
+import { startHardenedCluster } from './hardened-cluster.ts';
+import { startTransitSeal } from './transit-seal.ts';
 
 describeOnServers('a new node of a cluster with a private CA', flavor => {
   it('joins using the CA file in its retry_join stanza, and fails within seconds if it has no CA', async () => {
@@ -45,6 +50,42 @@ describeOnServers('a new node of a cluster with a private CA', flavor => {
     const startedMs = performance.now();
     expect((await failure(joinNode(named('node3'), plan))).message).toContain('leader_ca_cert');
     expect(performance.now() - startedMs).toBeLessThan(40_000);
+  }, 180_000);
+});
+
+describeOnServers('a new node with retry_join and auto-unseal', flavor => {
+  it('becomes a voter through addNode if it joins by itself after the first read of the members', async () => {
+    await using kms = await startTransitSeal(flavor);
+    await using cluster = await startHardenedCluster(flavor, {
+      nodes: 2,
+      env: kms.env,
+      config: { seal: kms.seal },
+    });
+    showLogsIfThisTestFails(cluster);
+    const { address, caPem: ca = '' } = cluster.first;
+    const second = cluster.node('node2');
+    await second.kill();
+    const first = cluster.vault.withNode(address);
+    const { root_token: token } = await first.sys.init({ recovery_shares: 1, recovery_threshold: 1 });
+    await findLeader(first, { timeoutMs: 60_000 });
+    const { raft } = first.withToken(token);
+    await raft.autopilot.configure({ server_stabilization_time: '1s' });
+
+    const send = nodeTransport({ tls: { ca } });
+    let started = false;
+    const transport: Transport = async request => {
+      const response = await send(request);
+      if (started || !request.path.endsWith('raft/configuration')) return response;
+      started = true;
+      await second.start();
+      await expect
+        .poll(async () => (await raft.configuration()).servers, { timeout: 30_000 })
+        .toHaveLength(2);
+      return response;
+    };
+    const node = { id: second.id, vault: cluster.vault.withNode(second.address) };
+    await addNode(new VaultClient({ address, token, transport }), node, {});
+    expect((await raft.configuration()).servers.map(({ voter }) => voter)).toEqual([true, true]);
   }, 180_000);
 });
 
