@@ -119,7 +119,7 @@ export class ServerNode {
 
   /** Freezes the process (SIGSTOP): connections stay open and it does not respond. */
   pause(): void {
-    this.#child?.kill('SIGSTOP');
+    if (this.#child?.kill('SIGSTOP')) waitUntilStopped(this.#child);
   }
 
   resume(): void {
@@ -153,5 +153,15 @@ export class ServerNode {
     const ended = new Promise<void>(resolve => child.once('exit', () => resolve()));
     child.kill(signal);
     await ended;
+  }
+}
+
+/** SIGSTOP takes effect once the thread that receives it is scheduled. Until then the other threads go on responding. */
+function waitUntilStopped({ pid }: ChildProcess): void {
+  const stat = `/proc/${pid}/stat`;
+  const deadlineMs = performance.now() + stopTimeoutMs;
+  while (existsSync(stat) && !/\) [TtZ] /.test(readFileSync(stat, 'utf8'))) {
+    if (performance.now() > deadlineMs) throw new Error(`process ${pid} did not stop after SIGSTOP`);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
   }
 }
