@@ -72,6 +72,7 @@ export class NodeProbes {
   readonly #queryNode: QueryNode;
   readonly #facts = new Map<string, Promise<Facts>>();
   readonly #known = new Map<string, NodeInfo>();
+  readonly #identified = new Set<string>();
   readonly #storage = new Map<string, Promise<Storage | undefined>>();
   readonly #pendingLeader = new Map<string, Promise<LeaderView>>();
 
@@ -120,6 +121,11 @@ export class NodeProbes {
     return this.#known.get(origin);
   }
 
+  /** Returns whether a node at this address has ever reported its facts, even if they were forgotten since. */
+  wasIdentified(origin: string): boolean {
+    return this.#identified.has(origin);
+  }
+
   /** Returns the storage backend of a node, if it reports one. The result is cached like that of {@link facts}. */
   storage(origin: string): Promise<Storage | undefined> {
     const storage = this.#storage.get(origin) ?? this.#queryStorage(origin);
@@ -161,7 +167,9 @@ export class NodeProbes {
     if (typeof health === 'string' || health.sealed) this.#facts.delete(origin);
     if (typeof health === 'string') return 'unanswered';
     const facts = factsOf(health);
-    if (!health.sealed) this.#known.set(origin, facts);
+    if (health.sealed) return facts;
+    this.#known.set(origin, facts);
+    this.#identified.add(origin);
     return facts;
   }
 

@@ -170,7 +170,7 @@ export class Router {
       metFailedNode: metFailedNode(history),
       failedAtActive: search?.result?.is === 'found' && hasFailedAt(search.result.origin, history),
       isUnchecked: hasChoice && isAtRisk && lookedUp.isChecked !== true && !this.nodes.isChecked(origin),
-      isUnidentified: lookedUp.isIdentified !== true && this.#needsIdentity(request, origin),
+      isUnidentified: lookedUp.isIdentified !== true && this.#needsIdentity(choice, origin),
       needsActive: !requirement.isMetByStandby,
       active: search?.result?.is,
     };
@@ -237,8 +237,12 @@ export class Router {
     return this.consistency.requirement(origin, request, probes.knownFacts(origin), probes.isVault);
   }
 
-  #needsIdentity(request: PreparedRequest, origin: string): boolean {
+  #needsIdentity({ request, history }: Choice, origin: string): boolean {
     if (!this.#needsRecentData(request)) return false;
+    // Probes between attempts would take the turns of the other nodes at a round-robin load balancer, so that
+    // every retry could reach the node that failed.
+    if (history.length > 0 && request.origins.length === 1 && this.#probes.wasIdentified(origin))
+      return false;
     if (this.#probes.knownFacts(origin) !== undefined) return this.#needsStorage(request, origin);
     return this.consistency.dependsOnNode(origin, request.origins, request.reads);
   }

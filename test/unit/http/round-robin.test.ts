@@ -1,0 +1,87 @@
+import { describe, expect, test } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { networkError, type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
+
+const failures = {
+  'is sealed': { status: 503, body: { errors: ['Vault is sealed'] } },
+  'knows no leader': {
+    status: 503,
+    body: { errors: ['local node not active but active cluster node not found'] },
+  },
+  'is down': networkError('ECONNREFUSED', 'connect'),
+};
+
+/** A load balancer that gives each request to the next of three nodes. The node at `failing.at` fails. */
+function roundRobin(health: object) {
+  const failing: { at: number; with?: ScriptedResponse | Error } = { at: -1 };
+  let count = 0;
+  const transport = scriptedTransport(({ path }) => {
+    if (count++ % 3 === failing.at) return failing.with;
+    if (path === '/v1/sys/health') return { body: { cluster_id: 'a', ...health } };
+    if (path === '/v1/sys/seal-status') return { body: { storage_type: 'raft' } };
+    return { body: { request_id: 'id', data: { found: true } } };
+  });
+  const vault = new VaultClient({
+    address: 'http://balancer:8200',
+    transport,
+    random: () => 0,
+    reads: 'leader',
+  });
+  return {
+    vault,
+    sent: transport.sent,
+    failNext: failure => Object.assign(failing, { at: count % 3, with: failure }),
+  };
+}
+
+describe("a read with reads: 'leader' behind a round-robin load balancer", () => {
+  describe.each([
+    ['OpenBao 2.6', { version: '2.6.2' }, 'X-Vault-Index'],
+    ['Vault Enterprise', { version: '2.0.1+ent', performance_standby: false }, 'X-Vault-Forward'],
+  ])('of %s', (_, health, header) => {
+    test.each(Object.entries(failures))(
+      'is retried on the next node, and still requests forwarding, if one of three nodes %s',
+      async (_, failure) => {
+        const { vault, sent, failNext } = roundRobin(health);
+        await vault.read('kv/a');
+        sent.length = 0;
+        failNext(failure);
+        expect((await vault.read('kv/a')).data).toEqual({ found: true });
+        expect(sent.map(({ path }) => path)).toEqual(['/v1/kv/a', '/v1/kv/a']);
+        expect(sent[0].headers).toHaveProperty(header);
+        expect(sent[1].headers).toEqual(sent[0].headers);
+      },
+    );
+  });
+
+  test('makes the next read query the version again after a failure, since a node may have been upgraded', async () => {
+    const { vault, sent, failNext } = roundRobin({ version: '2.6.2' });
+    await vault.read('kv/a');
+    failNext(failures['is sealed']);
+    await vault.read('kv/a');
+    sent.length = 0;
+    await vault.read('kv/a');
+    expect(sent[0].path).toBe('/v1/sys/health');
+  });
+
+  test('queries the version before a retry if no node has reported it yet', async () => {
+    const responses = [failures['is down'], failures['is down'], failures['is down']];
+    const transport = scriptedTransport(
+      ({ path }) =>
+        responses.shift() ?? {
+          body:
+            path === '/v1/sys/health'
+              ? { cluster_id: 'a', version: '2.7.2' }
+              : { request_id: 'id', data: {} },
+        },
+    );
+    await new VaultClient({
+      address: 'http://balancer:8200',
+      transport,
+      random: () => 0,
+      reads: 'leader',
+    }).read('kv/a');
+    const reads = transport.sent.filter(({ path }) => path === '/v1/kv/a');
+    expect(reads.map(({ headers }) => 'X-Vault-Index' in headers)).toEqual([false, true]);
+  });
+});
