@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
@@ -26,10 +25,10 @@ export class NodeListener {
   readonly #harness: Harness;
   readonly #node: FakeNode;
   readonly #place: Place;
-  readonly #tlsServer: TlsServer | undefined;
   /** Every open socket, with its connection after the TLS handshake. */
   readonly #sockets = new Map<Socket, { readonly openedMs: number; connection: Connection | undefined }>();
   #server: Server | undefined;
+  #tlsServer: TlsServer | undefined;
   #port: number;
   #watch: ReturnType<typeof setInterval> | undefined;
   readonly #unlisten: readonly (() => void)[];
@@ -40,14 +39,7 @@ export class NodeListener {
     this.#node = node;
     this.#place = place;
     this.#port = place.port;
-    if (place.tls) {
-      this.#tlsServer = new TlsServer({ ...place.tls, allowHalfOpen: true }, socket => {
-        const raw = this.#rawOf(socket);
-        if (raw) this.#serve(raw, socket);
-        else socket.destroy();
-      });
-      this.#tlsServer.on('tlsClientError', (_error, socket) => socket.destroy());
-    }
+    this.#tlsServer = this.#createTlsServer();
     this.#unlisten = [
       harness.events.listen(event => {
         if (event.node === node.id) this.#followNode();
@@ -91,11 +83,22 @@ export class NodeListener {
     for (const socket of this.#sockets.keys()) socket.destroy();
     this.#sockets.clear();
     // A new process cannot resume the TLS sessions of the old one.
-    this.#tlsServer?.setTicketKeys(randomBytes(48));
+    this.#tlsServer = this.#createTlsServer();
     return new Promise(resolve => {
       if (server === undefined) resolve();
       else server.close(() => resolve());
     });
+  }
+
+  #createTlsServer(): TlsServer | undefined {
+    const { tls } = this.#place;
+    if (tls === undefined) return undefined;
+    const server = new TlsServer({ ...tls, allowHalfOpen: true }, socket => {
+      const raw = this.#rawOf(socket);
+      if (raw) this.#serve(raw, socket);
+      else socket.destroy();
+    });
+    return server.on('tlsClientError', (_error, socket) => socket.destroy());
   }
 
   #followNode(): void {
