@@ -91,7 +91,18 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       // A backup, and a restore of it.
       await vault.kv('secret').write('app', { greeting: 'hello' });
       const store = backupFolder('backups');
-      await runProgram('backup', 'takeBackup', { given: { vault, store } });
+      const events: string[] = [];
+      const scheduled = {
+        given: { vault, store, log: event => events.push(event.type) },
+        edits: [
+          [/backupFolder\(.*\)/, 'store'],
+          [/process\.once.*/s, ''],
+        ],
+        keep: 'backups',
+      };
+      const backups = await runProgram('backup', 'backupSchedule', scheduled);
+      await waitUntil('the schedule has saved a backup', () => events.includes('saved'));
+      await backups.close();
       await vault.kv('secret').write('app', { greeting: 'a mistake' });
       const restore = () =>
         runProgram('backup', 'findGoodBackup', { given: { vault, store }, keep: '{ report, manifest }' });
