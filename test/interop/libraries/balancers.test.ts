@@ -103,7 +103,7 @@ it.concurrent.for(['openbao-2.7.2', 'vault-2.0.1'] as const)(
 
       for (const { path, seen, service, stop } of counters) {
         await stop();
-        // Without other traffic, each of the three nodes gets the first attempt of one poll.
+        // One of these polls meets the sealed node, and no other traffic changes where its retries go.
         for (let poll = 0; poll < 3; poll++) await service.poll();
         const { data, metadata } = await root.kv('secret').get(path);
         const problems = [...seen.problems, ...service.watchErrors.map(String)];
