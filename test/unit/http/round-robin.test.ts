@@ -11,12 +11,15 @@ const failures = {
   'is down': networkError('ECONNREFUSED', 'connect'),
 };
 
-/** A load balancer that gives each request to the next of three nodes. The node at `failing.at` fails. */
+type Failure = ScriptedResponse | Error;
+
+/** A load balancer that gives each request to the next of three nodes. `failNext` fails the one whose turn it is. */
 function roundRobin(health: object) {
-  const failing: { at: number; with?: ScriptedResponse | Error } = { at: -1 };
+  const failing = new Map<number, Failure>();
   let count = 0;
   const transport = scriptedTransport(({ path }) => {
-    if (count++ % 3 === failing.at) return failing.with;
+    const failure = failing.get(count++ % 3);
+    if (failure !== undefined) return failure;
     if (path === '/v1/sys/health') return { body: { cluster_id: 'a', ...health } };
     if (path === '/v1/sys/seal-status') return { body: { storage_type: 'raft' } };
     return { body: { request_id: 'id', data: { found: true } } };
@@ -30,7 +33,7 @@ function roundRobin(health: object) {
   return {
     vault,
     sent: transport.sent,
-    failNext: failure => Object.assign(failing, { at: count % 3, with: failure }),
+    failNext: (failure: Failure) => failing.set(count % 3, failure),
   };
 }
 
@@ -48,8 +51,8 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
         failNext(failure);
         expect((await vault.read('kv/a')).data).toEqual({ found: true });
         expect(sent.map(({ path }) => path)).toEqual(['/v1/kv/a', '/v1/kv/a']);
-        expect(sent[0].headers).toHaveProperty(header);
-        expect(sent[1].headers).toEqual(sent[0].headers);
+        expect(sent[0]?.headers).toHaveProperty(header);
+        expect(sent[1]?.headers).toEqual(sent[0]?.headers);
       },
     );
   });
@@ -61,7 +64,7 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
     await vault.read('kv/a');
     sent.length = 0;
     await vault.read('kv/a');
-    expect(sent[0].path).toBe('/v1/sys/health');
+    expect(sent[0]?.path).toBe('/v1/sys/health');
   });
 
   test('queries the version before a retry if no node has reported it yet', async () => {
