@@ -72,7 +72,7 @@ export class NodeProbes {
   readonly #queryNode: QueryNode;
   readonly #facts = new Map<string, Promise<Facts>>();
   readonly #known = new Map<string, NodeInfo>();
-  readonly #identified = new Set<string>();
+  readonly #last = new Map<string, NodeInfo>();
   readonly #storage = new Map<string, Promise<Storage | undefined>>();
   readonly #pendingLeader = new Map<string, Promise<LeaderView>>();
 
@@ -121,9 +121,9 @@ export class NodeProbes {
     return this.#known.get(origin);
   }
 
-  /** Returns whether a node at this address has ever reported its facts, even if they were forgotten since. */
-  wasIdentified(origin: string): boolean {
-    return this.#identified.has(origin);
+  /** Like {@link knownFacts}, but also after {@link forget}. */
+  lastFacts(origin: string): NodeInfo | undefined {
+    return this.#last.get(origin);
   }
 
   /** Returns the storage backend of a node, if it reports one. The result is cached like that of {@link facts}. */
@@ -169,7 +169,7 @@ export class NodeProbes {
     const facts = factsOf(health);
     if (health.sealed) return facts;
     this.#known.set(origin, facts);
-    this.#identified.add(origin);
+    this.#last.set(origin, facts);
     return facts;
   }
 

@@ -13,7 +13,7 @@ import { ActiveNodeCache, type Search } from './active-node-cache.ts';
 import { chooseRoute, type Situation } from './choose-route.ts';
 import { type Consistency, noRequirement, type Requirement } from './consistency.ts';
 import { NamespaceCheck } from './namespace-check.ts';
-import { NodeProbes, type QueryNode } from './node-probes.ts';
+import { type NodeInfo, NodeProbes, type QueryNode } from './node-probes.ts';
 import { NodeStates } from './node-states.ts';
 import { noForwarding, type Target } from './target.ts';
 import { watchStall } from './watch-stall.ts';
@@ -233,25 +233,28 @@ export class Router {
 
   #requirement(request: PreparedRequest, origin: string): Requirement {
     if (!this.#needsRecentData(request)) return noRequirement;
-    const probes = this.#probes;
-    return this.consistency.requirement(origin, request, probes.knownFacts(origin), probes.isVault);
+    const facts = this.#factsOf(request, origin);
+    return this.consistency.requirement(origin, request, facts, this.#probes.isVault);
+  }
+
+  /** Behind a load balancer, the failure of one node does not outdate what another has reported. */
+  #factsOf({ origins }: PreparedRequest, origin: string): NodeInfo | undefined {
+    return origins.length === 1 ? this.#probes.lastFacts(origin) : this.#probes.knownFacts(origin);
   }
 
   #needsIdentity({ request, history }: Choice, origin: string): boolean {
     if (!this.#needsRecentData(request)) return false;
     // Probes between attempts would take the turns of the other nodes at a round-robin load balancer, so that
     // every retry could reach the node that failed.
-    if (history.length > 0 && request.origins.length === 1 && this.#probes.wasIdentified(origin))
-      return false;
-    if (this.#probes.knownFacts(origin) !== undefined) return this.#needsStorage(request, origin);
+    const facts = history.length > 0 ? this.#factsOf(request, origin) : this.#probes.knownFacts(origin);
+    if (facts !== undefined) return this.#needsStorage(request, facts);
     return this.consistency.dependsOnNode(origin, request.origins, request.reads);
   }
 
   /** The index that makes a standby forward depends on the storage backend, which a write would reveal. */
-  #needsStorage({ reads }: PreparedRequest, origin: string): boolean {
-    if (reads !== 'leader') return false;
-    const { obeysIndex, cluster } = this.#probes.knownFacts(origin) ?? {};
-    return obeysIndex === true && cluster !== undefined && !this.consistency.knowsStorageOf(cluster);
+  #needsStorage({ reads }: PreparedRequest, { obeysIndex, cluster }: NodeInfo): boolean {
+    if (reads !== 'leader' || !obeysIndex) return false;
+    return cluster !== undefined && !this.consistency.knowsStorageOf(cluster);
   }
 
   async #identify(request: PreparedRequest, origin: string): Promise<void> {
@@ -259,9 +262,12 @@ export class Router {
     const pendingFacts = probes.facts(origin);
     // Both probes are sent at once, so that a slow link delays the request only once.
     const pendingStorage = request.reads === 'leader' ? probes.storage(origin) : undefined;
-    const facts = await pendingFacts;
+    let facts = await pendingFacts;
+    // If only the health probe has failed, a load balancer may have sent it to a node that is down or sealed.
+    const isUnknown = facts !== 'blocked' && request.origins.length === 1 && !probes.lastFacts(origin);
+    if (isUnknown && (await pendingStorage) !== undefined) facts = await probes.facts(origin);
     if (typeof facts !== 'object' || facts.cluster === undefined) return;
-    const storage = this.#needsStorage(request, origin) ? await pendingStorage : undefined;
+    const storage = this.#needsStorage(request, facts) ? await pendingStorage : undefined;
     if (storage !== undefined) this.consistency.recordStorage(facts.cluster, storage);
   }
 

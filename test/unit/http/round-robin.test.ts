@@ -88,3 +88,58 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
     expect(reads.map(({ headers }) => 'X-Vault-Index' in headers)).toEqual([false, true]);
   });
 });
+
+describe("a read with reads: 'leader' at a single address, when probes fail", () => {
+  /** The client's next requests fail or succeed in the order given to `failing`. */
+  function clientOf(health: object, storage_type: string, options: object = {}) {
+    const failing: boolean[] = [];
+    const transport = scriptedTransport(({ path }) => {
+      if (failing.shift()) return failures['is down'];
+      if (path === '/v1/sys/health') return { body: { cluster_id: 'a', ...health } };
+      if (path === '/v1/sys/seal-status') return { body: { storage_type } };
+      return { body: { request_id: 'id', data: {} } };
+    });
+    const vault = new VaultClient({
+      address: 'http://balancer:8200',
+      transport,
+      random: () => 0,
+      ...options,
+    });
+    return { vault, failing, lastHeaders: () => transport.sent.at(-1)?.headers ?? {} };
+  }
+
+  const editions = [
+    ['OpenBao 2.7', { version: '2.7.2' }, 'X-Vault-Index'],
+    ['Vault Enterprise', { version: '2.0.1+ent', performance_standby: true }, 'X-Vault-Forward'],
+  ] as const;
+
+  test.each(editions)(
+    'requests forwarding on a retry if only the namespace check has identified %s',
+    async (_, health, header) => {
+      const { vault, failing, lastHeaders } = clientOf(health, 'raft', { namespace: 'team' });
+      await vault.read('kv/a');
+      failing.push(true);
+      await vault.read('kv/a');
+      failing.push(true, true, true);
+      await vault.withReads('leader').read('kv/a');
+      expect(lastHeaders()).toHaveProperty(header);
+    },
+  );
+
+  test.each(editions)(
+    'requests forwarding from %s if only the first health probe reaches a failed node',
+    async (_, health, header) => {
+      const { vault, failing, lastHeaders } = clientOf(health, 'raft');
+      failing.push(true);
+      await vault.withReads('leader').read('kv/a');
+      expect(lastHeaders()).toHaveProperty(header);
+    },
+  );
+
+  test("sends PostgreSQL's index on a retry if the storage probe and the first attempt have failed", async () => {
+    const { vault, failing, lastHeaders } = clientOf({ version: '2.7.2' }, 'postgresql');
+    failing.push(false, true, true);
+    await vault.withReads('leader').read('kv/a');
+    expect(atob(lastHeaders()['X-Vault-Index'] ?? '')).toContain('FFFFFFFF/FFFFFFFF');
+  });
+});
