@@ -33,14 +33,14 @@ const typos = ['Bob current', 'Bob new'];
 /** This attendance meets every kind of prompt. */
 const thresholdWithTypo: People = { ...threshold, typos };
 const attendances: readonly [string, People][] = [
-  ['all holders', {}],
-  ['only the threshold', threshold],
-  ['all holders and a mistyped share', { typos }],
-  ['only the threshold and a mistyped share', thresholdWithTypo],
+  ['all holders present', {}],
+  ['only the threshold of holders present', threshold],
+  ['all holders present, after a mistyped share is corrected', { typos }],
+  ['only the threshold of holders present, after a mistyped share is corrected', thresholdWithTypo],
 ];
 
 // Each test begins with the shares and the seal that the one before it left.
-describeOnServers("the manual's key ceremony programs on a terminal", flavor => {
+describeOnServers("the manual's interactive key ceremonies", flavor => {
   let kms: TransitSeal;
   let cluster: ServerCluster;
   let vault: VaultClient;

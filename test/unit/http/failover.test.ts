@@ -85,7 +85,7 @@ describe('failover from a frozen node', () => {
     ['that has written', { reads: 'own-writes' }],
     ["with reads: 'leader'", { reads: 'leader' }],
     ['with a namespace', { namespace: 'team', reads: 'any' }],
-  ] as const)('only one read of a client %s fails, even if probes hang', async (_, options) => {
+  ] as const)('a client %s fails over after one failed read, even if probes hang', async (_, options) => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two, ...options });
     if (options.reads === 'own-writes') await write(vault);

@@ -27,7 +27,7 @@ it('paginate joins the pages of a sorted list, with their key_info', async () =>
   );
 });
 
-it('paginate never returns a partial list, even if the server lists names in another form than it stores them', async () => {
+it('paginate returns all keys or throws, even if the server lists a stored key such as a-b as a:b', async () => {
   const show = (name: string): string => name.replace('-', ':');
   const statuses = new Set<string>();
   await fc.assert(

@@ -492,7 +492,7 @@ describe('leases of a session', () => {
     ['replaced', [{ type: 'login', reason: 'expiring' }]],
     ['lost', [{ type: 'token-lost' }, { type: 'login', reason: 'lost' }]],
   ])(
-    'are not requested again when the token is %s while a request waits for approval',
+    'send no second request for credentials that await control group approval when the session token is %s',
     async (what, sessionEvents) => {
       const { source, emit, token, holds } = holder();
       const set = new LeaseSet(source);
