@@ -149,7 +149,7 @@ it.each([
   { denials: 5 },
   { denials: { count: 0 } },
   { signal: AbortSignal.abort() },
-])('auditAlerts rejects the ineffective options %j', options => {
+])('auditAlerts throws INVALID_INPUT for the options %j', options => {
   expect(() => auditAlerts([], options as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
 });
 

@@ -66,7 +66,7 @@ it.for([
   ['extension .log'],
   ['olddir old'],
   ['copytruncate'],
-])('followAuditLog catches up on three rotations with %s (%#)', async (directives, context) => {
+])('followAuditLog catches up on 3 logrotate runs with "%s" (%#)', async (directives, context) => {
   needsProgram(context, 'logrotate');
   mkdirSync(join(folder, 'old'));
   writeFileSync(join(folder, 'audit-2.log'), linesOf(99));

@@ -63,7 +63,7 @@ it.each(
 });
 
 it.each([1, 2, 3, 1000])(
-  'readAuditLog reads concatenated gzip files and split characters in chunks of %i',
+  'readAuditLog reads concatenated UTF-8, gzip and UTF-16 files in %i-byte chunks',
   async size => {
     const line = Buffer.from(`${JSON.stringify(entries[0])}\n`);
     for (const one of [line, gzipSync(line), Buffer.from(`${line}`, 'utf16le')])
@@ -101,7 +101,7 @@ it('readAuditLog skips a line that exceeds maxLineBytes, even if it arrives in p
 });
 
 it.each(['', 'canary\n', '{"type":"request","canary":1}', '{"canary'])(
-  'readAuditLog rejects the input %j without quoting it',
+  'readAuditLog rejects the input %j, and its error does not quote the input',
   async text => {
     const events: unknown[] = [];
     const error = await failure(

@@ -46,7 +46,7 @@ describe('checkPgpKey', () => {
     expect(problemOf(keyWith(signed(2, signs), signed(1, encrypts)))).toContain('cannot encrypt');
   });
 
-  describe('for a key that is built from packets', () => {
+  describe('with synthetic OpenPGP packets', () => {
     const packet = (tag: number, ...body: number[]): number[] => [0xc0 | tag, body.length, ...body];
     const [rsa, eddsa] = [1, 22];
     const key = (tag: number, { version = 4, algorithm = rsa, created = 0 } = {}): number[] =>
@@ -75,7 +75,7 @@ describe('checkPgpKey', () => {
           [0xc2, 192, 11, 4, 0x13, 1, 8, 0, 197, 192, 0, ...Array(192).fill(20), ...flags(0x04)],
         ],
       }),
-    )('accepts one with %s', (_, packets) => {
+    )('accepts a key with %s', (_, packets) => {
       expect(problemOfPackets(packets)).toBeUndefined();
     });
 
@@ -91,7 +91,7 @@ describe('checkPgpKey', () => {
       ['flags in a signature of a document', [key(6), signature(0x00, flags(0x04))], 'cannot encrypt'],
       ['flags in a revoked certification', [key(6), signature(0x30, flags(0x04))], 'cannot encrypt'],
       ['an empty subpacket', [key(6), signature(0x13, [0, ...flags(0x04)])], 'cannot encrypt'],
-    ])('rejects one with %s', (_, packets, problem) => {
+    ])('rejects a key with %s', (_, packets, problem) => {
       expect(problemOfPackets(packets)).toContain(problem);
     });
   });

@@ -75,7 +75,7 @@ const replaced = /^held: the cause is unknown: the connection to the node was re
 
 describe.each([false, true])('keepUnsealed with tls: %s', tls => {
   it.each([false, true])(
-    'unseals a restarted node before the interval ends, with a proxy: %s',
+    'unseals a restarted node before the poll interval ends (behind a proxy: %s)',
     async viaProxy => {
       const { fake, pollAfter, nextEvent } = await watchedNode({ tls, viaProxy });
       await pollAfter(20_000);
@@ -120,7 +120,7 @@ it.each([
   [15_000, /^opened/],
   [25_000, /^held: the cause is unknown/],
 ])(
-  'if a connection known to survive 20 s idle drops after %i ms idle, the keepUnsealed event matches %s',
+  'if a restart drops a connection after %i ms idle, and it once survived 20 s idle, keepUnsealed emits %s',
   async (idleMs, expected) => {
     const { fake, pollAfter, skip, nextEvent } = await watchedNode();
     await pollAfter(20_000);

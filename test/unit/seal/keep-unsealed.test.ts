@@ -86,7 +86,7 @@ describe('under keepUnsealed, a node that reports "sealed" and then restarts', (
   });
 
   it.each([undefined, 'ETIMEDOUT', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
-    'stays sealed if the error of a new connection was %s, which does not prove a shutdown',
+    'stays sealed if new connections do not prove a shutdown (connection error: %s)',
     async code => {
       expect(await eventsWith(code)).toEqual(['sealed-while-running']);
     },

@@ -75,7 +75,7 @@ it.each([
   ['shamir', '2a041a027631'],
   ['transit', '2a021801'],
   ['transit', '2801'],
-])('keyGenerationOfRecords returns no sealKey for a %s seal whose stored keys are %s', (type, blob) => {
+])('keyGenerationOfRecords finds no sealKey for a %s seal in the hex key blob %s', (type, blob) => {
   const records = new Map([
     ['core/seal-config', Buffer.from(JSON.stringify({ type }))],
     ['core/hsm/barrier-unseal-keys', Buffer.from(blob, 'hex')],

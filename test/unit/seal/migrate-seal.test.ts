@@ -88,7 +88,7 @@ describe('migrateSeal restarts no node', () => {
     expect(steps).toEqual([]);
   });
 
-  it.each(['plan', 'options'])('if "planOnly" is set in the %s, because it has no dry run', async where => {
+  it.each(['plan', 'options'])('if the unsupported "planOnly" is set in the %s', async where => {
     const { migrate, steps } = site();
     const dryRun = { planOnly: true } as never;
     await expect(where === 'plan' ? migrate(dryRun) : migrate({}, dryRun)).rejects.toThrow('planOnly');

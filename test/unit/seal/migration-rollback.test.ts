@@ -52,7 +52,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     ['shamir', 'transit'],
     ['transit', 'shamir'],
   ] as const)('rolls back a migration from %s to %s', (from, to) => {
-    it.each([1, 2, 3])('that stopped after %i restarts', async restarts => {
+    it.each([1, 2, 3])('that stopped after %i node restarts', async restarts => {
       const { migrate, stopAfter, expectSeal } = site(flavor, from);
       await stopAfter(restarts, from, to);
       await migrate(to, from);

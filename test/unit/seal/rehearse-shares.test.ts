@@ -42,7 +42,7 @@ it.each([
   ['was skipped and is prompted again', 4, false],
   ['was skipped and is prompted again', 4, true],
 ])(
-  'rehearseShares throws ABORTED and closes the prompt if aborted while a holder %s (of %i, reusable: %s)',
+  'rehearseShares throws ABORTED and closes the prompt if aborted while a holder %s (%i holders, withReusableShares: %s)',
   async (_, count, reusable) => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();

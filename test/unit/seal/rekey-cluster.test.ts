@@ -27,7 +27,7 @@ async function leaveWaiting(vault: VaultClient, shares: readonly string[], store
   }
 }
 
-it('rekeyCluster throws NOT_CONVERGED, and advises keeping the key store, if it has shares that cannot be read back', async () => {
+it('rekeyCluster throws NOT_CONVERGED if a write-only key store already has shares, and advises keeping the store', async () => {
   const { vault, keys } = openCluster();
   const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
   await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toMatchObject({

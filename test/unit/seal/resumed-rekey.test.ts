@@ -144,7 +144,7 @@ it('rekeyCluster reports valid: "old" if the old shares are passed as "newShares
 });
 
 describe('a rerun of rekeyCluster with a write-only key store without share checksums', () => {
-  it('throws NOT_CONVERGED if the rekey finished unrecorded, and holders enter the old shares and then the new ones', async () => {
+  it('throws NOT_CONVERGED if the store did not record that the rekey finished, and holders enter old, then new shares', async () => {
     const { keys, rekey } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await rekey(store, {});

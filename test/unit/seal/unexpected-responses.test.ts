@@ -145,7 +145,7 @@ describe('a seal migration', () => {
     ],
     ['/sys/unseal: 403', /unseal$/, () => 403],
     ['/sys/step-down: 403', /step-down$/, () => 403],
-  ])('throws an error that contains "%s"', async (message, route, change) => {
+  ])('stops at an unexpected response with the error "%s"', async (message, route, change) => {
     await expect(migrate(clusterWith(route, change))).rejects.toThrow(message);
   });
 

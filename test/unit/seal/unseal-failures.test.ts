@@ -33,7 +33,7 @@ describe('unsealNode', () => {
     ['has 34 bytes', {}, [share('0101')]],
     ['x coordinate of 0', {}, [share('00')]],
     ['the key of a cluster with a single share has 32', { t: 1 }, [share('0101')]],
-  ])('sends no share and throws an error that contains "%s"', async (message, status, given) => {
+  ])('sends no share if the node or shares are unusable, and throws "%s"', async (message, status, given) => {
     const { vault, sent } = node(sealed(status));
     await expect(unsealNode(vault, given as string[])).rejects.toThrow(message);
     expect(sent.map(request => request.method)).toEqual(['GET']);
@@ -91,7 +91,7 @@ describe('unsealNode', () => {
   });
 
   it.each([false, true])(
-    'throws ABORTED at once if aborted while the share source waits for input (reusable: %s)',
+    'throws ABORTED at once if aborted while the share source waits for input (withReusableShares: %s)',
     async reusable => {
       const { vault } = node(sealed());
       const stop = new AbortController();
@@ -104,7 +104,7 @@ describe('unsealNode', () => {
     },
   );
 
-  it.each([false, true])('returns only after its share source has closed (reusable: %s)', async reusable => {
+  it.each([false, true])('waits for its share source to close (withReusableShares: %s)', async reusable => {
     const { vault, clock } = node(request => sealed({ sealed: request.method === 'GET' }));
     let isClosed = false;
     async function* slowToClose(): AsyncGenerator<string> {
@@ -128,7 +128,7 @@ describe('unsealNode', () => {
   });
 
   it.each([false, true])(
-    'closes the share source once, and succeeds even if closing it fails (reusable: %s)',
+    'closes the share source once, and succeeds even if closing it fails (withReusableShares: %s)',
     async reusable => {
       const { vault } = node(request => sealed({ sealed: request.method === 'GET' }));
       const typed = shares.values();
@@ -162,7 +162,7 @@ it.each([
   ['to', 'shamir'],
   ['restart', undefined],
   ['shares', 'one text'],
-])('checkMigrationPlan rejects an invalid "%s": %s', (name, value) => {
+])('checkMigrationPlan rejects a plan whose "%s" is %j', (name, value) => {
   const plan = { from: 'shamir', to: 'transit', shares, restart() {}, [name]: value };
   expect(() => checkMigrationPlan(plan)).toThrow(`${name}: must`);
 });

@@ -81,7 +81,7 @@ it('bootstrapCluster zeroes the unseal key that it combines from the stored shar
   expect([nextSteps, inMemory([unsealKey])]).toEqual([[], []]);
 });
 
-it("keyStores zeroes the bytes of the share that it compares with a store's check codes", async () => {
+it("keyStores zeroes the bytes of the share that it compares with a store's checksums", async () => {
   const keys = [`${'5a'.repeat(32)}01`];
   const loadChecks = vi.fn(async () => ['0000']);
   const store = keyStores([memoryStore(), { ...memoryStore(), name: 'checked', loadChecks }]);

@@ -17,16 +17,16 @@ const withToken = (value: string): string => intact.replace(token, () => value);
 
 it.each(
   Object.entries({
-    'two dashes and a final one': long,
+    'two dashes and a trailing dash': long,
     'a colon': 'my:token',
     punctuation: 'tok$en!',
     'the form of a UUID': uuid,
     'a word': 'hvs.test',
     'the old prefix': 's.root',
     capitals: 'hvs.EXAMPLE',
-    'one letter': 's.xxxxxxxx',
+    'one repeated letter': 's.xxxxxxxx',
   }),
-)('parseClusterKeys reads a token with %s unchanged', (_, value) => {
+)('parseClusterKeys returns the root token unchanged if it has %s', (_, value) => {
   expect(read(withToken(value)).root_token).toBe(value);
 });
 
@@ -52,11 +52,11 @@ it('parseClusterKeys reads the root token, and not a UUID that someone added to 
 });
 
 const notes = Object.entries({
-  'an item': `Initial root token is in vault item ${uuid}`,
-  'an item after a colon': `Initial root token item: ${uuid}`,
-  'a request': `Initial root token revoked, request ${uuid}`,
-  'a holder': 'Unseal Key 2 was given to Alice, PGP 4AEE18F83AFDEB23B3C1D2E4F5A6B7C8D9E0F1A2',
-  'a commit': 'Initial root token revoked in commit 3f786850e387550fdab836ed7e6dc881de23001b',
+  'an item ID': `Initial root token is in vault item ${uuid}`,
+  'an item ID after a colon': `Initial root token item: ${uuid}`,
+  'a request ID': `Initial root token revoked, request ${uuid}`,
+  'a PGP fingerprint': 'Unseal Key 2 was given to Alice, PGP 4AEE18F83AFDEB23B3C1D2E4F5A6B7C8D9E0F1A2',
+  'a commit hash': 'Initial root token revoked in commit 3f786850e387550fdab836ed7e6dc881de23001b',
   'a date': 'Initial root token revoked 20260101-1200',
   'a user name': 'Initial root token is in the safe, ask wJones',
   'another token': `admin token: hvs.${'Ab'.repeat(12)}`,
@@ -94,7 +94,7 @@ it('parseClusterKeys reads the key of a single-share cluster whose base64 paddin
 it.each([
   ['my:token', 'my:token'],
   ['revoked on Monday', undefined],
-])('parseClusterKeys reads the YAML root_token "%s" as a whole token or as none', (value, expected) => {
+])('parseClusterKeys reads the YAML root_token "%s" as the token %j', (value, expected) => {
   const text = outputs['openbao-2.7.2.plain.yaml'].replace(/(?<=root_token: ).*/, value);
   expect(read(text).root_token).toBe(expected);
 });

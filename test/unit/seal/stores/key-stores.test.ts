@@ -228,7 +228,7 @@ it.each([
   [true, [true, false]],
   [false, [false, false]],
   [undefined, [false, undefined]],
-])('findCopies (has any store the shares?) is %s if two stores report %j', async (expected, verdicts) => {
+])('findCopies returns %s if its per-store share check returns %j', async (expected, verdicts) => {
   const store = keyStores([memory('0'), memory('1')], { onProblem() {} });
   expect(await findCopies(store, async ({ name }) => verdicts[Number(name)])).toBe(expected);
 });

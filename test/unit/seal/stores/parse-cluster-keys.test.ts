@@ -41,7 +41,7 @@ it('parseClusterKeys reads JSON that was saved twice', () => {
 });
 
 it.each([{ keys: hex, keys_base64: base64 }, { root_token: 'canary-root' }])(
-  'checkClusterKeys returns only shares, or only a root token, without adding the other fields (%#)',
+  'checkClusterKeys returns an input with only shares, or only a root token, unchanged (%#)',
   part => {
     expect(checkClusterKeys(part, 'keys.json')).toStrictEqual(part);
   },
@@ -85,7 +85,7 @@ it.each([
   [JSON.stringify({ ...keys, keys: hex.map(one => one.slice(2)) }), 'keys[0] and keys_base64[0] are not'],
   [`${text}\n${JSON.stringify({ keys: [share(4).toString('hex')] })}`, 'has keys twice'],
 ])(
-  'parseClusterKeys rejects a damaged file with its name and problem, never its content (%#)',
+  'parseClusterKeys rejects a damaged file, and reports its name and problem, never its content (%#)',
   (content, problem) => {
     let error: unknown;
     try {

@@ -96,7 +96,7 @@ it.each([
 });
 
 it.each([undefined, { ...keys, keys: ['aa'] }, { keys: keys.keys }])(
-  'saveKeys throws KeysExistError if a retry finds that the store has %j',
+  'saveKeys throws KeysExistError if a retry finds keys that exist but load as %j',
   async stored => {
     const store = { ...flaky([reset], { applies: true }), load: async () => stored };
     expect((await failure(saveKeys(store, keys, { clock }))).name).toBe('KeysExistError');

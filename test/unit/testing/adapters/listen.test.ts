@@ -353,7 +353,7 @@ describe('listen with TLS', () => {
   });
 });
 
-test('the result of listen works with await using', async () => {
+test('the result of listen() closes its port at the end of an "await using" block', async () => {
   const vault = createFakeVault();
   let listening: Listening | undefined;
   {

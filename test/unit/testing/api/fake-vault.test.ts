@@ -206,7 +206,7 @@ describe('a route that the fake does not support', () => {
     expect((await send(vault, 'GET', 'sys/pprof/heap')).status).toBe(501);
   });
 
-  it('differs from a path that real servers lack too, for which the fake returns 404', async () => {
+  it('returns 404 if the route does not exist on real servers either', async () => {
     const vault = createFakeVault();
     expect(await send(vault, 'GET', 'sys/no-such-thing')).toEqual({
       status: 404,
@@ -218,7 +218,7 @@ describe('a route that the fake does not support', () => {
     ['openbao-2.7', 'cert', 'ldap'],
     ['openbao-2.6', 'ldap', 'github'],
     ['vault-1.21', 'github', 'nonsense'],
-  ] as const)('still lets its auth method be enabled, if %s has that type', async (flavor, real, none) => {
+  ] as const)('does not prevent enabling its auth method on %s, such as %s', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
     expect(await send(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await send(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({

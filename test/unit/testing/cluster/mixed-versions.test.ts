@@ -64,7 +64,7 @@ it('a fake OpenBao 2.6 that restores a 2.7 snapshot has no active node until it 
   expect(run('openbao-2.7').active).toBe(true);
 });
 
-it('restart rejects a flavor of the other product', () => {
+it('restart() rejects an OpenBao flavor for a node of a fake Vault cluster', () => {
   const { cluster } = start({ flavor: 'vault-1.21' });
   expect(() => cluster.restart('node1', { flavor: 'openbao-2.7' })).toThrow(
     'restart.flavor: must be one of "vault-2.0", "vault-1.21"',

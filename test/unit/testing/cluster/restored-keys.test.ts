@@ -73,7 +73,7 @@ describe('the raft TLS key of a fake cluster', () => {
   it.each([
     ['23h', true],
     ['25h', false],
-  ])('after a %s old backup is restored, admits a node that was down: %s', async (age, catchesUp) => {
+  ])('from a restored %s old snapshot lets a downed node rejoin: %s', async (age, catchesUp) => {
     const { cluster, take, restore, restart, follows } = bringUp();
     const snapshot = await take();
     cluster.clock.advance(age);

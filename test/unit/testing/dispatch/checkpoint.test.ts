@@ -3,7 +3,7 @@ import { createFakeCluster, createFakeVault } from '../../../../src/testing/inde
 import { send } from '../send.ts';
 
 describe('resetting a fake to a checkpoint from mark()', () => {
-  it('works in both directions between checkpoints, even one from before the initialization', async () => {
+  it('restores an earlier checkpoint, even from before initialization, and then a later checkpoint', async () => {
     const cluster = createFakeCluster({ seed: 1 });
     const empty = cluster.mark();
     const { rootToken } = cluster.initAndUnseal();

@@ -202,7 +202,7 @@ async function mounted(where: string) {
 }
 
 describe('the settings of an auth method', () => {
-  it.each(Object.entries(table))('are checked as on the server: %s', async (where, [valid, ...rows]) => {
+  it.each(Object.entries(table))('are validated as on the server: %s', async (where, [valid, ...rows]) => {
     for (const [index, [change, error = 'accepted']] of [[{}] as Row, ...rows].entries()) {
       const { write } = await mounted(where);
       expect.soft(await write({ ...valid, ...change }), `row ${index}`).toContain(error);

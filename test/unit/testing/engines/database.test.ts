@@ -82,7 +82,7 @@ it('while the database is down, credential requests and renewals fail, and stati
   expect((await db.staticCredentials('legacy')).password).not.toBe(password);
 });
 
-it('the database engine rejects async listeners, template conditions and RSA credentials', async () => {
+it('the fake database engine rejects async onDatabaseUser listeners, "if" in a username_template and RSA credentials', async () => {
   const { fake, db } = await setUp();
   fake.onDatabaseUser(async () => {});
   await expect(db.credentials('app')).rejects.toThrow('must not be async');

@@ -30,7 +30,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)('transit by
     return { send, exported, wrapped, privatePem: await exported('encryption-key', 'to') };
   };
 
-  it.each(['', 'sha1', 'SHA512'])('wraps a symmetric key with the hash function %j', async hash => {
+  it.each(['', 'sha1', 'SHA512'])('wraps a symmetric key with hash=%j (default: SHA-256)', async hash => {
     const { send, exported, wrapped, privatePem } = await setUp();
     await send('POST', 'transit/keys/a', { exportable: true });
     const text = await wrapped('a', hash === '' ? '' : `?hash=${hash}`);

@@ -55,7 +55,7 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
   const publicKey = createPublicKey(privateKey);
   const point = publicPoint(curve, scalar);
 
-  it('creates signatures that node accepts', () => {
+  it('creates signatures that node:crypto accepts', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), message => {
         const hashed = createHash('sha512').update(message).digest();
@@ -66,7 +66,7 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
     );
   });
 
-  it("accepts node's signatures, and no changed ones", () => {
+  it('accepts signatures from node:crypto, and rejects modified ones', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), message => {
         const hashed = createHash('sha256').update(message).digest();
@@ -122,7 +122,7 @@ describe(`an RSA key (seed ${seed})`, () => {
   const publicKey = createPublicKey(privateKey);
   const message = Buffer.from('message');
 
-  it('has the right length, and is the same for the same seed', () => {
+  it('has the requested modulus length, and is the same for the same seed', () => {
     expect(privateKey.asymmetricKeyDetails).toMatchObject({ modulusLength: 2048, publicExponent: 65537n });
     expect(newRsaKey(2048, seededRandom(seed))).toBe(pem);
     expect(newRsaKey(2048, seededRandom(seed + 1))).not.toBe(pem);
@@ -131,7 +131,7 @@ describe(`an RSA key (seed ${seed})`, () => {
     expect(fromBase64Url(String(p)) * fromBase64Url(String(q))).toBe(fromBase64Url(String(n)));
   });
 
-  it.each(hashes)('creates PSS signatures with %s that node accepts', name => {
+  it.each(hashes)('creates PSS signatures with %s that node:crypto accepts', name => {
     const hash = hashAlgorithm(name);
     if (hash === undefined) throw new Error(name);
     const hashed = createHash(hash.digest).update(message).digest();
@@ -143,7 +143,7 @@ describe(`an RSA key (seed ${seed})`, () => {
     }
   });
 
-  it.each(hashes)("accepts node's PSS signatures with %s, with the right salt length", name => {
+  it.each(hashes)('verifies PSS signatures with %s from node:crypto, and checks the salt length', name => {
     const hash = hashAlgorithm(name);
     if (hash === undefined) throw new Error(name);
     const hashed = createHash(hash.digest).update(message).digest();
@@ -156,7 +156,7 @@ describe(`an RSA key (seed ${seed})`, () => {
     expect(isPss(padded, hashed, hash, undefined)).toBe(false);
   });
 
-  it.each(hashes)('creates the same PKCS #1 v1.5 signatures with %s as node', name => {
+  it.each(hashes)('creates the same PKCS #1 v1.5 signatures with %s as node:crypto', name => {
     const hash = hashAlgorithm(name);
     if (hash === undefined) throw new Error(name);
     const hashed = createHash(hash.digest).update(message).digest();
@@ -165,15 +165,15 @@ describe(`an RSA key (seed ${seed})`, () => {
     expect(signature).toBe(sign(hash.digest, message, privateKey).toString('hex'));
   });
 
-  it('encrypts with OAEP so that node can decrypt', () => {
+  it('encrypts with OAEP so that node:crypto can decrypt', () => {
     const sealed = publicOperation(publicKey, padOaep(256, message, random)) ?? new Uint8Array();
     const key = { key: privateKey, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' };
     expect(privateDecrypt(key, sealed).toString()).toBe('message');
   });
 });
 
-describe(`base64 as Go reads it (seed ${seed})`, () => {
-  it('decodes the output of Buffer, with or without line breaks', () => {
+describe(`the Go-compatible decodeBase64 (seed ${seed})`, () => {
+  it('decodes base64 from Buffer.toString(), with or without line breaks', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(80), (bytes, at) => {
         const text = Buffer.from(bytes).toString('base64');

@@ -144,7 +144,7 @@ describe.each(flavors)('the transit engine as %s', flavor => {
   ];
 
   it.each(unsupported)(
-    'throws for $method $path, whose real response is not known',
+    'throws UnsupportedByFake for $method $path, whose real response is not known',
     ({ method, path, body }) => {
       const server = new TestServer(flavor);
       const token = server.rootToken;

@@ -153,10 +153,14 @@ describe("the fake's HTTP server accepts an unusual request", () => {
   });
 
   test.each([
-    ['the coding is Chunked', 'Transfer-Encoding: Chunked\r\n', '2\r\n{}\r\n0\r\n\r\n'],
+    [
+      'Transfer-Encoding is capitalized as "Chunked"',
+      'Transfer-Encoding: Chunked\r\n',
+      '2\r\n{}\r\n0\r\n\r\n',
+    ],
     ['a chunk has an extension', chunked, '2;a=b\r\n{}\r\n0\r\n\r\n'],
     ['a chunk size is followed by a space', chunked, '2 \r\n{}\r\n0\r\n\r\n'],
-    ['an extension is long', chunked, `2;${'a'.repeat(3000)}\r\n{}\r\n0\r\n\r\n`],
+    ['a chunk extension is long', chunked, `2;${'a'.repeat(3000)}\r\n{}\r\n0\r\n\r\n`],
     ['there is a trailer', `${chunked}Trailer: X-T\r\n`, '2\r\n{}\r\n0\r\nX-T: 1\r\n\r\n'],
     ['the same Content-Length appears twice', 'Content-Length: 2\r\nContent-Length: 2\r\n', '{}'],
   ])('when %s', async (_name, extra, body) => {

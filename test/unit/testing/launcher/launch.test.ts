@@ -40,13 +40,13 @@ describe('the vault-fake launcher', () => {
       { VAULT_FAKE_FLAVOR: 'openbao-2.6' },
       'OpenBao v2.6.2 (dd9c19c37a878cf4a81b18efb8d6f0599c7da923), committed 2026-08-18T15:48:19Z\n',
     ],
-  ])('prints the real version line when it is run as %s with %j', async (name, env, line) => {
+  ])('prints the real version line when it is run as %s with the environment %j', async (name, env, line) => {
     for (const word of ['version', '-version', '--version', '-v']) {
       expect(await run(name, [word], env)).toEqual([0, line]);
     }
   });
 
-  test('reports an unknown flavor', async () => {
+  test('exits with 1 for an unknown VAULT_FAKE_FLAVOR', async () => {
     expect(await run('bao', ['version'], { VAULT_FAKE_FLAVOR: 'vault-2' })).toEqual([
       1,
       'VAULT_FAKE_FLAVOR: must be one of openbao-2.7, openbao-2.6, vault-2.0, vault-1.21\n',
@@ -66,7 +66,7 @@ describe('the vault-fake launcher', () => {
 });
 
 describe('server -dev', () => {
-  test('prints the startup lines that test tools wait for, and serves', async () => {
+  test('prints the startup lines that test tools wait for, and serves requests', async () => {
     const launched = await serve('vault', [
       '-dev',
       '-dev-root-token-id=root',
@@ -182,7 +182,7 @@ describe('server -dev', () => {
   });
 });
 
-test('server -dev-three-node starts a cluster and writes its JSON', async () => {
+test('server -dev-three-node starts a cluster and writes the -dev-cluster-json file', async () => {
   const json = join(folder, 'cluster.json');
   const port = 20_000 + Math.floor(Math.random() * 20_000);
   const launched = await serve('bao', [
@@ -415,7 +415,7 @@ describe('server -config', () => {
     ]);
   });
 
-  test('warns about unknown fields, and serves', async () => {
+  test('warns about unknown fields, and still starts', async () => {
     const config = file('unknown.hcl', `bogus_thing = 1\nstorage "inmem" {}\n${listener}`);
     const launched = await serve('bao', [`-config=${config}`, '-log-format=json']);
     expect(JSON.parse(launched.err().split('\n')[0] ?? '')).toMatchObject({

@@ -123,10 +123,14 @@ const conversions: readonly [path: string, body: Record<string, unknown>, expect
 
 const deep = (depth: number): string => `{"a":${'['.repeat(depth - 1)}${']'.repeat(depth - 1)}}`;
 const bodies: readonly [what: string, body: string, expected: ByFlavor][] = [
-  ['300 deep', deep(300), [204, null]],
-  ['301 deep', deep(301), byProduct([204, null], [500, 'JSON input exceeds allowed nesting depth'])],
+  ['JSON nested 300 deep', deep(300), [204, null]],
   [
-    '200,000 deep and never closed',
+    'JSON nested 301 deep',
+    deep(301),
+    byProduct([204, null], [500, 'JSON input exceeds allowed nesting depth']),
+  ],
+  [
+    'JSON nested 200,000 deep and never closed',
     `{"a":${'['.repeat(200_000)}`,
     {
       'openbao-2.7': [400, 'failed to decode JSON input: exceeded max depth'],
@@ -135,7 +139,7 @@ const bodies: readonly [what: string, body: string, expected: ByFlavor][] = [
     },
   ],
   [
-    'a text over a MiB, then no JSON',
+    'a string over 1 MiB, then invalid JSON',
     `{"a":"${'x'.repeat(1024 * 1024 + 1)}" zz`,
     byProduct(
       [400, `failed to decode JSON input: invalid character 'z' after object key:value pair`],
@@ -143,7 +147,7 @@ const bodies: readonly [what: string, body: string, expected: ByFlavor][] = [
     ),
   ],
   [
-    '1001 strings, then no JSON',
+    '1001 strings, then invalid JSON',
     `{"a":[${Array.from({ length: 1000 }, () => '"x"').join()} zz`,
     byProduct(
       [400, 'refused JSON input due to high complexity: exceeded maximum number of strings'],

@@ -160,7 +160,7 @@ describe.each(openbao)('a namespace of %s', flavor => {
 });
 
 describe('Vault Community', () => {
-  it('has no namespaces, and ignores the header', async () => {
+  it('has no namespaces, and ignores the X-Vault-Namespace header', async () => {
     const vault = createFakeVault({ flavor: 'vault-1.21' });
     for (const [method, path] of [
       ['LIST', 'sys/namespaces'],

@@ -25,7 +25,7 @@ describe('a generated password', () => {
     rule "charset" { charset = "0123" min-chars = 4 }
     rule "charset" { charset = "é-" }`;
 
-  it('has the right length and characters', async () => {
+  it('has the length and characters that its policy requires', async () => {
     for (const password of await passwords(await written(policy), 200)) {
       expect(password).toMatch(/^[a-h0-3é-]{12}$/);
       expect(password.replace(/[^a-h]/g, '').length).toBeGreaterThanOrEqual(3);

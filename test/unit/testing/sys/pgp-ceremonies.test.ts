@@ -156,7 +156,7 @@ describe('the lazily loaded PGP module', () => {
     ['with escapes', '/v1/sys/rekey/init', `{${rest},"\\u0070gp_keys":["${good}"]}`],
     ['on a path with escapes', '/v1/sys/re%6bey/init', `{${rest},"pgp_keys":["${good}"]}`],
   ])(
-    'is loaded by the first request with pgp_keys, %s, while other requests wait',
+    'is loaded by the first request with the field pgp_keys (%s), while other requests wait',
     async (_how, path, body) => {
       vi.resetModules();
       const fresh = await import('../../../../src/testing/index.ts');

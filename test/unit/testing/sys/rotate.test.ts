@@ -45,8 +45,8 @@ describe.each(flavors)('the keyring of %s', flavor => {
   });
 });
 
-describe.each(['openbao-2.7', 'openbao-2.6'] as const)('rotate/root of %s without shares', flavor => {
-  it('changes the root key and keeps the shares valid', async () => {
+describe.each(['openbao-2.7', 'openbao-2.6'] as const)('sys/rotate/root on a fake %s', flavor => {
+  it('succeeds without shares, and keeps the existing shares valid', async () => {
     const vault = createFakeVault({ flavor });
     expect((await request(vault.fetch, vault.keys.root, 'POST', 'sys/rotate/root')).status).toBe(204);
     vault.restart();

@@ -105,7 +105,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     ]);
   });
 
-  it('keep log levels until a restart', async () => {
+  it('keep the log levels set at sys/loggers until a restart', async () => {
     const vault = createFake(flavor);
     const level = async () => (await send(vault, 'GET sys/loggers/core')).body.data?.['core'];
     expect(await level()).toBe('info');
@@ -257,7 +257,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     expect(data['telemetry']).toBeUndefined();
   });
 
-  it('throw for monitor and raw, which the fake does not support', async () => {
+  it('throw UNSUPPORTED_BY_FAKE for sys/monitor and sys/raw', async () => {
     const vault = createFake(flavor);
     for (const what of ['GET sys/monitor', 'LIST sys/raw/core'])
       await expect(send(vault, what)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });

@@ -85,7 +85,7 @@ describe('TOTP codes', () => {
     expect(totpCode(key(64), at(20000000000), { algorithm: 'SHA512', digits: 8 })).toBe('47863826');
   });
 
-  it('have keys in base32, as in RFC 4648', () => {
+  it('use secret keys that toBase32 encodes as in RFC 4648', () => {
     expect(toBase32(Buffer.from('foobar'))).toBe('MZXW6YTBOI');
     expect(toBase32(Buffer.from('foob'))).toBe('MZXW6YQ');
   });
