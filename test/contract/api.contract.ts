@@ -217,7 +217,7 @@ describe('with pagination_limit in the policy', () => {
   });
 });
 
-it('token creation takes "role" as an option, and throws INVALID_INPUT if a body field and an option are mixed up', async () => {
+it('token creation takes "role" as an option, and throws INVALID_INPUT for "role" in the body or "policies" in the options', async () => {
   const { token } = root.auth;
   const role = unique('narrow');
   await token.roles.write(role, { allowed_policies: ['narrow'] });

@@ -301,11 +301,11 @@ describe('an AppRole login', () => {
 describe('rotateSecretId', () => {
   const elsewhere = ['10.0.0.0/8'];
   it.each([
-    ['the role, for its secret_ids', { secret_id_bound_cidrs: elsewhere }, {}],
-    ['the role, for its tokens', { token_bound_cidrs: elsewhere }, {}],
-    ['the request, for the secret_id', {}, { cidr_list: elsewhere }],
-    ['the request, for its tokens', {}, { token_bound_cidrs: elsewhere }],
-    ['the role, which the token may not read', { secret_id_bound_cidrs: elsewhere }, {}, 'update only'],
+    ['secret_id_bound_cidrs of the role', { secret_id_bound_cidrs: elsewhere }, {}],
+    ['token_bound_cidrs of the role', { token_bound_cidrs: elsewhere }, {}],
+    ['cidr_list of the request', {}, { cidr_list: elsewhere }],
+    ['token_bound_cidrs of the request', {}, { token_bound_cidrs: elsewhere }],
+    ['a role that the caller cannot read', { secret_id_bound_cidrs: elsewhere }, {}, 'update only'],
   ])(
     'verifies the new secret ID by lookup, not login, if CIDRs are bound by %s',
     async (_who, rules, request, capabilities = '') => {

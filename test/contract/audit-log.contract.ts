@@ -136,7 +136,7 @@ it('leastPolicy escapes invisible characters in a form that the server parses', 
   expect(response?.data).toMatchObject({ [path]: ['read'] });
 });
 
-it('auditAlerts reports that the only audit device was disabled, and alerts and whoRead omit secrets of a log_raw log', async () => {
+it('auditAlerts reports that the only audit device was disabled, and neither it nor whoRead returns secrets logged with log_raw', async () => {
   const { client_token, accessor } = await subject.root.auth.token.create({ policies: ['root'] });
   const entries = await entriesOf(async () => {
     await day.admin.sys.audit.disable('file');

@@ -62,7 +62,7 @@ async function unsealKeyOf(subject: ReadySubject): Promise<Uint8Array> {
   return combine(subject.unsealKeys.slice(0, subject.threshold).map(hex));
 }
 
-describe('on a cluster of three', () => {
+describe('on a three-node cluster', () => {
   let subject: ReadySubject;
   let other: ReadySubject;
   beforeAll(async () => {

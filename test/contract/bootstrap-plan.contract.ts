@@ -85,7 +85,7 @@ it('bootstrapCluster applies exactly the changes of its dry run, and the next dr
   expect([...met].sort()).toEqual(['create', 'update']);
 });
 
-it('a bootstrap dry run shows old and new values, hides secrets and ignores equivalent spellings', async () => {
+it('a bootstrap dry run shows old and new values, hides secrets, and treats the TTLs "1h" and 3600 as equal', async () => {
   const web = { role_id: 'old-hush', token_ttl: '1h', token_max_ttl: '2h' };
   await run({ appRoles: { approle: { web } } });
   const appRoles = { approle: { web: { role_id: 'new-hush', token_ttl: 3600, token_max_ttl: '3h' } } };

@@ -218,7 +218,7 @@ describe('sys.init and sys.unseal', () => {
     expect(Math.abs(health.server_time_utc - Date.now() / 1000)).toBeLessThan(600);
   });
 
-  it('an unsealed node ignores shares and rejects a reset', async () => {
+  it('an unsealed node ignores shares and rejects unseal with reset: true', async () => {
     const { sys } = subject.vault;
     expect(await sys.unseal({ key: '11'.repeat(32) })).toMatchObject({ sealed: false, progress: 0 });
     const error = await responseError('INVALID_REQUEST', sys.unseal({ reset: true }));

@@ -143,7 +143,7 @@ describe('moveFolder in KV version 2', () => {
   it.each([
     ['/delete/a/x', 'a/x', 'changed'],
     ['/data/b/x', 'b/x', 'conflict'],
-  ])('keeps a concurrent write made just before POST %s', async (request, written, reason) => {
+  ])('keeps a concurrent write made just before it sends POST %s', async (request, written, reason) => {
     const mount = await kvWith(2, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(
       ({ method, path }) =>
@@ -171,7 +171,7 @@ describe('moveFolder in KV version 2', () => {
     expect(Object.keys(await contentOf(mount))).toEqual(['a/closed/x', 'a/hidden', 'b/open']);
   });
 
-  it('does not move a secret with a number that the target would round', async () => {
+  it('does not move a KV v1 secret with a large integer that KV v2 would round', async () => {
     const secrets = { 'a/x': { n: 12345678901234567891n } };
     const mount = await kvWith(1, secrets);
     expect(await leftBy(moveFolder(root, aToB(mount, await kvWith(2))))).toEqual({ 'a/x': 'INVALID_INPUT' });

@@ -165,7 +165,7 @@ describe('a login that requires MFA', () => {
     await session.close();
   });
 
-  it('works with a custom auth method', async () => {
+  it('completes with the mfa callback for a custom AuthMethod, and fails without the callback', async () => {
     const { mount, role_id, secret_id, phone, code } = await withTotp();
     const method = {
       name: 'own',

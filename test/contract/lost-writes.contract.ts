@@ -6,7 +6,7 @@ import { kvWith } from './kv-fixtures.ts';
 import { sharedNode } from './shared.ts';
 
 describe.each([0, -3_600_000, 3_600_000])(
-  'a KV write whose connection is reset, with a clock %i ms ahead',
+  'a KV write whose connection is reset, with the client clock offset by %i ms,',
   aheadMs => {
     /** Returns an engine whose first write is reset, and the same engine for another client. */
     async function open(phase: 'before' | 'after', meanwhile?: () => Promise<unknown>) {

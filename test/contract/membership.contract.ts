@@ -314,7 +314,7 @@ describe('raft members', () => {
     await subject.eventually('node3 votes', async () => (await members())['node3'] === true);
   });
 
-  it('keep their last voter, because removePeer fails for it with SERVER_ERROR', async () => {
+  it('always include a voter, because removePeer throws SERVER_ERROR for the last voter', async () => {
     // Until autopilot has seen its own promotion of node3, it may promote it again and so undo a removal.
     await subject.eventually('autopilot knows that node3 votes', async () =>
       (await root.raft.autopilot.state())?.voters.includes('node3'),

@@ -160,7 +160,7 @@ describe('recoverSecrets', () => {
   });
 
   it.each([1, 2])(
-    're-enables a disabled KV v%i engine, and stores the same JSON text in it',
+    're-enables a disabled KV v%i engine, and recovers a secret without altering its JSON numbers',
     async version => {
       const mount = await engine(version);
       const text = '{"big":12345678901234567890123,"odd":9007199254740993,"price":1.50}';
@@ -280,7 +280,7 @@ it.runIf(isOpenbao)(
   },
 );
 
-it('openSnapshot accepts only the shares that were valid when the snapshot was taken, even for a single share', async () => {
+it('openSnapshot accepts only the shares that were valid when the snapshot was taken, also after a rekey to one share', async () => {
   const taken = [{ file: await snapshotOf(root), shares }];
   for (const count of [2, 1]) {
     const keyStore = memoryStore();

@@ -109,7 +109,7 @@ describe('the holder of a PGP key', () => {
     await subject.stop();
   });
 
-  it('decrypts the share and the root token with gpg, and both work', async () => {
+  it('unseals with the gpg-decrypted share, and authenticates with the gpg-decrypted root token', async () => {
     const { publicKey } = await gpg.makeKey('holder@example.org', 'ed25519', { algorithm: 'cv25519' });
     const request = { ...one, pgp_keys: [publicKey], root_token_pgp_key: publicKey };
     const initResult = await initCluster({ id: 'node1', vault: subject.vault }, request, { onKeys });

@@ -138,7 +138,7 @@ it('certificate() gets a new private key on renew(), and throws at once if the s
   expect((await engine.readCertificate(tls.current.serialNumber)).revocation_time).toBe(0);
 });
 
-it('certificate() with generate_lease is reissued after a new login, and the old one is revoked on session close', async () => {
+it('certificate() with generate_lease is reissued after a new login, and the old certificate is revoked on session close', async () => {
   const { mount, engine, eventually } = await setUp({ generate_lease: true });
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });

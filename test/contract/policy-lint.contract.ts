@@ -75,7 +75,7 @@ describe('lintPolicy reports a policy that denies a request that it seems to all
       'LIST /auth/token/accessors',
     ],
     ['missing-sudo', 'sys/leases/lookup list', 'sys/leases/lookup list sudo', 'LIST /sys/leases/lookup'],
-  ])('rule %s for "%s"', async (rule, wrong, right, route) => {
+  ])('as a finding of the rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], false]);
     expect(await verdicts(right, route)).toEqual([[], true]);
   });
@@ -101,7 +101,7 @@ it.each([
   ['path "a" { policy = "read", policy = "read" }', product === 'openbao'],
   [policyOf('a scan'), product === 'openbao'],
   [policyOf('a subscribe'), product === 'vault'],
-])('lintPolicy accepts the policy text %j only if the server does', async (text, stored) => {
+])('lintPolicy agrees with the server on whether the policy text %j is valid', async (text, stored) => {
   const [written] = await Promise.allSettled([root.sys.policies.write(unique('text'), text)]);
   expect(written.status).toBe(stored ? 'fulfilled' : 'rejected');
   expect(lintPolicy(text, { product })).toMatchObject(stored ? [] : [{ rule: 'refused', severity: 'error' }]);
@@ -123,7 +123,7 @@ describe('lintPolicy reports a policy that allows more than it seems to', () => 
       read,
     ],
     ['deny-overridden', 'KV/data/a* read; KV/data/+/db deny', 'KV/+/a* read; KV/data/+/db deny', read],
-  ])('rule %s for "%s"', async (rule, wrong, right, route) => {
+  ])('as a finding of the rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], true]);
     expect(await verdicts(right, route)).toEqual([[], false]);
   });
@@ -171,7 +171,7 @@ describe('lintPolicy reports a policy that can grant the policy "admin" to a log
     ['allowed_parameters = { token_policies = ["team-a"], "*" = [] }', true],
     ['denied_parameters = { token_policies = [] }', true],
     ['denied_parameters = { token_policies = [], policies = [] }', false],
-  ])('through "create" on a role with %j (escalates: %s)', async (limit, escalates) => {
+  ])('by creating a role under the constraints %j (escalates: %s)', async (limit, escalates) => {
     const path = `auth/${mount}/role/${unique('role')}`;
     const policy = `path "${path}" { capabilities = ["create"]\n${limit} }`;
     expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);

@@ -94,7 +94,7 @@ describe('rekeyCluster', () => {
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('uses newShares on a rerun to report whether the old or new shares are valid, if the stored ones are encrypted', async () => {
+  it('uses newShares on a rerun to report whether the old or new shares are valid, if the key store holds encrypted shares', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, keyStore: store };

@@ -104,7 +104,7 @@ describe('a standby', () => {
     await responseError('WRAPPING_TOKEN_INVALID', subject.at(active).sys.wrapping.unwrap(token));
   });
 
-  it('wraps a new token, but fails sys.wrapping.wrap with a 500 on OpenBao', async () => {
+  it('response-wraps a new token, but fails sys.wrapping.wrap with a 500 on OpenBao', async () => {
     const wrapped = await throughStandby.auth.token.createWrapped({ ttl: '5m' }, { ttl: '5m' });
     expect(wrapped.creation_path).toBe('auth/token/create');
     const own = await throughStandby.sys.wrapping.wrap({ n: 1 }, { ttl: '5m' }).then(

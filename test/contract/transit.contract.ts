@@ -68,7 +68,7 @@ describe('transit', () => {
     ['ecdsa-p256', { marshaling_algorithm: 'jws' }, 'ieee-p1363'],
     ['rsa-2048', { signature_algorithm: 'pkcs1v15' }, 'der'],
   ] as const)(
-    'creates signatures that node:crypto verifies: %s %j',
+    'creates signatures that node:crypto verifies, with key type %s and options %j',
     async (type, more, dsaEncoding) => {
       const name = await newKey({ type });
       const { keys = {} } = await engine.keys.read(name);

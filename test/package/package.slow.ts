@@ -139,14 +139,14 @@ describe('the packed package, installed into an empty project', () => {
   // `./node` names types of Node in its declarations; without them only the program itself is checked.
   const withoutNode = { lib: ['ES2022', 'DOM'], types: [], skipLibCheck: true };
   it.each([
-    ['node16', 'Node16', 'with types of Node', withNode],
-    ['nodenext', 'NodeNext', 'with types of Node', withNode],
-    ['bundler', 'ESNext', 'with types of Node', withNode],
-    ['bundler', 'ESNext', 'without types of Node', withoutNode],
+    ['node16', 'Node16', 'with @types/node', withNode],
+    ['nodenext', 'NodeNext', 'with @types/node', withNode],
+    ['bundler', 'ESNext', 'with @types/node', withNode],
+    ['bundler', 'ESNext', 'without @types/node', withoutNode],
     // What `module: commonjs` means in TypeScript 5.
-    ['node10', 'CommonJS', 'without types of Node', { ...withoutNode, ignoreDeprecations: '6.0' }],
+    ['node10', 'CommonJS', 'without @types/node', { ...withoutNode, ignoreDeprecations: '6.0' }],
   ])(
-    'has types that resolve and compile under %s and %s, %s',
+    'has types that compile with moduleResolution %s and module %s, %s',
     {
       timeout: 240_000,
     },

@@ -162,7 +162,7 @@ describe('imports', () => {
 
 describe('the bundle of a subpath', () => {
   test.each(Object.entries(forbiddenWords))(
-    '%s uses no API that its platforms lack',
+    '%s uses no Node.js API, nor any other API that is forbidden for it',
     async (entry, words) => {
       const { outputFiles } = await build({
         absWorkingDir: root,

@@ -80,7 +80,7 @@ it.each([
   ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
-] as const)('the model detects %s without nextSteps in histories of %j', async (name, only, broken) => {
+] as const)('the model fails if %s omits nextSteps, with operations %j', async (name, only, broken) => {
   const silent = async (...given: unknown[]) => {
     const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
     return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };
@@ -106,7 +106,7 @@ it('the model-based test fails if restoreSnapshot does not report stale standbys
 
 it.each<[string, string, RegExp, Partial<Product>]>([
   [
-    'a recovery that always overwrites',
+    'a recoverSecrets that always overwrites',
     'recover a secret',
     /invariant 4: a recovery overwrites/,
     {
@@ -115,7 +115,7 @@ it.each<[string, string, RegExp, Partial<Product>]>([
     },
   ],
   [
-    'a recovery that only plans',
+    'a recoverSecrets that only plans and never writes',
     'recover a secret',
     /invariant 5: through node1, secret\/app gives 404/,
     {

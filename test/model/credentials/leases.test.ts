@@ -61,7 +61,7 @@ it('if a lease.onChange listener never returns, lease.usable is false once the o
   expect([exists(first), exists(lease.data), lease.usable]).toEqual([false, true, false]);
 });
 
-it('lease.onChange ignores undefined, and a listener called after a process freeze sees a usable lease', async () => {
+it('lease.onChange ignores an undefined listener, and a listener called after a process freeze sees a usable lease', async () => {
   const lease = await issue();
   const seen: boolean[] = [];
   lease.onChange(undefined as never);
@@ -171,7 +171,7 @@ it('closing a session does not revoke the database user of another session behin
   expect(exists(lease.data)).toBe(true);
 });
 
-it('a session with a given token is not ready after the clock jumps past its expiry, until the server confirms the token', async () => {
+it('a tokenMethod session is not ready after the clock jumps past the token expiry, until the server confirms the token', async () => {
   const { client_token } = await server.root.auth.token.create({ policies: ['app'], ttl: '1m' });
   const given = await openSession(world.vault, tokenMethod(client_token));
   world.clock.aheadMs = 120_000;

@@ -14,14 +14,14 @@ function node(...args: string[]): string {
   });
 }
 
-test('example 03 passes under vitest, with MSW', { timeout: 240_000 }, () => {
+test('03-test-with-the-fake passes under vitest, with MSW', { timeout: 240_000 }, () => {
   const vitest = 'node_modules/vitest/vitest.mjs';
   const output = node(vitest, 'run', '--config', 'examples/vitest.config.ts', '--reporter=verbose');
   expect(output).toMatch(/Tests {2}6 passed \(6\)/);
   expect(output).toContain('with MSW > reads a secret through global fetch');
 });
 
-test('example 03 passes under node:test', { timeout: 240_000 }, () => {
+test('03-test-with-the-fake passes under node:test', { timeout: 240_000 }, () => {
   const output = node(
     '--import',
     'tsx',

@@ -90,8 +90,8 @@ describe('the release check', () => {
   });
 
   it.each<[string, Partial<Release>, string]>([
-    ['in another repository', { repository: 'fork/vault' }, 'but this is fork/vault'],
-    ['under another tag', { tag: 'v1.2.30' }, 'needs the tag v1.2.3, not v1.2.30'],
+    ['from a fork', { repository: 'fork/vault' }, 'but this is fork/vault'],
+    ['whose tag differs from the package version', { tag: 'v1.2.30' }, 'needs the tag v1.2.3, not v1.2.30'],
     ['with unreleased changes', { changelog: '## Unreleased\n\n## 1.2.3\n' }, 'first section is not 1.2.3'],
     ['without its compatibility files', { promised: ['1.2.2'] }, 'test/compat/1.2.3: is missing'],
     ['as a prerelease', { manifest: { ...ready.manifest, version: '1.2.3-rc.1' } }, 'is not three numbers'],

@@ -31,7 +31,7 @@ test.each([
   ['scan', 'and its subfolders'],
   ['patch', 'Updates individual fields'],
   ['delete', 'Deletes the data'],
-])('api().%s has hover text', (verb, text) => {
+])('api().%s shows its doc comment on hover in an editor', (verb, text) => {
   const hover = editor.getQuickInfoAtPosition(file, code.indexOf(`kv.${verb}`) + 'kv.'.length);
   expect(ts.displayPartsToString(hover?.documentation)).toContain(text);
 });

@@ -17,7 +17,7 @@ describe('checkNumber', () => {
     [0.5, {}],
     [0, { min: 0 }],
     [infinity, { min: 0, max: infinity }],
-  ])('accepts %d for the range %o', (value, range) => {
+  ])('accepts %d for the range %o, where {} means finite and above 0', (value, range) => {
     expect(checkNumber('limit', value, range)).toBe(value);
   });
 

@@ -15,7 +15,7 @@ test('reveal returns the text of a Secret or of a plain string', () => {
 });
 
 test.each([
-  ['a template', () => `${secret}`],
+  ['a template literal', () => `${secret}`],
   ['String()', () => String(secret)],
   ['concatenation', () => `a${secret as unknown as string}`],
   ['JSON', () => JSON.stringify({ secret })],

@@ -36,7 +36,7 @@ it.each([
   'auth/+/role/+/secret-id* update; auth/team/ci/role/shop/role-id update; auth/approle/login* update',
   'auth/token/create/* update; auth/userpass/users/{{identity.entity.name}}/password update',
   'auth/+/role/* read list',
-])('lintPolicy reports no finding for %s', blocks => {
+])('lintPolicy reports no finding for the policy "%s"', blocks => {
   expect(lintPolicy(policyOf(blocks), { mounts })).toEqual([]);
 });
 
@@ -88,7 +88,7 @@ it.each([
   ['a scan; b subscribe', undefined, ['error', 'error']],
   ['a/* list; * deny', undefined, ['warning']],
   ['a/* list; * deny', 'vault', ['error']],
-] as const)('lintPolicy sets the severities for "%s" by product: %s', (blocks, product, severities) => {
+] as const)('lintPolicy rates the policy "%s" for product %s as %j', (blocks, product, severities) => {
   expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
 });
 

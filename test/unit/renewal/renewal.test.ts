@@ -386,7 +386,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each(['transient', 'rejected', 'denied', 'hopeless'] as const)(
-    'keeps renewing a valid token after an explicit login() fails as %s',
+    'keeps renewing a valid token after an explicit login() has a failure of kind "%s"',
     kind => {
       const run = new Run();
       run.open({});
@@ -464,7 +464,7 @@ describe('the renewal state machine', () => {
     ['a token that was replaced in time', { renewable: false }],
     ['a token that was renewed', {}],
     ['a token that expired', { renewable: false }],
-  ])('resets the login backoff if two quickly revoked tokens have %s between them', (what, grant) => {
+  ])('logs in without backoff after a second revocation if the first was followed by %s', (what, grant) => {
     const run = new Run();
     const ttlMs = 20_000;
     run.open({ ttlMs, ...grant });
@@ -596,7 +596,7 @@ describe('the renewal state machine', () => {
   it.each<[Event['type'], Event]>([
     ['renewDone', { type: 'renewDone', work: 2, grant: granted(0, { ttlMs: 0 }) }],
     ['renewFailed', { type: 'renewFailed', work: 2, failure: notRenewable }],
-  ])('ignores a late "%s" of a renewal that has timed out', (_, event) => {
+  ])('ignores a late "%s" event from a renewal that has timed out', (_, event) => {
     const run = new Run();
     run.open({});
     for (let ticks = 0; ticks < 3; ticks++) run.at(run.state.wakeMs, { type: 'tick' });
@@ -684,10 +684,10 @@ describe('the renewal state machine', () => {
   });
 
   it.each<[string, readonly Event[], number | undefined, number]>([
-    ['ignores the TTL of a lookup after a 403', [denial], hour / 2, hour],
-    ['ignores the TTL of a lookup after two 403s', [denial, denial], hour / 2, hour],
-    ['takes the TTL of a lookup after a 403 and a clock jump', [denial, jump], hour / 2, hour / 2],
-    ['keeps its estimate if the lookup after a clock jump has no TTL', [jump], undefined, hour - 600_000],
+    ['ignores the TTL from a token lookup that a 403 triggered', [denial], hour / 2, hour],
+    ['ignores the TTL from a token lookup that two 403s triggered', [denial, denial], hour / 2, hour],
+    ['uses the TTL from a token lookup after a 403 and a clock jump', [denial, jump], hour / 2, hour / 2],
+    ['keeps the expiry if the lookup after a clock jump has no TTL', [jump], undefined, hour - 600_000],
   ])('%s', (_, events, ttlMs, expiresMs) => {
     const run = new Run();
     run.open({});

@@ -35,7 +35,7 @@ describe('appRole', () => {
     ['an empty string', '', 'secretId: must be a non-empty string'],
     ['a trailing newline', 'x\n', 'secretId: contains white space; does it include a trailing newline?'],
     ['a number', 7, 'secretId: must be a string, a function that returns one, or a source with "read"'],
-  ])('rejects %s before anything is sent', (_what, secretId, message) => {
+  ])('rejects %s in secretId before anything is sent', (_what, secretId, message) => {
     expect(() => appRole({ roleId: 'r', secretId: secretId as string })).toThrow(message);
   });
 

@@ -144,7 +144,7 @@ describe('the classification of a failed login', () => {
     ['jwt', token, true],
     ['firstOf(jwt)', firstOf(token), true],
     ['firstOf(userpass, jwt)', firstOf(userpass(user), token), undefined],
-  ])('suspects a lockout after a 403 for %s only if it has user lockout', async (_, method, noLockout) => {
+  ])('suspects a lockout on a 403 only if the method has lockout: %s', async (_, method, noLockout) => {
     const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
     const found = classifyLogin(await failure(method.login(context)));
     expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
@@ -154,7 +154,7 @@ describe('the classification of a failed login', () => {
     ['github', 'transient', github({ token: 'canary' }), 'internal error'],
     ['github', 'denied', github({ token: 'canary' }), 'user is not part of required org'],
     ['jwt', 'transient', token, 'internal error'],
-  ])('treats a 500 for %s as %s, according to its message', async (_, kind, method, message) => {
+  ])('treats a 500 from a %s login as "%s", based on the error message', async (_, kind, method, message) => {
     const error = await failure(method.login(scripted(rejection(500, message))));
     expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
   });
@@ -233,9 +233,9 @@ describe('wrappedSecretId', () => {
   const empty = { body: { data: {} } };
 
   it.each([
-    ['origin', [empty]],
+    ['creation_path', [empty]],
     ['secret_id', [lookup, empty]],
-  ])('rejects a wrapping token without %s, and does not send it again', async (_, steps) => {
+  ])('throws WRAP_TAMPERED if a wrapping token has no %s, and does not send it again', async (_, steps) => {
     const context = scripted(...steps);
     const source = wrappedSecretId(options);
     await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAP_TAMPERED' });

@@ -36,7 +36,7 @@ it.each<[string, () => unknown]>([
   ['region: must be a name', () => aws({ region: 'Ireland', environment: {} })],
   ['metadataAddress: must be an address', () => gcp({ role: 'app', metadataAddress: '', environment: {} })],
   ['certFile: ', () => clientCertificateFiles({ certFile: temporaryFile('x'), keyFile: temporaryFile('x') })],
-])('a login method rejects invalid options at once: %s', (message, create) => {
+])('creating a login method with invalid options throws an error that contains "%s"', (message, create) => {
   expect(create).toThrow(message);
 });
 

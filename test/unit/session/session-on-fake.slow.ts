@@ -142,7 +142,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it.each([-7, 7])('works when the clock of the server is %i hours off', async hoursOff => {
+    it.each([-7, 7])('never loses its token when the server clock is %i hours off', async hoursOff => {
       fake = createFakeVault({
         flavor,
         now: () => clock.nowMs() + hoursOff * hour,
@@ -276,7 +276,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('keeps reading without a lost token when its role issues batch tokens or limited-use tokens', async () => {
+    it('keeps reading without a "token-lost" event when its role issues batch tokens or limited-use tokens', async () => {
       role({ token_type: 'batch' });
       const batch = await open();
       for (let hours = 0; hours < 48; hours++) {

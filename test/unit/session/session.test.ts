@@ -183,7 +183,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('works with tokens that can be used once', async () => {
+  it('reads repeatedly without a 403 when its role issues single-use tokens', async () => {
     server.role.uses = 1;
     const session = await open();
     for (let reads = 0; reads < 5; reads++) await read(session);
@@ -525,7 +525,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('obeys Retry-After', async () => {
+  it('waits for Retry-After before it retries a rate-limited renewal', async () => {
     const session = await open();
     const headers = { 'retry-after': '120' };
     server.fault = what =>
@@ -667,7 +667,7 @@ describe('a session after a clock jump', () => {
     await session.close();
   });
 
-  it.each([{}, { ttl: null }, { ttl: -1 }])('keeps expiresAt if the lookup returns %j', async data => {
+  it.each([{}, { ttl: null }, { ttl: -1 }])('keeps expiresAt if lookup-self returns %j', async data => {
     const lookup = scriptedTransport({ body: { data } });
     const transport: Transport = request =>
       (request.path.endsWith('lookup-self') ? lookup : server.transport)(request);
@@ -958,7 +958,7 @@ describe('the result of a login method', () => {
   });
 
   it.each([
-    ['nothing', undefined, 'returned no token'],
+    ['undefined', undefined, 'returned no token'],
     ['an empty object', {}, 'returned no token'],
     ['an empty token', { client_token: '', lease_duration: 60, renewable: true }, 'returned no token'],
     [
@@ -1021,7 +1021,7 @@ describe('the result of a login method', () => {
     await session.close();
   });
 
-  it('may have its lifetime as a bigint', async () => {
+  it('may have a bigint as its lease_duration', async () => {
     const session = await open({}, methodReturning({ client_token: 's.x', lease_duration: 60n }));
     expect(session.expiresAt).toEqual(new Date(clock.nowMs() + 60_000));
     await session.close();

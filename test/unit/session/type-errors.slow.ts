@@ -36,7 +36,7 @@ const errors = errorsOf([
 const errorsAt = (place: string): string[] => errors.filter(error => error.startsWith(place));
 
 it.each(['method', 'client', 'option', 'roleId'])(
-  'the compiler reports one short error for a possibly undefined process.env.X as the %s',
+  'the compiler reports one short error if openSession gets a possibly undefined process.env.X as its %s',
   place => {
     const [error = '', ...others] = errorsAt(`${place}:`);
     expect(others).toEqual([]);

@@ -16,7 +16,7 @@ test.each([
   { recovery_shares: 3, recovery_threshold: 2, recovery_pgp_keys: ['a', 'b', 'c'] },
   { recovery_shares: 0, recovery_threshold: 0 },
   { recovery_shares: 0 },
-])('checkInit accepts %j', request => {
+])('checkInit accepts the sys.init request %j', request => {
   expect(check(request)).not.toThrow();
 });
 
@@ -39,13 +39,13 @@ test.each([
     { recovery_shares: 2, recovery_threshold: 2, recovery_pgp_keys: ['a'] },
     'recovery_pgp_keys: has 1 keys for 2',
   ],
-])('checkInit rejects %j', (request, message) => {
+])('checkInit rejects the sys.init request %j', (request, message) => {
   expect(check(request)).toThrow(InvalidInputError);
   expect(check(request)).toThrow(message);
   expect(check(request)).not.toThrow(/CANARY/);
 });
 
-test('checkInit accepts exactly the share schemes that a server could accept', () => {
+test('checkInit accepts exactly the share counts and thresholds that a server could accept', () => {
   const count = fc.integer({ min: -3, max: 260 });
   fc.assert(
     fc.property(count, count, (secret_shares, secret_threshold) => {

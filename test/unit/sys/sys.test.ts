@@ -67,7 +67,7 @@ describe('sys.health', () => {
     expect(transport.sent).toHaveLength(0);
   });
 
-  test.each([502, 504, 400])('throws for status %i', async status => {
+  test.each([502, 504, 400])('throws for HTTP %i, which is not a health status', async status => {
     await expect(connect({ status, body: { errors: [] } }).vault.sys.health()).rejects.toMatchObject({
       status,
     });
@@ -108,7 +108,7 @@ describe('sys.init', () => {
     expect(transport.sent.map(({ timeoutMs }) => timeoutMs)).toEqual([300_000, 5]);
   });
 
-  test('rejects an invalid scheme without sending it', async () => {
+  test('rejects a secret_threshold above secret_shares, and sends nothing', async () => {
     const { vault, transport } = connect({ body: {} });
     await expect(vault.sys.init({ secret_shares: 1, secret_threshold: 2 })).rejects.toThrow(
       'secret_threshold',
