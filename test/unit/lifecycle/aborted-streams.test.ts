@@ -60,7 +60,7 @@ it('an abort ends findGoodBackup while it reads the raft members from a legacy b
   expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
 });
 
-it('saveSnapshot starts no commit after an abort, however closely that follows its last response', async () => {
+it('saveSnapshot starts no commit after an abort, even one that comes just after the last response', async () => {
   const cluster = clusterWith(bytes, 'leader');
   const abortedAtCommit: boolean[] = [];
   for (let ticks = 0; abortedAtCommit.length === 0 && ticks < 100; ticks++) {

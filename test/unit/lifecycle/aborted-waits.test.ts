@@ -25,7 +25,7 @@ describe('an abort ends the wait', () => {
     expect(code).toBe('ABORTED');
   });
 
-  it('of joinNode for the next challenge of a node with retry_join', async () => {
+  it('of joinNode for a node with retry_join to fetch its next raft join challenge', async () => {
     const { fake, vault, node, join } = clusterWithSpare({ nodes: 1 });
     await node.vault.raft.join({ leader_api_addr: fake.node('node1').url });
     const errors = ['failed to join raft cluster: failed to get raft challenge'];

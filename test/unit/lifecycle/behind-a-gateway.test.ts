@@ -37,7 +37,7 @@ const base = { init: { secret_shares: 1, secret_threshold: 1 }, onKeys() {} };
 const policy = 'path "secret/*" { capabilities = ["read"] }';
 
 it.each([
-  ['the token of a dry run', 'auth/token/lookup-self'],
+  ["the token's own details (lookup-self)", 'auth/token/lookup-self'],
   ['a policy that is not in the plan', 'sys/policies/acl/other'],
   ["the server's configuration", 'sys/config/state'],
 ])('a dry run of bootstrapCluster succeeds if a gateway blocks reading %s', async (_, path) => {

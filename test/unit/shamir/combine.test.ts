@@ -64,9 +64,9 @@ describe('combine', () => {
   });
 
   it.each<[string, unknown[], number | undefined, string, string, number[] | undefined]>([
-    ['no shares', [], undefined, 'SHARES_INVALID', 'shares: 0 given, 2 needed', []],
+    ['an empty list of shares', [], undefined, 'SHARES_INVALID', 'shares: 0 given, 2 needed', []],
     ['one share', [fives[0]], undefined, 'SHARES_INVALID', 'shares: 1 given, 2 needed', []],
-    ['too few', fives.slice(0, 2), 3, 'SHARES_INVALID', 'shares: 2 given, 3 needed', []],
+    ['too few shares', fives.slice(0, 2), 3, 'SHARES_INVALID', 'shares: 2 given, 3 needed', []],
     [
       'a share of one byte',
       [fives[0], Uint8Array.of(9)],
@@ -84,7 +84,7 @@ describe('combine', () => {
       [0],
     ],
     [
-      'unequal lengths',
+      'shares of unequal lengths',
       [fives[0], fives[1], fives[2]!.slice(1)],
       3,
       'SHARES_INVALID',
@@ -108,7 +108,7 @@ describe('combine', () => {
       [0, 2],
     ],
     [
-      'the same x with other bytes',
+      'two different shares with the same x coordinate',
       [fives[0], changed(fives[0]!, 0, 1)],
       undefined,
       'SHARES_INVALID',

@@ -128,7 +128,7 @@ describe('constant time: the count of executed code blocks', { timeout: 240_000 
   const code = moduleCode();
 
   it.each(shapes)(
-    'is the same for zero, full and random secrets ($shares/$threshold, $length bytes)',
+    'is the same for all-zero, all-0xff and random secrets ($threshold of $shares shares, $length bytes)',
     shape => {
       const all = materials(shape.length, (shape.threshold - 1) * shape.length);
       const seen = Object.entries(all).map(([name, material]) => {
@@ -191,7 +191,7 @@ describe('constant time: the sequence of accessed array indices', { timeout: 240
   const code = instrument(moduleCode());
 
   it.each(shapes.slice(0, -1))(
-    'is the same for zero, full and random secrets ($shares/$threshold, $length bytes)',
+    'is the same for all-zero, all-0xff and random secrets ($threshold of $shares shares, $length bytes)',
     shape => {
       const all = materials(shape.length, (shape.threshold - 1) * shape.length);
       const seen = Object.entries(all).map(

@@ -435,7 +435,7 @@ describe('forged shares', () => {
   );
 
   it.each(shapes)(
-    '%i shares, threshold %i: a "unique" verdict blames a genuine share only if forgeries exceed its bound',
+    '%i shares, threshold %i: a "unique" verdict blames a genuine share only if more are forged than its "bound"',
     (count, threshold) => {
       const dice = new Dice(seed + 11);
       for (let size = 1; size <= count - threshold + 1; size++) {

@@ -61,9 +61,13 @@ describe('parseShare', () => {
   });
 
   it.each([
-    ['nothing', '', 'share: is empty'],
+    ['an empty string', '', 'share: is empty'],
     ['white space only', ' \n ', 'share: is empty'],
-    ['an odd digit', 'a'.repeat(65), 'share: has 65 hex digits, an odd number; one is missing or duplicated'],
+    [
+      'an odd number of hex digits',
+      'a'.repeat(65),
+      'share: has 65 hex digits, an odd number; one is missing or duplicated',
+    ],
     [
       'base64 that is also hex',
       'abcd'.repeat(11),
@@ -80,7 +84,11 @@ describe('parseShare', () => {
     ['base64 cut short', 'zzzzzzz', 'share: has 7 characters; base64 comes in groups of 4'],
     ['too much padding', 'zzzzz===', 'share: character 6 of 8 is neither hex nor base64'],
     ['padding in the middle', 'zz==zzzz', 'share: character 3 of 8 is neither hex nor base64'],
-    ['base64 with loose bits', 'zzzzzzz=', 'share: character 7 of 8 cannot be the last one of base64'],
+    [
+      'base64 with nonzero padding bits',
+      'zzzzzzz=',
+      'share: character 7 of 8 cannot be the last one of base64',
+    ],
   ])('rejects %s with a specific message', (_, text, message) => {
     expect(() => parseShare(text)).toThrow(
       expect.objectContaining({ code: 'INVALID_INPUT', name: 'InvalidInputError', message }),

@@ -33,7 +33,7 @@ function outcome(work: () => Uint8Array): Uint8Array | string {
   }
 }
 
-describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + numRuns * 50 }, () => {
+describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240_000 + numRuns * 50 }, () => {
   it('split matches the reference implementation for the same random bytes', () => {
     fc.assert(
       fc.property(secret, scheme, seed, (bytes, shape, start) => {
@@ -82,7 +82,7 @@ describe(`in ${numRuns} runs (seed ${parameters.seed})`, { timeout: 240_000 + nu
     expect([...seen.keys()].sort()).toEqual(['SHARES_INCONSISTENT', 'SHARES_INVALID', 'secret']);
   });
 
-  it('combineRows matches the reference weighted sum at every length, count and weight', () => {
+  it('combineRows matches the reference weighted sum for any row length, row count and weights', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 140 }),

@@ -111,7 +111,7 @@ describe('internal buffers are zeroed', () => {
     ['probable', () => wrong(4)],
     ['undecided', () => wrong(5)],
     ['unique', () => mistyped],
-  ] as const)('after recover and diagnose with the status %s (%#)', (status, given) => {
+  ] as const)('after recover and diagnose with the status "%s" (case %#)', (status, given) => {
     const list = given();
     const recovered = shamir.recover(list, { threshold: 4 });
     const diagnosed = shamir.diagnose(list, { threshold: 4 });
@@ -131,7 +131,7 @@ describe('internal buffers are zeroed', () => {
 });
 
 describe('the secret', () => {
-  it('never appears in any array while diagnose or reissue runs', { timeout: 240_000 }, () => {
+  it('never appears in an internal buffer of diagnose or reissue', { timeout: 240_000 }, () => {
     const small = dice.bytes(16);
     const given = shamir.split(small, { shares: 7, threshold: 3 });
     const damaged = given.map((share, index) =>

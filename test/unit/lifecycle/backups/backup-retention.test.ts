@@ -70,7 +70,7 @@ describe('chooseBackups', () => {
     [{ daily: -1 }, 'keep.daily: must be a whole number, 0 or more'],
     [{ last: 1.5 }, 'keep.last: must be a whole number, 0 or more'],
     [{ dayly: 3 }, 'keep.dayly: is not a retention rule; the rules are last, hourly, daily, weekly, monthly'],
-  ])('rejects the rules %j', (rules, message) => {
+  ])('rejects the invalid retention rules %j', (rules, message) => {
     expect(() => chooseBackups(daily, rules as BackupRetention)).toThrow(message);
   });
 });

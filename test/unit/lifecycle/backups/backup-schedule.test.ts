@@ -248,10 +248,10 @@ describe('backupSchedule', () => {
   });
 
   it.each([
-    ['its own leader', 'node1@10.0.0.1:8201', ['planned']],
+    ['the same cluster', 'node1@10.0.0.1:8201', ['planned']],
     ['a restored clone', 'copy@sandbox:8201', ['started', 'saved', 'planned']],
   ])(
-    'skips the startup backup only if a recent one lists the leader as a raft member: backup of %s',
+    'skips the startup backup only if a recent backup lists the leader as a raft member: backup of %s',
     async (_, member, types) => {
       const [clock, store, cluster] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
       const recent = { ...(await takeBackup(cluster.client({ clock }), store)), members: [member] };
@@ -371,7 +371,7 @@ describe('backupSchedule', () => {
       { store: new MemoryStore(), everyMs: hourMs, lease: { mount: 'kv', path: 'l', ttlMs: 5 } },
       'lease.ttlMs: must be a number of milliseconds, 1000 or more',
     ],
-  ])('throws immediately for an invalid plan: %#', (plan, message) => {
+  ])('throws immediately for an invalid plan (case %#)', (plan, message) => {
     const vault = new ScriptedCluster('leader').client();
     expect(() => backupSchedule(vault, plan as BackupPlan)).toThrow(message);
   });

@@ -83,10 +83,10 @@ it.each<[string, Facts, Facts]>([
 );
 
 it.each<[string, Facts, boolean]>([
-  ['the node is listed', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
-  ['no members are listed', legacy, false],
-  ['a longer address is listed', { members: ['a@110.0.0.1:8201'] }, true],
-])('lacksMember is true only if a manifest has a member list without the node: %s', (_, facts, expected) => {
+  ['false if the node is listed', { members: ['a@10.0.0.1:8201', 'b@10.0.0.2:8201'] }, false],
+  ['false if no members are listed', legacy, false],
+  ['true if only a similar address is listed', { members: ['a@110.0.0.1:8201'] }, true],
+])('lacksMember, which checks a manifest for a raft member, is %s', (_, facts, expected) => {
   expect(backups(facts).map(one => lacksMember(one, 'https://10.0.0.1:8201'))).toEqual([expected]);
 });
 
@@ -111,7 +111,7 @@ it.each<[string, Facts, Facts]>([
 });
 
 it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
-  'chooseBackups keeps an old backup if the only later one has a different %j',
+  'chooseBackups keeps an old backup if the only later one has another cluster ID or prefix: %j',
   later => {
     expect(chooseBackups(backups({}, { ...later, minute: 10 * eightDays }), { last: 1 }).remove).toEqual([]);
   },

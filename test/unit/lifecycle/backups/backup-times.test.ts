@@ -51,6 +51,6 @@ it.each([
   [{ at: ['102:00'] }, 'at[0]: must be a time of the day in UTC'],
   [{ at: ['02:00+01:00'] }, 'at[0]: must be a time of the day in UTC'],
   [{ at: [['02:00']] }, 'at[0]: must be a time of the day in UTC'],
-])('checkTimes rejects %j', (times, message) => {
+])('checkTimes rejects the invalid backup schedule %j', (times, message) => {
   expect(() => checkTimes(times as BackupTimes)).toThrow(message);
 });

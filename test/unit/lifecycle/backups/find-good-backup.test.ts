@@ -187,7 +187,7 @@ it('findGoodBackup names the existing prefixes if the requested one has no backu
 it.each([
   [10, /2011\d+T\d+Z.snap: it has no manifest$/],
   [12, /2013\d+T\d+Z.snap: it has no manifest; and 2 more$/],
-])('findGoodBackup names the newest ten of %i unusable snapshots in its error', async (count, ending) => {
+])('findGoodBackup names at most ten of %i unusable snapshots in its error', async (count, ending) => {
   const store = new MemoryStore();
   for (let at = 1; at <= count; at++) store.files.set(`vault-${2010 + at}0101T000000Z.snap`, archive);
   expect((await failure(findGoodBackup(store))).message).toMatch(ending);

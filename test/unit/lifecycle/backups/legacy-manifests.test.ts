@@ -71,9 +71,9 @@ function failReading(store: MemoryStore, snapshot: string | undefined, error: Er
 }
 
 it.each<[string, Backup[]]>([
-  ['at the upgrade of this package', [old, old, failedOver, failedOver]],
-  ['while an old and a new release take turns', [old, failedOver, old, old, failedOver]],
-  ['after a downgrade of this package', [failedOver, old]],
+  ['that coincides with an SDK upgrade', [old, old, failedOver, failedOver]],
+  ['while an old and a new SDK release take turns', [old, failedOver, old, old, failedOver]],
+  ['that coincides with an SDK downgrade', [failedOver, old]],
 ])("pruneBackups treats backups before and after a failover %s as one cluster's", async (_, backups) => {
   const [store, ...names] = await storeOf(...backups);
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();

@@ -56,7 +56,7 @@ it('a dry run of pruneBackups returns the files that a real run deletes, and bot
 });
 
 it.each([{ dryRun: true }, { planOnly: 'false' }, { prefix: 'Vault' }])(
-  'pruneBackups rejects the options %j',
+  'pruneBackups rejects the invalid options %j and deletes nothing',
   async bad => {
     const [store] = await threeBackups();
     const error = await failure(pruneBackups(store, { last: 1 }, { nowMs, ...(bad as object) }));

@@ -227,7 +227,7 @@ it.each([
   ['inmem', 'UNSUPPORTED_BY_SERVER'],
   ['raft', 'CLUSTER_MISMATCH'],
 ] as const)(
-  'bootstrapCluster rejects two servers with inmem and %s storage before init',
+  'bootstrapCluster rejects an inmem server plus a second server with %s storage before init',
   async (storage, code) => {
     const { vault } = server('inmem');
     const { fake } = server(storage);

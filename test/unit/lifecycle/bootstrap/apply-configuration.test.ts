@@ -15,7 +15,7 @@ describe('the delivery of AppRole credentials by bootstrapCluster', () => {
   const appRoles = { approle: { app: {} } };
 
   it.each(['before', 'after-commit'] as const)(
-    'leaves one valid secret_id if the connection is reset while it is registered (%s)',
+    'leaves one valid secret_id if the connection is reset during its registration (reset phase: %s)',
     async phase => {
       const { fake, run, root } = runningServers();
       fake.faults.on(register).reset(phase).times(1);

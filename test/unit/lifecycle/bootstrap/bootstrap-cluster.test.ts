@@ -46,7 +46,7 @@ const plan = {
 describe.each([
   ['sys/seal-status', 'reaches its nodes'],
   ['autopilot/configuration', 'sets up autopilot'],
-])('a bootstrap whose node hangs on %s while the bootstrap %s', path => {
+])('a bootstrap that gets no response from %s while it %s', path => {
   it('leaves no request pending when it is aborted', async () => {
     const { node, pending } = hangingAt(path);
     const stop = new AbortController();

@@ -21,7 +21,7 @@ describe('bootstrapCluster, when it first contacts the nodes,', () => {
     expect((await run()).nodes).toHaveLength(1);
   });
 
-  it('fails at once with an error that waiting cannot fix', async () => {
+  it('fails at once on a 403, which waiting cannot fix', async () => {
     const { fake, run } = emptyServers();
     fake.faults.on(sealStatus).respond(403);
     expect((await failure(run({}, soon))).code).toBe('PERMISSION_DENIED');

@@ -7,7 +7,7 @@ import { emptyServers, init, runningServers, storeOf } from './servers.ts';
 const { key } = pgpKeys.keys['rsa with an encryption subkey'];
 
 it.each<[string, string, object]>([
-  ['no number of shares', 'init.secret_shares', { init: {} }],
+  ['no secret_shares', 'init.secret_shares', { init: {} }],
   ['nowhere to store the keys', 'onKeys', { onKeys: undefined }],
   ['a path as onKeys', 'onKeys', { onKeys: 'keys.json', keyStore: storeOf(undefined) }],
   [

@@ -129,7 +129,7 @@ describe('initCluster with a PGP key that cannot encrypt', () => {
     { secret_shares: 1, secret_threshold: 1, pgp_keys: [key] },
     { recovery_shares: 1, recovery_threshold: 1, recovery_pgp_keys: [key] },
     { secret_shares: 1, secret_threshold: 1, root_token_pgp_key: key },
-  ])('throws before any request: %#', async request => {
+  ])('throws before any request (case %#)', async request => {
     const fake = createFakeVault({ state: 'uninitialized' });
     const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
     await expect(initCluster(node, request, { onKeys: () => {} })).rejects.toThrow('cannot encrypt');

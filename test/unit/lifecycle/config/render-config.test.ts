@@ -33,7 +33,7 @@ describe('renderServerConfig', () => {
   it.each([
     [{}, 'disable_unauthed_generate_root_endpoints = false'],
     [{ product: 'vault', auditFiles: undefined }, 'enable_unauthenticated_access = ["generate-root"]'],
-  ])('allows root generation without a token only with generateRootWithoutToken: %j', (product, line) => {
+  ])('allows tokenless root generation only with generateRootWithoutToken (config %j)', (product, line) => {
     expect(render(product)).not.toContain(line);
     expect(render({ ...product, generateRootWithoutToken: true })).toContain(line);
     expect(() => render({ ...product, generateRootWithoutToken: 'false' })).toThrow(
@@ -59,7 +59,7 @@ describe('renderServerConfig', () => {
     ['https://a.example:8200/', 'https://a.example:8201', '0.0.0.0:8200'],
     ['https://a.example', 'https://a.example:444', '0.0.0.0:443'],
     ['https://[2001:db8::1]:8200', 'https://[2001:db8::1]:8201', '[::]:8200'],
-  ])('derives the cluster and listener addresses from %s', (address, cluster, listener) => {
+  ])('derives the cluster and listener addresses from the API address %s', (address, cluster, listener) => {
     expect(render(at(address))).toContain(`cluster_addr = "${cluster}"`);
     expect(render(at(address))).toContain(` address = "${listener}"`);
   });
@@ -95,7 +95,7 @@ describe('renderServerConfig', () => {
     ['auditFiles[1]: is listed twice', { auditFiles: ['/a', '/a'] }],
     ['auditFiles: Vault enables audit devices only through its API', { product: 'vault' }],
     ['seal.type: Vault has no static seal', { product: 'vault', seal: local }],
-  ])('rejects an invalid configuration with "%s"', (message, changes) => {
+  ])('rejects an invalid configuration with the message: %s', (message, changes) => {
     expect(() => render(changes)).toThrow(message);
   });
 });

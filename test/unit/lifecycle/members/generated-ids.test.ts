@@ -268,7 +268,7 @@ describe('a node that is mistaken for a raft member because of its host name', (
   it.each([
     ['the same leader', {}],
     ['a new leader', { last_contact: '1s', last_term: 0 }],
-  ])('makes joinNode fail if it runs under another ID, with %s', async (_, fields) => {
+  ])('makes joinNode fail if it runs under another ID than that member, with %s', async (_, fields) => {
     const { pod, vault, shares } = withChangedId(fields);
     const error = await failure(joinNode(pod(2), { member: vault, shares }));
     expect(error.message).toContain(`no heartbeat from ${uuid(2)}`);
@@ -292,7 +292,7 @@ describe('findMember', () => {
     ['10', 'localhost', '10.0.0.1', false],
     ['one', '127.0.0.1', '127.0.0.1', false],
   ])(
-    'given node %s at %s and a member with a generated ID at %s, finds a match: %s',
+    'for the node "%s" at %s and a raft member with a generated ID at %s, matches them: %s',
     (id, host, raftHost, isFound) => {
       expect(findMember(node(id, host), [member(raftHost)]) !== undefined).toBe(isFound);
     },

@@ -60,7 +60,7 @@ describe('joinNode', () => {
     expect(cluster.writes()).toEqual(['join', 'join']);
   });
 
-  it.each(['node1', 'node2'])('does not report a cluster mismatch if %s omits its cluster_id', async id => {
+  it.each(['node1', 'node2'])('joins even if the seal status of %s has no cluster_id', async id => {
     const cluster = clusterWithSpare({ nodes: 1 });
     cluster.edit('sys/seal-status', (status, { origin }) => {
       if (origin === cluster.fake.node(id).url) delete status.cluster_id;

@@ -100,8 +100,12 @@ describe('joinNode, when its join request fails,', () => {
   });
 
   it.each([
-    ['3 s without a CA', 3000, overTls],
-    ['a minute with a CA', 60_000, { ...overTls, tls: { leader_ca_cert: '-----BEGIN CERTIFICATE-----' } }],
+    ['3 s with TLS but no CA certificate', 3000, overTls],
+    [
+      'a minute with a CA certificate',
+      60_000,
+      { ...overTls, tls: { leader_ca_cert: '-----BEGIN CERTIFICATE-----' } },
+    ],
     ['a minute without TLS', 60_000, overHttp],
   ])('survives a network outage of %s', async (_, failingMs, plan) => {
     expect(await withFailingJoin(failingMs).join(plan)).toMatchObject({ node_id: 'node2' });

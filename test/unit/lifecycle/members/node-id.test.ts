@@ -90,8 +90,8 @@ it("bootstrapCluster fails if the first node's ID differs from the ID that was p
 });
 
 it.each([
-  ['the check of a running member', 'node2', /ha-status seal-status$/],
-  ['the check of the challenges', 'node4', /answer$/],
+  ['the check whether a running member has the same ID', 'node2', /ha-status seal-status$/],
+  ["the check of the node's ID against the leader's join challenges", 'node4', /answer$/],
 ])('an abort of joinNode cancels the pending request during %s', async (_, id, at) => {
   const probe = new AbortProbe(at);
   const { vault, newcomer, shares } = withNewcomer('vault-2.0', next => probe.wrap(next));

@@ -69,7 +69,7 @@ describe('planMembership', () => {
     ['demote', 'b', [expect.stringContaining('remove the unhealthy one first')]],
     ['promote', 'x', []],
   ] as const)(
-    'with one dead voter of five, rejects a demotion but allows a promotion: %s %s',
+    'with one dead voter of five, rejects a demotion but allows a promotion: %s node "%s"',
     (kind, id, refusals) => {
       const members = [...three, node('d'), node('e', { healthy: false }), node('x', { voter: false })];
       expect(planMembership(members, { kind, id }).refusals).toEqual(refusals);

@@ -90,8 +90,8 @@ describe('removeNode for a non-voter that autopilot may still promote', () => {
   });
 
   it.each<[string, Scenario]>([
-    ['for a voter', { staleReads: 0, voter: true }],
-    ['without the state of autopilot', { staleReads: 0, noState: true }],
+    ['if the node is already a voter', { staleReads: 0, voter: true }],
+    ['if the autopilot state is unavailable', { staleReads: 0, noState: true }],
   ])('checks the removal only once %s', async (_, scenario) => {
     const { vault, requests } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');

@@ -71,7 +71,7 @@ describe('replaceNode', () => {
   it.each([
     [false, ['node1', 'node2', 'node4']],
     [true, ['node1', 'node2']],
-  ])('lists the new node as a voter in a dry run unless nonVoter is true: %s', async (nonVoter, voters) => {
+  ])('plans the new node as a voter unless nonVoter is set (nonVoter: %s)', async (nonVoter, voters) => {
     const { vault, node, join } = clusterWithSpare();
     const change = { oldId: 'node3', node, join: { ...join, nonVoter } };
     expect(await replaceNode(vault, change, { planOnly: true })).toMatchObject({

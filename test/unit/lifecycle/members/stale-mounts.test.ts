@@ -42,7 +42,7 @@ const restart = expect.stringContaining('restart and unseal node4');
 
 describe('the check of a new node for stale mounts', () => {
   it.each(['mounts', 'auth'])(
-    'advises a restart if sys/%s differs, even if the other list is denied',
+    'advises a restart if sys/%s differs from the leader, even if the other mount table is denied',
     async list => {
       const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
         if (!pathname.endsWith(list)) return denied();
@@ -101,7 +101,7 @@ describe('the check of a new node for stale mounts', () => {
     }
   });
 
-  it.each(['vault-1.21', 'vault-2.0'] as const)('sends no request on %s', async flavor => {
+  it.each(['vault-1.21', 'vault-2.0'] as const)('is skipped on %s', async flavor => {
     const { vault, node, join, lists } = withNewcomer(old, flavor);
     expect(await addNode(vault, node, join)).toEqual({ nextSteps: [] });
     expect(lists).toEqual([]);

@@ -29,7 +29,7 @@ async function backedUp(before?: (vault: VaultClient) => Promise<unknown>) {
 }
 
 it.each([1, 2, 3, 4])(
-  'recoverSecrets completes an earlier run that lost the response to write %i',
+  'recoverSecrets completes an earlier run that lost the response to its write number %i',
   async last => {
     const settings = { delete_version_after: '1h0m0s', custom_metadata: { a: 'b' } };
     const { fake, vault, kv, through, backup } = await backedUp(vault =>

@@ -59,14 +59,14 @@ async function outcomeOf(work: () => unknown): Promise<string> {
 const table = Buffer.from(`{"entries":[${plainOf(/^core\/mounts\//)}]}`);
 const key = () => new Uint8Array(32);
 it.each<[string, Uint8Array, (record: string, bytes: Uint8Array) => unknown]>([
-  ['metadata', plainOf(/metadata\//), parseMetadata],
-  ['settings', plainOf(/^logical.*config$/), parseConfig],
-  ['a mount', plainOf(/^core\/mounts\//), parseMounts],
-  ['a table', table, parseMounts],
-  ['a compressed table', packed(table), parseMounts],
-  ['a blob', editor.records.get('core/hsm/barrier-unseal-keys') as Uint8Array, readBlob],
+  ['KV v2 metadata', plainOf(/metadata\//), parseMetadata],
+  ['KV v2 settings', plainOf(/^logical.*config$/), parseConfig],
+  ['a mount entry', plainOf(/^core\/mounts\//), parseMounts],
+  ['a mount table', table, parseMounts],
+  ['a compressed mount table', packed(table), parseMounts],
+  ['a seal blob', editor.records.get('core/hsm/barrier-unseal-keys') as Uint8Array, readBlob],
   [
-    'data',
+    'secret data',
     Buffer.from('{"a":"hunter2","b":12345678901234567890}'),
     (record, bytes) => parseData(record, `${Buffer.from(bytes)}`, bytes.length % 2 === 0),
   ],

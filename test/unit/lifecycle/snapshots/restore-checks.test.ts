@@ -40,7 +40,7 @@ describe('the check of restoreSnapshot for a keyring that would seal the cluster
     ['a second before the snapshot', 3, -1000, 'may seal every node'],
     ['after the snapshot', 3, 5000, 'uploaded'],
   ])(
-    'compares times for a snapshot at key term 2 and a cluster key installed %s at term %i',
+    'for a snapshot at key term 2 and a cluster key installed %s (term %i, %i ms), gives the verdict "%s"',
     async (_, term, ms, verdict) => {
       const cluster = clusterWith(new Uint8Array(), 'leader');
       const data = { term, install_time: new Date(takenAtMs + ms).toISOString() };
@@ -50,17 +50,33 @@ describe('the check of restoreSnapshot for a keyring that would seal the cluster
   );
 
   it.each([
-    ['the current leader created the key, and another one the snapshot', keyring(2, 'b', 1), seals],
-    ['the key was created after a restore', { ...keyring(2, 'a', 1), ...keyring(2, 'b', 1) }, seals],
-    ['the key was created before a restore', { ...keyring(2, 'a', 1), ...keyring(2, 'b', 2) }, 'uploaded'],
-    ['the current leader created both', keyring(2, 'a', 1), 'uploaded'],
-    ['the key is older than the current leader, who has rotated it', keyring(3, 'b', 2), 'uploaded'],
+    ["rejects a snapshot if another leader created the cluster's key", keyring(2, 'b', 1), seals],
     [
-      'the record of the leader is too short to have a term',
+      "rejects a snapshot if the cluster's key was created after a restore",
+      { ...keyring(2, 'a', 1), ...keyring(2, 'b', 1) },
+      seals,
+    ],
+    [
+      "allows the upload if the cluster's key was created before a restore",
+      { ...keyring(2, 'a', 1), ...keyring(2, 'b', 2) },
+      'uploaded',
+    ],
+    [
+      'allows the upload if the current leader created both the key and the snapshot',
+      keyring(2, 'a', 1),
+      'uploaded',
+    ],
+    [
+      'allows the upload if the key predates the current leader, who has rotated it',
+      keyring(3, 'b', 2),
+      'uploaded',
+    ],
+    [
+      "allows the upload if the leader's storage entry is too short to have a key term",
       { ...keyring(2, 'b', 1), 'core/leader/b': '' },
       'uploaded',
     ],
-  ])('compares the stored keyrings if sys/key-status is unavailable and %s', async (_, running, verdict) => {
+  ])('without sys/key-status, %s', async (_, running, verdict) => {
     const cluster = clusterWith(await smallSnapshot(running), 'leader');
     expect(await verdictOn(cluster, keyring(2, 'a', 1))).toContain(verdict);
   });
@@ -151,12 +167,22 @@ describe('checkKeyChange without the option "force"', () => {
   });
 
   it.each<[string, KeyMark | undefined, KeyMark | undefined, string]>([
-    ['a Shamir cluster accepts a snapshot of unknown keys', undefined, shamir, 'same'],
-    ['a Shamir cluster of unknown generation accepts the snapshot', shamir, unread, 'same'],
-    ['the generations differ by a seal migration', { ...shamir, generation: 'aaaa-bbbb' }, shamir, 'unknown'],
-    ['the keys of the cluster cannot be read', shamir, undefined, 'unknown'],
-    ['a cluster with auto-unseal accepts a snapshot of unknown keys', undefined, transit, 'unknown'],
-  ])('reports which shares are valid if %s', (_, mark, previousMark, valid) => {
+    ['"same" if a Shamir cluster accepts a snapshot of unknown keys', undefined, shamir, 'same'],
+    ['"same" if a Shamir cluster of unknown key generation accepts the snapshot', shamir, unread, 'same'],
+    [
+      '"unknown" if the key generations differ by a seal migration',
+      { ...shamir, generation: 'aaaa-bbbb' },
+      shamir,
+      'unknown',
+    ],
+    ['"unknown" if the keys of the cluster cannot be read', shamir, undefined, 'unknown'],
+    [
+      '"unknown" if a cluster with auto-unseal accepts a snapshot of unknown keys',
+      undefined,
+      transit,
+      'unknown',
+    ],
+  ])('reports the valid shares as %s', (_, mark, previousMark, valid) => {
     expect(checkKeyChange(mark, previousMark, false).valid).toBe(valid);
   });
 });

@@ -36,7 +36,7 @@ describe('a snapshot of OpenBao 2.7.2', () => {
     ['2.7.0', ['version']],
     ['2.10.0', ['version']],
     ['', []],
-  ])('is restored on version "%s"', async (version, differences) => {
+  ])('is restored on a server that reports the version "%s"', async (version, differences) => {
     const report = await restoreSnapshot(running(version).client(), archive);
     expect(report).toMatchObject({ differences, shares: { valid: 'same' }, nextSteps: [] });
   });

@@ -47,7 +47,7 @@ async function restoreSlowly(cluster: ScriptedCluster, snapshot: Uint8Array, opt
 
 describe('restoreSnapshot with a snapshot that has another raft TLS key', () => {
   it.each([[['leader']], [['leader', 'standby', 'standby']]] as const)(
-    'advises restarting every node of a cluster with the nodes %j',
+    'advises restarting every node of a cluster whose nodes have the roles %j',
     async states => {
       const report = await restoreSnapshot(new ScriptedCluster(...states).client(), otherTlsKey);
       expect(report).toMatchObject({ state: 'restart-needed', nextSteps: [restartsAll, checksAll] });
@@ -156,7 +156,7 @@ it.each([
   },
 );
 
-it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, as from the 0.4.0 fake', async () => {
+it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, which the fake of SDK 0.4.0 wrote', async () => {
   const snapshot = await snapshotWith({ 'core/raft/tls': undefined });
   expect((await restoreSnapshot(new ScriptedCluster('leader').client(), snapshot)).state).toBe('applied');
 });

@@ -410,7 +410,7 @@ describe('restoring a snapshot from after a keyring rotation that an earlier res
   });
 
   it.each([
-    ['the snapshot still has the new key under the old one', {}, '1s'],
+    ['the snapshot still has the new key encrypted with the previous key', {}, '1s'],
     ['a KMS unseals the cluster', { seal: { type: 'transit' } }, '3m'],
   ] as const)('needs no force if %s', async (_, options, afterRotation) => {
     const { vault, newer } = await rolledBack({ nodes: 1, ...options }, afterRotation);

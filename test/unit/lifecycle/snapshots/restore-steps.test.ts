@@ -74,7 +74,7 @@ describe('the next steps after a restore in which only one node sealed itself', 
       'was sealed or restarted meanwhile: unseal it, and check',
     ],
     ['another raft TLS key', { replaced: otherTlsKey }, 'was sealed or restarted meanwhile: unseal it'],
-  ])('say how to unseal it after a snapshot with %s', (_, changes, step) => {
+  ])('say how to unseal that node if the snapshot has %s', (_, changes, step) => {
     const [first] = runningClusterSteps(result(['applied', 'applied', 'sealed'], changes), []);
     expect(first).toContain(`node3 ${step}`);
   });
@@ -96,8 +96,8 @@ it('the next steps after a restore do not advise replacing two unreachable nodes
 });
 
 it.each([
-  ['there are unlisted standbys', ['restart the other standbys'], true],
-  ['there are none', [], false],
+  ['standbys that the client has no address for', ['restart the other standbys'], true],
+  ['no standbys', [], false],
 ])(
   'the advice to restart all nodes warns of stale permissions only if there are standbys: %s',
   (_, unlisted, warns) => {

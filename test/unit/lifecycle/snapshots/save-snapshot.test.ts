@@ -75,7 +75,7 @@ describe('saveSnapshot', () => {
   });
 
   it.each(['reset', 'clean'] as const)(
-    'retries on the new leader if the download from the old leader is cut off (%s end)',
+    'retries on the new leader if the download from the old leader is cut off (end of stream: %s)',
     async end => {
       for (const bytes of [0, 1, 9, 511, 4096, archive.length >> 1, archive.length - 1]) {
         const cluster = new ScriptedCluster('leader', 'standby', 'standby');
@@ -496,9 +496,9 @@ describe('aborting saveSnapshot', () => {
 
 describe('saveSnapshot, when no attempt succeeds', () => {
   it.each<[string, string, readonly ('clean' | 'reset')[], boolean]>([
-    ['names an auto-unseal if the server ends every snapshot early', 'transit', ['clean', 'clean'], true],
-    ['names an auto-unseal if every download breaks off', 'awskms', ['reset', 'clean'], true],
-    ['does not name a Shamir seal, which needs no KMS', 'shamir', ['clean', 'clean'], false],
+    ['blames the auto-unseal if the server ends every snapshot early', 'transit', ['clean', 'clean'], true],
+    ['blames the auto-unseal if every download breaks off', 'awskms', ['reset', 'clean'], true],
+    ['does not blame a Shamir seal, which needs no KMS', 'shamir', ['clean', 'clean'], false],
   ])('%s', async (_, sealType, ends, isNamed) => {
     const cluster = new ScriptedCluster('leader');
     const left = [...ends];

@@ -93,7 +93,7 @@ it.each([
   ['vault', '1.21.4+ent', 'fail'],
   ['vault', '2.0.0', 'pass'],
   ['vault', undefined, 'unknown'],
-] as const)('the audit for known defects rates %s %s as %s', (product, version, result) => {
+] as const)('the audit for known defects (VER-1) rates %s %s as "%s"', (product, version, result) => {
   expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
 });
 
@@ -119,7 +119,7 @@ it.each([
   ['path "auth/token/create" { capabilities = ["update"] }', 'pass'],
   ['path "auth/token/create" { capabilities = ["update", "sudo"] }', 'fail'],
   ['path "', 'unknown'],
-])('the audit for admin privileges (POL-1) rates %s as %s, unless in adminPolicies', (value, result) => {
+])('the admin check (POL-1) rates the policy %s as "%s", and exempts adminPolicies', (value, result) => {
   const policies = [{ path: 'sys/policies/acl/ops', value }];
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
   expect(finding(auditCluster(changed), 'POL-1').result).toBe(result);
@@ -137,7 +137,7 @@ it.each([
   ['auth/userpass/users/+', true],
   ['sys/policies/acl/team-*', false],
   ['secret/data/shop/*', false],
-])('auditCluster and lintPolicy agree whether writing to %s escalates privileges: %s', (path, dangerous) => {
+])('auditCluster and lintPolicy agree on writes to %s (privilege escalation: %s)', (path, dangerous) => {
   const value = `path "${path}" { capabilities = ["create", "update", "sudo"] }`;
   const policies = [{ path: 'sys/policies/acl/shop', value }];
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;

@@ -86,7 +86,7 @@ it.each([
   [403, { errors: ['permission denied'] }, 'unknown'],
   [200, { data: {} }, 'unknown'],
 ])(
-  'if a secret ID lookup gets %d %j, auditCluster rates secret ID expiry as %s',
+  'if a secret ID lookup gets status %d with the body %j, auditCluster rates secret ID expiry as "%s"',
   async (status, body, result) => {
     const { cluster, vault } = await withRole();
     cluster.faults.on({ path: /secret-id-accessor/ }).respond(status, body);
@@ -115,7 +115,7 @@ it.each([
   ['use a wildcard', 'path "sys/generate-root*" { capabilities = ["update"] }', 'fail'],
   ['not generate a root token', 'path "auth/token/lookup-self" { capabilities = ["read"] }', 'fail'],
 ])(
-  'auditCluster exempts a break-glass AppRole only if it may just generate root: it may %s',
+  'auditCluster exempts an AppRole as break-glass only if it is limited to root generation: its policy may %s',
   async (_, policy, result) => {
     for (const [name, policyName] of [
       ['emergency', 'emergency-generate-root'],

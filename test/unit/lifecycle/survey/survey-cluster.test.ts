@@ -50,7 +50,7 @@ it.each([
   [60_000, [], 'pass'],
   [1000, ['RATE_LIMITED'], 'unknown'],
 ])(
-  'under a rate limit, surveyCluster with timeoutMs %d lists the error codes %j in "unseen"',
+  'under a rate limit, surveyCluster with timeoutMs %d reports the errors %j for the data it could not read',
   async (timeoutMs, codes, result) => {
     vi.useFakeTimers();
     const { cluster, vault } = onFake(1);
@@ -147,7 +147,7 @@ it.each([
 it.each([
   [true, 'fail'],
   [false, 'pass'],
-])('surveyCluster detects whether an inmem server has sys/raw: %s', async (rawStorage, result) => {
+])('surveyCluster detects sys/raw on an inmem server (enabled: %s)', async (rawStorage, result) => {
   await using fake = createFakeVault({ rootToken: 'root', storage: 'inmem', diagnostics: { rawStorage } });
   const survey = await surveyCluster(
     new VaultClient({ address: fake.url, token: 'root', transport: fake.transport }),

@@ -112,7 +112,7 @@ it.each([
   ['web/secret-id', [], 'pass'],
   ['web/secret-id', ['app'], 'fail'],
 ])(
-  "auditCluster fails a policy that can create an admin's secret ID: role/%s, extra adminPolicies %j",
+  "auditCluster's check for creating an admin's secret ID rates access to role/%s, with extra adminPolicies %j, as '%s'",
   async (path, more, result) => {
     const of = await auditAfter(
       {
@@ -166,7 +166,7 @@ it('the member health audit (RFT-3) ignores an unreachable node of the client th
 it.each([
   [12, 'pass'],
   [48, 'unknown'],
-])('the audit rates a backup and drill dated %i hours after the survey as %s', async (hours, result) => {
+])('auditCluster rates a backup and restore drill dated %i h in the future as %s', async (hours, result) => {
   const survey = await surveyCluster(onFake(1).vault, { timeoutMs: 60_000, lookUpTokens: true });
   const mark = survey.settings.value?.keyMark?.value;
   const at = new Date(Date.parse(survey.at) + hours * 3_600_000).toISOString();
@@ -246,6 +246,6 @@ it.each([
   [{ authMethods: { ci: null } }, 'needs a type'],
   [{ mounts: { '+': 'pki' } }, 'cannot name exactly'],
   [{ namespaces: { '*': {} } }, 'cannot name exactly'],
-])('surveyPolicy rejects %o', (options, message) => {
+])('surveyPolicy rejects the invalid options %o', (options, message) => {
   expect(() => surveyPolicy(options as object)).toThrow(message);
 });

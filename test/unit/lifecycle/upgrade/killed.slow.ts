@@ -31,7 +31,7 @@ it.each<Shape>([
   { product: 'openbao', nodes: 5, seal: 'transit' },
   { product: 'vault', nodes: 1 },
   { product: 'openbao', nodes: 2 },
-])('a killed upgrade of %j is finished by the next run, which restarts no node twice', async shape => {
+])('a killed upgrade of the cluster %j is finished by a rerun that restarts no node twice', async shape => {
   const old = await oldFake(shape);
   const { fake, store, restarted, plan } = old;
   const ids = fake.nodes.map(({ id }) => id);

@@ -9,7 +9,7 @@ import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 const flavor = 'openbao-2.7';
 
 it.each(['openbao', 'vault'] as const)(
-  '%s is upgraded with the leader last, and a second run changes nothing',
+  'upgradeCluster upgrades %s with the leader last, and a second run changes nothing',
   async product => {
     const { upgrade, keys, plan, states } = await oldFake({ product });
     async function* typedOnce() {
@@ -104,7 +104,7 @@ it('upgradeCluster stops no node while another is one raft entry behind', async 
 it.each([
   [undefined, 5000],
   [3000, 3000],
-])('with a pauseMs of %s, upgradeCluster waits %i ms between two nodes', async (pauseMs, expectedMs) => {
+])('with pauseMs %s, upgradeCluster waits at least %i ms between nodes', async (pauseMs, expectedMs) => {
   const { fake, upgrade } = await oldFake();
   const pauses: number[] = [];
   let backMs: number | undefined;
@@ -191,7 +191,7 @@ it('upgradeCluster throws at the end if the plugin of a mount no longer runs on 
 describe('a rolling restart', () => {
   const rolling = { to: undefined, backup: undefined, admin: undefined };
 
-  it.each(['shamir', 'transit'])('restarts each node once, with the seal %s', async seal => {
+  it.each(['shamir', 'transit'])('restarts each node once, with a %s seal', async seal => {
     const { fake, upgrade, states } = await oldFake({ seal });
     const { nodes, nextSteps } = await upgrade({
       ...rolling,
@@ -292,7 +292,7 @@ describe('a rolling restart', () => {
 
   it.each<[string, (old: OldFake) => Transport]>([
     [
-      'the transport gives no evidence',
+      'the transport does not report whether the connection was reused',
       ({ fake }) =>
         request =>
           fake.transport({ ...request, connectionWatch: undefined }),

@@ -85,7 +85,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
   });
 
   it.each(both)(
-    'sends no share to a node that restarts as another edition (only %s is Enterprise)',
+    'sends no share to a node that restarts as another edition (only version %s is Enterprise)',
     async version => {
       const old = await oldFake({ product: 'vault' });
       const vault = enterprise(old, [version]);

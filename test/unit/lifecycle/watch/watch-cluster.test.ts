@@ -64,7 +64,7 @@ function cluster(
 }
 
 describe('watchCluster', () => {
-  it('sends one request per node in each poll, one more in every second poll, and uses constant memory on 1000 nodes', {
+  it('on 1000 nodes, uses constant memory and one request per node and poll, plus a single extra request every second poll', {
     timeout: 240_000,
   }, async () => {
     const clock = instantClock();
@@ -105,7 +105,7 @@ describe('watchCluster', () => {
   it.each([
     ['lost power', false, ['leader-changed', 'node-state', 'no-leader']],
     ['hangs only on audited requests', true, ['leader-changed', 'audit-stalled']],
-  ])('tells an outage from an audit stall if the leader %s', async (_, servesHealth, expected) => {
+  ])('tells an outage from a blocked audit device if the leader %s', async (_, servesHealth, expected) => {
     const clock = instantClock();
     const { transport, addresses } = cluster(3, clock, { requests: 0 });
     const [address = '', ...nodes] = addresses;

@@ -161,14 +161,14 @@ it('rejects single-bit flips throughout an OpenBao archive', { timeout: 120_000 
 
 describe('input that is not a snapshot', () => {
   const cases: readonly (readonly [string, Uint8Array, object])[] = [
-    ['nothing', new Uint8Array(0), { code: 'empty' }],
+    ['an empty file', new Uint8Array(0), { code: 'empty' }],
     ['JSON', Buffer.from('{"errors":[]}'), { code: 'not-gzip', looksLike: 'json' }],
     ['an HTML page', Buffer.from('<!doctype html>'), { code: 'not-gzip', looksLike: 'html' }],
-    ['the bare tar', tarOf(files), { code: 'not-gzip', looksLike: 'tar' }],
+    ['an uncompressed tar', tarOf(files), { code: 'not-gzip', looksLike: 'tar' }],
     ['some text', Buffer.from('hello'), { code: 'not-gzip', looksLike: 'unknown' }],
     ['gzip of text', gzipSync(Buffer.alloc(2000, 'words ')), { code: 'not-tar' }],
     ['gzip of zeros', gzipSync(Buffer.alloc(2000)), { code: 'not-tar' }],
-    ['gzip of nothing', gzipSync(Buffer.alloc(0)), { code: 'truncated', within: 'tar-end' }],
+    ['gzip of an empty file', gzipSync(Buffer.alloc(0)), { code: 'truncated', within: 'tar-end' }],
   ];
   it.each(cases)('is rejected: %s', async (_, bytes, problem) => {
     expect((await problemsOf(bytes))[0]).toMatchObject(problem);
@@ -231,7 +231,7 @@ describe('an archive with invalid tar members', () => {
     },
   );
 
-  it.each(['1', '2', '5', '3'])('is rejected when a member has tar type %s', async type => {
+  it.each(['1', '2', '5', '3'])('is rejected for a member of the non-file tar type %s', async type => {
     const [problem] = await problemsOf(archiveOf([{ ...meta, type }, state, sums, sealed]));
     expect(problem).toMatchObject({ code: 'member-type', member: 'meta.json', type });
   });
@@ -259,7 +259,7 @@ describe('an archive with invalid tar members', () => {
     '-0000000001\u0000',
     'garbage    \u0000',
     '\u0080\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff',
-  ])('is rejected for a size that is not a number (%#)', async size => {
+  ])('is rejected for a size that is not a number (case %#)', async size => {
     const problems = await problemsOf(archiveOf([{ ...meta, size }, state, sums, sealed]));
     expect(problems).toMatchObject([{ code: 'tar-header', detail: 'its size is not a number' }]);
   });
@@ -269,7 +269,7 @@ describe('an archive with invalid tar members', () => {
     ['x', Buffer.from('10 size=x\n'), 'its extended attributes cannot be read'],
     ['x', Buffer.alloc(9000), 'its extended attributes are too long'],
     ['L', Buffer.from('x'), 'it declares a long name, which no snapshot file has'],
-  ])('is rejected for an invalid extended header of tar type %s (%#)', async (type, data, detail) => {
+  ])('is rejected for an invalid extended header of tar type %s (case %#)', async (type, data, detail) => {
     const problems = await problemsOf(archiveOf([{ name: 'attributes', data, type }, ...files]));
     expect(problems).toMatchObject([{ code: 'tar-header', detail }]);
   });
@@ -402,8 +402,8 @@ describe('meta.json', () => {
   });
 
   it.each([
-    ['no JSON', text.slice(0, -3), 'not JSON'],
-    ['a list', '[]\n', 'it is not an object'],
+    ['truncated JSON', text.slice(0, -3), 'not JSON'],
+    ['an array in place of an object', '[]\n', 'it is not an object'],
     [
       'a newer version',
       text.replace('"Version":1', '"Version":2'),
@@ -417,7 +417,7 @@ describe('meta.json', () => {
       'Index is not a whole number',
     ],
     [
-      'no servers',
+      'a Configuration that is not an object',
       text.replace(/"Configuration":\{.*?\]\}/, '"Configuration":7'),
       'Configuration is not an object',
     ],

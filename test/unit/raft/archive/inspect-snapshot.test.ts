@@ -72,7 +72,7 @@ function withState(data: Uint8Array): Uint8Array {
 
 const record = (...bytes: number[]): Uint8Array => Uint8Array.from([bytes.length, ...bytes]);
 
-describe('state.bin', () => {
+describe('state.bin, as read by inspectSnapshot,', () => {
   it('may be empty', async () => {
     const inspection = await inspectSnapshot(withState(new Uint8Array(0)));
     expect(inspection).toMatchObject({ total: { count: 0, bytes: 0 }, prefixes: [], hasKeyring: false });

@@ -169,12 +169,12 @@ describe('verifySnapshot with different sources', () => {
   });
 
   it.each([
-    ['a text', 'snapshot'],
-    ['nothing', undefined],
+    ['a string', 'snapshot'],
+    ['undefined', undefined],
     ['a number', 7],
-    ['a list of texts', ['a']],
-    ['a list of numbers', [1, 2, 3]],
-  ])('rejects %s', async (_, source) => {
+    ['an array of strings', ['a']],
+    ['an array of numbers', [1, 2, 3]],
+  ])('rejects %s as the source', async (_, source) => {
     await expect(verifySnapshot(source as never)).rejects.toSatisfy(error =>
       isVaultError(error, 'INVALID_INPUT'),
     );
