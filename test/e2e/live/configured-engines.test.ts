@@ -32,7 +32,7 @@ describeOnServers('a server with a plugin directory and a low request limit', fl
     await rm(folder, { recursive: true });
   });
 
-  it('registers two versions of a plugin, and deregisters one', async () => {
+  it('lets plugins() register two versions of a plugin, and deregister only one of them', async () => {
     // Registering does not need a plugin that works.
     const program = '#!/bin/sh\nexit 1\n';
     await writeFile(join(folder, 'own'), program, { mode: 0o700 });

@@ -119,7 +119,7 @@ for (const [older, newer] of [
   ['vault-1.21.4', 'vault-2.0.1'],
 ] as const) {
   if (!selectedFlavors().includes(newer) || !serverAvailable(older).ok) continue;
-  describeOnServer(newer, `a new node of ${older}`, ({ product }) => {
+  describeOnServer(newer, `a node of the older version ${older}`, ({ product }) => {
     it(product === 'openbao' ? 'is rejected' : 'joins with a warning', async () => {
       await using cluster = await startCluster({ flavor: newer, nodes: 2 });
       showLogsIfThisTestFails(cluster);

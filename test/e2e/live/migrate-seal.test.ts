@@ -36,9 +36,9 @@ describeOnServers('migrateSeal on a single node', flavor => {
   });
 
   it.each([
-    ['downtime that was not accepted', () => ({ allowDowntime: false }), 'QUORUM_AT_RISK'],
-    ['a seal that the cluster does not have', () => ({ from: 'static' }), 'CLUSTER_MISMATCH'],
-    ['the same type of seal', () => ({ to: 'shamir' }), 'INVALID_INPUT'],
+    ['a plan with allowDowntime: false', () => ({ allowDowntime: false }), 'QUORUM_AT_RISK'],
+    ['a "from" seal that the cluster does not have', () => ({ from: 'static' }), 'CLUSTER_MISMATCH'],
+    ['a migration to the current seal type', () => ({ to: 'shamir' }), 'INVALID_INPUT'],
     ['too few shares', () => ({ shares: shares.slice(3) }), 'INVALID_INPUT'],
     ['the shares of another key', () => ({ shares: shares.map(mistyped) }), 'SHARES_REJECTED'],
   ])('rejects %s before any restart', async (_, changes, code) => {

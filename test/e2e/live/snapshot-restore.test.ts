@@ -43,7 +43,7 @@ async function eventually(what: string, check: () => Promise<boolean>): Promise<
 }
 
 describeOnServers('restoreSnapshot', flavor => {
-  it('works through addresses other than api_addr, from a read-once stream, and with a follower down', {
+  it('restores through addresses other than api_addr, from a read-once stream, and with a follower down', {
     timeout,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'restore' });
@@ -209,7 +209,7 @@ describeOnServers('restoreSnapshot', flavor => {
     });
   });
 
-  it('works with a batch token, although such a token has no cubbyhole', { timeout }, async () => {
+  it('restores with a batch token, although such a token has no cubbyhole', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);

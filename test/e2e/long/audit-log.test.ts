@@ -133,7 +133,7 @@ describeOnServers('the audit log', flavor => {
     expect([...reasons]).toEqual(['not-an-entry']);
   });
 
-  it.runIf(isOpenBao)("gives leastPolicy paths relative to the policy's namespace", async () => {
+  it.runIf(isOpenBao)("lets leastPolicy derive paths relative to the policy's namespace", async () => {
     await using cluster = await startCluster({ flavor: flavor.id, storage: 'inmem', audit: true });
     const { address, auditLogPath } = cluster.first;
     const root = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken });

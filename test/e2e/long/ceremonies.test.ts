@@ -257,7 +257,7 @@ describeOnServers("the manual's interactive key ceremonies", flavor => {
       expect(valid, shown).toBe('new');
     });
 
-    it('reports no set as valid if holders swap their old and new shares', slow, async () => {
+    it('reports neither share set as valid if holders swap their old and new shares', slow, async () => {
       await start({ interruptAt: 4 });
       const swapped = (set: string, holder: string): string =>
         shareOf(set === 'new' ? 'current' : 'new', holder);

@@ -26,7 +26,7 @@ const faults: readonly Fault[] = [
   ['SEAL-2 SEAL-3', 'a single key share', { shares: 1, threshold: 1 }],
   ['SEAL-3', 'a threshold without a spare share', { shares: 2, threshold: 2 }],
   ['AUD-7', 'audit prefixes', also('allow_audit_log_prefixing = true')],
-  ['TLS-1 TLS-2 TLS-4', 'a server without TLS', { tls: false }],
+  ['TLS-1 TLS-2 TLS-4', 'TLS disabled', { tls: false }],
   ['TLS-4', 'an http address in the environment', { env: { VAULT_API_ADDR: 'http://vault.invalid:8200' } }],
   ['TLS-4', 'a wildcard address in the environment', { env: { VAULT_API_ADDR: 'https://[::]:8200' } }],
   ['TLS-2', 'TLS 1.0', { extraListener: 'tls_min_version = "tls10"' }],
@@ -42,13 +42,13 @@ const faults: readonly Fault[] = [
   ],
   [
     'LSN-3',
-    'trust in every proxy',
+    'X-Forwarded-For trusted from any address',
     {
       extraListener:
         'x_forwarded_for_authorized_addrs = "0.0.0.0/0"\nx_forwarded_for_reject_not_present = false',
     },
   ],
-  ['CFG-1', 'raw storage', also('raw_storage_endpoint = true')],
+  ['CFG-1', 'the raw storage endpoint', also('raw_storage_endpoint = true')],
   ['AUT-2 CFG-3', 'leases of a year', also('max_lease_ttl = "8760h"')],
   ['CFG-4', 'a disabled cache', also('disable_cache = true')],
   [
@@ -78,7 +78,7 @@ describeOnServers('auditCluster findings for the server configuration', flavor =
   }, 120_000);
 
   for (const [ids, what, options] of [...faults, ...(flavor.product === 'openbao' ? faultsOfOpenBao : [])]) {
-    it(`only ${ids} fails for ${what}`, async () => {
+    it(`a server with ${what} fails only the checks ${ids}`, async () => {
       await using servers = await startSurveyed(flavor, options);
       expect(worsened(sound, await servers.audit())).toEqual(ids.split(' '));
     });

@@ -11,7 +11,7 @@ describeOnServers('random sequences of 15 cluster procedures', ({ id }) => {
   ] as const;
   for (const [from, seeds] of beginnings) {
     if (from === undefined) continue;
-    describeOnServer(from, 'that begin', first => {
+    describeOnServer(from, 'with clusters that start', first => {
       it.concurrent.for(seeds)(
         "never lose secrets, valid shares or admin access, and match the fake's outcomes (seed %i)",
         { timeout: 1_800_000, retry: 0 },

@@ -114,7 +114,7 @@ describeOnServers('keepUnsealed', flavor => {
   const alone = { restart: false, seal: false };
 
   it.for(['HTTP', 'HTTPS'])(
-    'tells 25 restarts from 10 manual seals in a cluster without a mistake, over %s',
+    'unseals a node after each of 25 restarts, and after none of 10 manual seals, over %s',
     once,
     async scheme => {
       await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, tls: scheme === 'HTTPS' });

@@ -10,7 +10,7 @@ import { describeOnServer } from '../../servers/vitest/index.ts';
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a static role', () => {
-    it("keeps pgPool working through a rotation and a seal, and locks Vault out if it rotates Vault's own database user", async () => {
+    it("keeps pgPool working through a password rotation and a sealed Vault; a role for Vault's own database user locks Vault out", async () => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await server.root.sys.mounts.enable('database', { type: 'database' });

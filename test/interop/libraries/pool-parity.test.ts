@@ -44,7 +44,7 @@ interface Case {
 }
 
 const cases: Record<string, Case> = {
-  'the classes': {
+  'instanceof Pool and Client': {
     run: async pool => [pool instanceof pg.Pool, clientOf(pool) instanceof pg.Client, pool.options.min],
     returns: [true, true, 0],
   },
@@ -225,7 +225,7 @@ const cases: Record<string, Case> = {
     },
     returns: '57014',
   },
-  'Client with a user of its own': {
+  'Client with an explicit user and password': {
     async run(pool) {
       const client = clientOf(pool, {
         ...pool.options,

@@ -3,7 +3,7 @@ import { upgradeCluster } from '../../../src/lifecycle/upgrade/upgrade-cluster.t
 import { clientOfAll, startOldCluster, underLoad, versionsOf } from './upgraded-cluster.ts';
 
 // test/e2e/long covers Vault, auto-unseal, HAProxy, interruptions and rollback.
-it('upgradeCluster rejects OpenBao 2.6 to 2.7 while an LDAP mount exists, and then upgrades under load', {
+it('upgradeCluster rejects OpenBao 2.6 to 2.7 until the LDAP mounts are removed, then upgrades under load', {
   timeout: 300_000,
 }, async () => {
   const { cluster, root, upgrader, login, plan, restarted } = await startOldCluster(

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { transit } from '../../../src/engines/transit/index.ts';
 import { hookedFake } from './hooked-fake.ts';
 
-it('a secrets engine method ignores the wrapTtl option if it returns nothing, and rejects it if it returns data', async () => {
+it('wrapTtl is ignored by a secrets engine method that returns nothing, and rejected by one that returns data', async () => {
   const headers: string[] = [];
   const { root, vault } = hookedFake((request, send) => {
     headers.push(...Object.keys(request.headers));

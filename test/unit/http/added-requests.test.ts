@@ -56,7 +56,7 @@ test("after one of the client's own sys/ lookups has timed out, later calls do n
   expect(new Set(limits)).toEqual(new Set([500, 1000, 2000]));
 });
 
-test('clients derived with withToken and the like share one KV version lookup per mount and namespace', async () => {
+test('clients from withToken, withReads and withNamespace share one KV version lookup per mount and namespace', async () => {
   const { vault, sent } = mocked(
     () => ({ body: { data: { type: 'kv', options: { version: '2' } } } }),
     'team',

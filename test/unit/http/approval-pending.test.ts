@@ -60,9 +60,9 @@ describe('a response that a control group holds for approval', () => {
   });
 
   it.each([
-    ['KV 1', 'secret/app', (vault: VaultClient) => vault.kv1('secret').read('app')],
+    ['a KV v1 read', 'secret/app', (vault: VaultClient) => vault.kv1('secret').read('app')],
     ['a list', 'secret/metadata', (vault: VaultClient) => vault.kv('secret').list()],
-    ['a name that is encoded', 'secret/data/a b', (vault: VaultClient) => vault.kv('secret').read('a b')],
+    ['a URL-encoded name', 'secret/data/a b', (vault: VaultClient) => vault.kv('secret').read('a b')],
     [
       'a namespace in the path',
       'kv/a',
@@ -71,7 +71,7 @@ describe('a response that a control group holds for approval', () => {
     ['a list whose path has a trailing slash', 'kv/a/', vault => vault.kv1('kv').list('a')],
     ['a namespace in a header', 'kv/a', vault => vault.withNamespace('ns1').kv1('kv').read('a')],
     [
-      'a namespace in a header that its path begins with',
+      'a namespace that is both in a header and at the start of the path',
       'ns1/kv/a',
       vault => vault.withNamespace('ns1').kv1('kv').read('a'),
     ],

@@ -118,7 +118,7 @@ describe.each<[string, Step]>([
       vault => vault.read('plugin/a', {}, { repeat: 'unsent' }),
     ],
     ['a write', true, vault => vault.write('kv/a')],
-  ])('whether the error of %s warns that it may have been applied is %s', async (_what, warns, call) => {
+  ])('the error of %s warns that it may have been applied: %s', async (_what, warns, call) => {
     const { error } = await fail(call, step);
     expect(/appl(?:y|ied)/.test(error.message), error.message).toBe(warns);
     expect(error.unsent).toBe(false);
@@ -133,7 +133,7 @@ it('a request path that contains the text of a server error does not change the 
   expect((await fail(vault => vault.read('kv/Vault is sealed'), limited)).error.code).toBe('RATE_LIMITED');
 });
 
-describe('errors and events redact a credential in a path', () => {
+describe('the redaction of paths in errors and events', () => {
   const echo: Step = ({ path }) => ({
     status: 404,
     body: {
@@ -174,7 +174,7 @@ describe('errors and events redact a credential in a path', () => {
       'in an operation',
       vault => api(vault, 'sys').write('leases/renew/{+url_lease_id}', { url_lease_id: 'a/CANARY' }),
     ],
-  ] as [string, (vault: VaultClient) => Promise<unknown>][])('or query (case %#)', async (name, call) => {
+  ] as [string, (vault: VaultClient) => Promise<unknown>][])('hides a secret (%#)', async (name, call) => {
     for (const step of [echo, refused]) expect((await fail(call, step)).logged, name).not.toContain('CANARY');
   });
 
@@ -185,7 +185,7 @@ describe('errors and events redact a credential in a path', () => {
     'secret/data/services.example.com-production-key',
     'transit/verify/orders',
     'sys/leases/revoke-prefix/database/creds/app',
-  ])('but the error message shows the path %s, which has no credential', async path => {
+  ])('leaves the path %s in the error message, as it has no credential', async path => {
     expect((await fail(vault => vault.write(path), denied)).error.message).toContain(`POST /${path}: `);
   });
 });

@@ -340,7 +340,7 @@ describe('when a Vault standby forwards to a frozen leader', () => {
 });
 
 describe('a slow read does not fail over', () => {
-  test.each([one, two])('at %s, which responds to probes', async address => {
+  test.each([one, two])('if its node (%s) responds to probes', async address => {
     const cluster = scriptedCluster();
     cluster.servesAfterMs = 20_000;
     const ended = await outcome(cluster, read(cluster.client({ address })));
@@ -697,7 +697,7 @@ describe('a request that is not idempotent', () => {
   test.each([
     [{ repeat: 'never' }, {}],
     [{}, { retry: { attempts: 1 } }],
-  ] as const)('reaches the new leader with options %j %j', async (options, clientOptions) => {
+  ] as const)('reaches a new leader (call: %j, client: %j)', async (options, clientOptions) => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two, ...clientOptions });
     await write(vault);

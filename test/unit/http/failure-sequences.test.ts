@@ -4,7 +4,7 @@ import { nameOf, playAll, scenarios, violations } from './failure-sequences.ts';
 
 // `test/compat/behaviour/failures.slow.ts` plays three failures in a row.
 it.each(scenarios.filter(({ addresses }) => addresses === 1).map(one => [nameOf(one), one] as const))(
-  'a call reports truthfully whether it was applied, after any one or two failures: %s',
+  'a call reports correctly whether it was applied after one or two failures (rival = another writer): %s',
   async (_, scenario) => {
     const runs = await playAll(VaultClient, scenario, 2);
     expect(runs.length).toBeGreaterThan(14);

@@ -93,7 +93,7 @@ test.each([
   ],
   [new TransportTimeout(50, true), 'TIMEOUT', true, true, 'no connection within 50 ms; nothing was sent'],
 ] as const)(
-  'the transport failure %s is %s, retryable: %s, unsent: %s',
+  'the transport failure "%s" gets the error code %s, retryable: %s, unsent: %s',
   (thrown, code, retryable, unsent, message) => {
     const error = failureFromTransport(thrown, where);
     expect(error).toMatchObject({ name: 'RequestFailedError', code, retryable, unsent });

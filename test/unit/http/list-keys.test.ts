@@ -114,7 +114,7 @@ describe('listPages', () => {
     expect(queries).toEqual([{ after: 'a', limit: 2 }, {}, {}]);
   });
 
-  test('listUnordered returns every name, or throws PERMISSION_DENIED if a limited server ignores "after"', async () => {
+  test('listUnordered returns every name, or throws PERMISSION_DENIED if the server limits the page size and ignores "after"', async () => {
     expect(await listUnordered(server(names).requestPage)).toEqual(names);
     expect(await listUnordered(server(names, 6).requestPage)).toEqual(names);
     for (const most of [5, 2]) {

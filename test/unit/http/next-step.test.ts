@@ -206,7 +206,7 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     ],
   ],
   ['a write with cas', { canVerify: true, hasCas: true }, [['redirect conflict', 'follow !conflict?']]],
-  ["repeat: 'never' with a lookup", { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
+  ["repeat: 'never' with canVerify", { repeat: 'never', canVerify: true }, [['refused', '!refused']]],
   ['a write without backoff', { backsOff: false, nodes: 2 }, [['refused refused', 'fail-over !refused']]],
   [
     'a write with two attempts',
@@ -222,9 +222,12 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     [['busy busy busy', '250 350 !busy']],
   ],
 ])('nextStep for %s', (_, policy, table) => {
-  it.each(table)('responds to the failures "%s" with the retry steps "%s"', (names, steps) => {
-    expect(stepsAfter(names, policy)).toBe(steps);
-  });
+  it.each(table)(
+    'after the failures "%s" returns "%s" (n: wait n ms, !: throw, ?: verify)',
+    (names, steps) => {
+      expect(stepsAfter(names, policy)).toBe(steps);
+    },
+  );
 });
 
 it.each<[string, boolean, string, Partial<RetryPolicy>]>([
@@ -233,7 +236,7 @@ it.each<[string, boolean, string, Partial<RetryPolicy>]>([
   ["a request with repeat: 'never'", false, '', { repeat: 'never' }],
   ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
   ['a read that was abandoned at every node', false, 'abandoned abandoned', {}],
-])('whether a stalled attempt of %s may be abandoned is %s', (_, expected, names, policy) => {
+])('mayAbandonAttempt for %s returns %s', (_, expected, names, policy) => {
   const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
   expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
 });
@@ -260,7 +263,7 @@ describe('findLostResponse, if it cannot look up whether a write was applied,', 
   });
 });
 
-describe('reportedError, which picks the error that a failed call throws,', () => {
+describe('reportedError, which picks the attempt whose error a failed call throws,', () => {
   const { error } = attempts.refused;
   const request = (writes: boolean) => ({ writes, call: { route: 'POST /a' } });
 

@@ -110,7 +110,7 @@ describe('a request', () => {
     [{ namespace: 'team/../other' }, 'namespace: must be a path'],
     [{ authority: fixed('a\r\nX: b') }, 'token: contains a carriage return'],
     [{ authority: fixed('') }, 'token: must be a non-empty string'],
-  ] as [object, string][])('with %j is rejected and not sent (%#)', async (call, message) => {
+  ] as [object, string][])('with the invalid options %j is not sent (%#)', async (call, message) => {
     const { send, sent } = open([ok]);
     await expect(send(call as Partial<Call>)).rejects.toMatchObject({
       code: 'INVALID_INPUT',
@@ -220,7 +220,7 @@ describe('a response', () => {
     ['auth.client_token', 'INVALID_INPUT', 0],
     ['database', 'PROTOCOL', 1],
     ['wrap_info.token', 'PROTOCOL', 1],
-  ])('that must have %s throws %s after %i requests if wrapTtl is set', async (field, code, requests) => {
+  ])('without the required field "%s" throws %s under wrapTtl (%i sent)', async (field, code, requests) => {
     const { send, sent } = open([{ body: {} }]);
     await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
     expect(sent).toHaveLength(requests);

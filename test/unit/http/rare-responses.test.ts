@@ -182,7 +182,7 @@ it('paginate throws if names were deleted between two pages', async () => {
   await expect(list).rejects.toThrow('a pagination_limit may hide names');
 });
 
-it('Consistency remembers the X-Vault-Index of only a bounded number of clusters', () => {
+it('the Consistency class remembers the X-Vault-Index of only a bounded number of clusters', () => {
   const consistency = new Consistency(manualClock());
   const originOf = (n: number): string => `http://node${n}:8200`;
   const indexOf = (n: number) =>

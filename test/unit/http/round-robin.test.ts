@@ -57,7 +57,7 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
     );
   });
 
-  test('makes the next read query the version again after a failure, since a node may have been upgraded', async () => {
+  test('that fails at one node makes the next read query the server version again, since a node may have been upgraded', async () => {
     const { vault, sent, failNext } = roundRobin({ version: '2.6.2' });
     await vault.read('kv/a');
     failNext(failures['is sealed']);
@@ -67,7 +67,7 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
     expect(sent[0]?.path).toBe('/v1/sys/health');
   });
 
-  test('queries the version before a retry if no node has reported it yet', async () => {
+  test('queries the server version before a retry if no node has reported it yet', async () => {
     const responses = [failures['is down'], failures['is down'], failures['is down']];
     const transport = scriptedTransport(
       ({ path }) =>
@@ -114,7 +114,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
   ] as const;
 
   test.each(editions)(
-    'requests forwarding on a retry if only the namespace check has identified %s',
+    'requests forwarding on a retry if the server is known to be %s only from the check for namespace support',
     async (_, health, header) => {
       const { vault, failing, lastHeaders } = clientOf(health, 'raft', { namespace: 'team' });
       await vault.read('kv/a');
@@ -136,7 +136,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
     },
   );
 
-  test("sends PostgreSQL's index on a retry if the storage probe and the first attempt have failed", async () => {
+  test("sends the maximum X-Vault-Index in PostgreSQL's format on a retry if the storage probe and the first attempt have failed", async () => {
     const { vault, failing, lastHeaders } = clientOf({ version: '2.7.2' }, 'postgresql');
     failing.push(false, true, true);
     await vault.withReads('leader').read('kv/a');

@@ -86,14 +86,14 @@ describe('NodeProbes', () => {
   test.each([
     ['a broken connection', new VaultError('NETWORK', 'reset'), {}],
     ['the timeout of a quick probe', timeout, { timeoutMs: quickProbeMs }],
-  ])('still waits for the next sys/leader probe after %s', async (_, error, options) => {
+  ])('does not treat sys/leader as unresponsive after %s', async (_, error, options) => {
     const probes = failingOnce(error);
     await probes.leader(one, options);
     probes.requestSucceeded();
     expect(await probes.leader(one)).toBe(view);
   });
 
-  test('still waits for the next sys/leader probe if one node timed out while another responded', async () => {
+  test('does not treat sys/leader as unresponsive if one node timed out while another responded', async () => {
     const probes = new NodeProbes(async (_, origin) => {
       if (origin === two) return view;
       await new Promise(setImmediate);

@@ -80,7 +80,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   test.each([
     ['no response', false],
     ['another response', true],
-  ])('whether connections are reused after an abort with %s from the server is %s', async (_, isAlive) => {
+  ])('an aborted request, with %s meanwhile, leaves the pool reusable: %s', async (_, isAlive) => {
     const { send, three, arrived } = await connect();
     const before = await three();
     const caller = new AbortController();

@@ -16,7 +16,7 @@ test.each([
 });
 
 test.each([
-  ['a code page', Buffer.from(text, 'latin1'), 'f: is not UTF-8 (perhaps "ANSI"); save it as UTF-8'],
+  ['Latin-1 text', Buffer.from(text, 'latin1'), 'f: is not UTF-8 (perhaps "ANSI"); save it as UTF-8'],
   ['a truncated UTF-8 character', Buffer.from('ü').subarray(0, 1), 'f: is not UTF-8'],
   [
     'a truncated UTF-16 character',

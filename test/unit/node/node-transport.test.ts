@@ -81,7 +81,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       },
     );
 
-    test.each([204, 304])('a %i response has no body and leaves the connection reusable', async status => {
+    test.each([204, 304])('that gets a %i has no response body, and keeps its connection', async status => {
       const { origin, sockets } = await loopback((_request, response) => response.writeHead(status).end());
       const transport = nodeTransport();
       for (let count = 0; count < 3; count++)
@@ -89,7 +89,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(sockets).toHaveLength(1);
     });
 
-    test('a HEAD response has no body, whatever its Content-Length', async () => {
+    test('with the method HEAD gets an empty body, whatever the Content-Length of the response', async () => {
       const { origin, sockets } = await loopback((_request, response) =>
         response.writeHead(200, { 'Content-Length': '500' }).end(),
       );

@@ -46,7 +46,7 @@ test.each([
   ['fd00::5', 'https://[fd00::5]:8200', true],
   ['[fd00::5]:8200', 'https://[fd00::5]:8200', true],
   ['10.0.0.0/99,,x/y', 'https://10.1.2.3', false],
-])('with NO_PROXY=%s, whether %s bypasses the proxy is %s', (entry, address, direct) => {
+])('with NO_PROXY=%s, a request to %s bypasses the proxy: %s', (entry, address, direct) => {
   expect(proxyOf(address, { NO_PROXY: entry }) === undefined).toBe(direct);
 });
 

@@ -201,7 +201,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       [{ notBefore: new Date(0), notAfter: yesterday }, `has expired on ${inSeconds(yesterday)}`],
       [{ notBefore: tomorrow }, `is not valid before ${inSeconds(tomorrow)}`],
     ])(
-      "causes an error that gives its date and does not blame the CA, if it is the server's (%#)",
+      'on the server causes an error that gives the validity date and does not blame the CA (%#)',
       async (dates, words) => {
         const issued = ca.issue(dates);
         const { origin, sockets } = await loopback((_request, response) => response.end(), {

@@ -75,7 +75,7 @@ describe('the KV version lookup', () => {
   });
 
   it.each(['config', 'data/app', '/metadata/app'])(
-    'makes kv1.delete of %s throw on a KV v2 mount, before the delete is sent',
+    'makes kv1.delete("%s") throw on a KV v2 mount, before the delete is sent',
     async path => {
       const { vault, paths } = scripted([v2], [done]);
       const { code } = await failure(vault.kv1('kv').delete(path));
@@ -111,7 +111,7 @@ describe('vault.secrets', () => {
     ['known', v2, false],
     ['only assumed', denied, true],
   ])(
-    'mentions KV v1 in a denial only if it may be the cause: the version is %s',
+    'suggests KV v1 in a 403 error only if the KV version is uncertain (version: %s)',
     async (_, step, mentions) => {
       const { message } = await failure(scripted([step], [denied]).vault.secrets('kv').get('app'));
       expect(message.includes('For KV v1')).toBe(mentions);

@@ -24,7 +24,7 @@ it('a lease that arrives after its set was closed is revoked', async () => {
 });
 
 it.each([true, false])(
-  'a KV write creates one version when the connection breaks (applied: %s)',
+  'a KV write creates one version when the connection breaks (first attempt applied: %s)',
   async applied => {
     let writes = 0;
     const { vault } = openCluster(send => async request => {

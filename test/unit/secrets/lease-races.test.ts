@@ -40,7 +40,7 @@ function leaseSet(step: Step = { status: 204 }, onEvent?: (event: LeaseEvent) =>
 }
 
 describe('a lease that is revoked', () => {
-  it('after its set was closed without revocation also revokes replaced credentials', async () => {
+  it('after LeaseSet.close({ revoke: false }) revokes both its current and its replaced credentials', async () => {
     const { clock, leases, revocations } = leaseSet();
     const lease = await leases.issue(credentials());
     lease.hold();
@@ -77,7 +77,7 @@ describe('a lease that is revoked', () => {
   });
 });
 
-describe('a request that has timed out in the queue of a lease set is not sent, and its retry is', () => {
+describe('a lease set drops a request that timed out in its queue, and sends only the retry', () => {
   /** The only slot is taken until the first event of this type. The backoff after that event is still running. */
   async function blockedUntil(type: LeaseEvent['type']) {
     let unblock = (): void => {};
@@ -95,7 +95,7 @@ describe('a request that has timed out in the queue of a lease set is not sent, 
     };
   }
 
-  it('for a renewal', async () => {
+  it('when it renews a lease', async () => {
     const { clock, leases, sent, timedOut } = await blockedUntil('renewal-failed');
     await leases.issue(credentials(undefined, 600));
     await clock.advance(400_000);
@@ -105,7 +105,7 @@ describe('a request that has timed out in the queue of a lease set is not sent, 
     expect(sent).toHaveLength(1);
   });
 
-  it('for new credentials', async () => {
+  it('when it requests new credentials', async () => {
     const { clock, leases, timedOut } = await blockedUntil('issue-failed');
     const lease = await leases.issue(credentials());
     await clock.advance(30_000);
@@ -125,7 +125,7 @@ async function scriptedSession() {
   return { clock, server, session: await openSession(server.client(), method) };
 }
 
-it('a lease whose token was replaced during a failed request is issued again, although a renewal succeeds', async () => {
+it('a lease is reissued despite a successful renewal if its token was replaced during a failed request for credentials', async () => {
   const { clock, server, session } = await scriptedSession();
   const source = credentials(undefined, 600);
   const onEvent = ({ type }: LeaseEvent): void => void (type === 'renewed' && source.issue.mockReset());
@@ -168,7 +168,7 @@ describe('a lease whose token was replaced, while new credentials are denied,', 
     expect(events.map(({ type }) => type)).toContain('lost');
   });
 
-  it('keeps its backoff after a renewal', async () => {
+  it('does not cut short the backoff between requests for credentials when a renewal succeeds', async () => {
     const { clock, server, events, rotate } = await leasedUser({ ttl: '30s' });
     server.denies = true;
     await rotate();

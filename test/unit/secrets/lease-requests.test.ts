@@ -144,7 +144,7 @@ it.each([
   [400, 'unknown field', 1],
   [500, 'storage: lease not found', 1],
 ])(
-  'ready({ verify }) after lookup error %i "%s" returns credentials no. %i',
+  'ready({ verify }) after the lookup error %i "%s" returns credentials no. %i (1: old, 2: reissued)',
   async (status, text, serial) => {
     const { leases } = scripted({ lookup: [{ status, body: { errors: [text] } }] });
     const lease = await leases.issue(path);

@@ -397,7 +397,7 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('closes once, and every call of close() waits for it', async () => {
+  it('revokes its leases on the first close(), even if a concurrent close() has revoke: false', async () => {
     const set = open();
     await set.issue('database/creds/app');
     let ended = 0;

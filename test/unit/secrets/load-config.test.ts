@@ -186,7 +186,7 @@ it.each([
   ['watch', { watch: 'false' }],
   ['onChange', { onChange: true }],
   ['intervalMs', { intervalMs: Number.NaN }],
-])('loadConfig rejects an invalid %s before it sends anything (%#)', async (where, options) => {
+])('loadConfig rejects an invalid "%s" option before it sends anything (%#)', async (where, options) => {
   const { root, fake } = hookedFake();
   await expect(loadConfig(root, { ...numbered, ...options } as never)).rejects.toMatchObject({ where });
   expect(fake.requests.match({})).toEqual([]);

@@ -122,7 +122,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
     [0, 2],
     [undefined, 'NETWORK'],
   ])(
-    'falls back to the Date header if sys/health is blocked, and throws NETWORK without that header (skew: %s)',
+    'falls back to the Date header if sys/health is blocked, and throws NETWORK without it (header skew: %s)',
     async (aheadMs, result) => {
       const { fake, kv, client } = interrupted('before');
       await kv.write('app', {});
@@ -475,7 +475,7 @@ describe.each([
     expect((await kv.readMetadata('app')).current_version).toBe(2);
   });
 
-  it.each(['red', 'blue'])('is retried if it was not stored, even with unchanged data: %s', async colour => {
+  it.each(['red', 'blue'])('is retried if it was not stored (old value: blue, new: %s)', async colour => {
     const kv = await redirectedOnce({});
     expect(await kv.write('app', { colour })).toMatchObject({ version: 2 });
   });

@@ -57,7 +57,7 @@ describe('a secret cache', () => {
     expect(reads()).toBe(2);
   });
 
-  it('returns data without null from get(), and throws NOT_FOUND for a deleted version', async () => {
+  it('throws from get() for a deleted version, where read() returns data: null', async () => {
     const fake = createFakeVault();
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
     const kv = secretCache(vault).kv('secret');

@@ -128,7 +128,7 @@ it.each<[string, () => never | Response]>([
   ['responds with 500', () => Response.json({ errors: ['not mocked'] }, { status: 500 })],
   ['fails an assertion', () => assert.fail('not mocked')],
   ['throws a TypeError', () => Object(undefined).handler()],
-])('watchSecret reports a deletion at once if a mock %s for the status endpoints', async (_, unmocked) => {
+])('watchSecret reports a deletion at once if a mock %s for sys/leader or health', async (_, unmocked) => {
   const fake = createFakeVault({ rootToken: 'root' });
   const transport = fetchTransport(async (url, init) =>
     /sys\/(leader|health)/.test(String(url)) ? unmocked() : await fake.fetch(url, init),

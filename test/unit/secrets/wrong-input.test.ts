@@ -33,7 +33,7 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
     'signal: must be an AbortSignal',
     vault => watchSecret(vault, 'kv', 'app', () => {}, { signal: new AbortController() as never }),
   ],
-])('a KV or lease function rejects an invalid argument with "%s"', async (message, call) => {
+])('a KV or lease function rejects an invalid argument with the message "%s"', async (message, call) => {
   const { vault } = await kvOnFake('1');
   await expect(call(vault)).rejects.toThrow(message);
 });

@@ -162,7 +162,7 @@ describe('pgPool with a rejected login', () => {
     ['08P01 SASL authentication failed', 'user-1'],
     ['08P01 no such user', 'user-1'],
     ['08P01 no more connections allowed', '08P01'],
-  ])('retries PgBouncer\'s error "%s" only if it is an authentication failure', async (error, result) => {
+  ])('retries only the authentication errors of PgBouncer: "%s"', async (error, result) => {
     const { database, query } = await poolWorld();
     database.rejects = () => (database.logins.length === 0 ? error : undefined);
     expect(await query()).toBe(result);

@@ -52,7 +52,7 @@ describe('backupBucket options', () => {
     ['lock.forMs', { lock: { ...lock, forMs: Date.UTC(2030) } }],
     ['encryption', { encryption: { type: 'aws:kms', kmsKeyId: 'a' } }],
     ['encryption.keyId', { encryption: { type: 'AES256', keyId: 'a' } }],
-  ])('rejects an invalid %s (%#)', (where, bad) => {
+  ])('are rejected with an error that names "%s" if invalid (%#)', (where, bad) => {
     expect(() => backupBucket({ ...newBucket().options, ...(bad as object) })).toThrow(
       expect.objectContaining({ where, message: expect.not.stringContaining('hunter2') }),
     );
@@ -158,7 +158,7 @@ it.each([
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
   ['have s3:ListBucket', errorResponse(403, 'AccessDenied')],
   ['try again later', { status: 502 }],
-])('backupBucket list() throws an error with "%s" instead of returning []', async (words, response) => {
+])('backupBucket list() throws "%s" for a bad response, instead of returning []', async (words, response) => {
   await expect(storeBehind(newBucket().options, async () => responseOf(response)).list()).rejects.toThrow(
     words,
   );

@@ -112,7 +112,7 @@ describe('a share holder who was skipped at the prompt', () => {
   });
 
   it.each([false, true])(
-    "is prompted again if the others' shares are rejected (reusable: %s)",
+    "is prompted again if the others' shares are rejected (through withReusableShares: %s)",
     async isCached => {
       const { vault, keys } = openCluster();
       const entries = keys.with(0, mistyped(keys[0] ?? ''));
@@ -180,7 +180,7 @@ describe('after a well-formed but mistyped share', () => {
   });
 
   it.each(['the same share', 'nothing'])(
-    'the holder is listed as wrong after entering %s next',
+    'rehearseShares lists the holder as wrong if they enter %s at the second prompt',
     async again => {
       const { vault, keys } = openCluster();
       const ask = async ({ holder, problem }: ShareQuestion) => {

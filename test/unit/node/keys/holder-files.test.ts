@@ -222,7 +222,7 @@ it('holderFiles save() is idempotent across runs, and rejects different keys', a
   await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be created');
 });
 
-it('holderFiles saveMark() adds the key generation ID to holders.json and the letters, which carry a set ID before that', async () => {
+it("holderFiles saveMark() adds the key generation ID to holders.json and the holders' letters, which until then identify only the share set", async () => {
   const store = holderFiles(folder, holders, options);
   await store.save(keys);
   const early = { clusterId: 'c1', seal: 'shamir', shares: 3, threshold: 2 };

@@ -124,7 +124,7 @@ it.each([
   ['needs a public key', false],
   ['must return a string or a Secret', () => undefined],
   ['has a tab, a line break', async () => new Secret(`${good}\n`)],
-])('an invalid passphrase option is rejected with "%s"', async (problem, passphrase) => {
+])('an invalid passphrase of a holder throws an error that says "%s"', async (problem, passphrase) => {
   const error = await failure((async () => await storeWith({}, passphrase).prepare())());
   expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(problem) });
   expect(error.message).not.toContain('canary');

@@ -260,7 +260,7 @@ describe('the Azure login', () => {
   it.each([
     ['', { vm_name: 'vm' }],
     ['set', { vmss_name: 'set' }],
-  ])('sends the VM name, or the scale set name if there is one ("%s")', async (vmScaleSetName, name) => {
+  ])('identifies a VM whose scale set name is "%s" by %j', async (vmScaleSetName, name) => {
     const machine = { subscriptionId: 's', resourceGroupName: 'g', name: 'vm', vmScaleSetName };
     const { at, requests } = await cloud({
       '/metadata/identity/oauth2/token': token,

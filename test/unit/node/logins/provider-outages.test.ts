@@ -61,7 +61,7 @@ test.each(transientFailures)(
 );
 
 test.each(transientFailures)(
-  'firstOf tries the next method if %s fails with %s %s',
+  'firstOf tries the next auth method if the cloud service %s fails with %s %s',
   async (name, status, body) => {
     const { vault, methods } = await failingOnce(status, body);
     const token = { client_token: 'next', lease_duration: 0, renewable: false };
