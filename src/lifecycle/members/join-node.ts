@@ -18,6 +18,7 @@ import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
 import { addressAdvice, configurationAdvice, maxExplainedFailures } from './join-failure.ts';
 import { JoinTracker } from './join-tracker.ts';
+import { nonVoterSteps } from './non-voter-steps.ts';
 import { requestChallenge } from './request-challenge.ts';
 
 export interface JoinPlan {
@@ -47,6 +48,10 @@ export interface JoinPlan {
    * Joins as a permanent non-voter. Requires OpenBao 2.2 or later. The node joins in the background, and keeps
    * trying after the call has failed. If it has not become a member, restart it before you call again, because
    * OpenBao crashes if two background joins succeed at once.
+   *
+   * A node that has joined already keeps its role, so one with `retry_join` also needs
+   * `retry_join_as_non_voter = true` in its storage block. If it votes or is to be promoted, a warning or
+   * `nextSteps` says so. The promotion is detected only if the token may read the autopilot state.
    */
   readonly nonVoter?: boolean | undefined;
 }
@@ -74,8 +79,8 @@ export interface JoinOptions {
  *
  * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To check the
  * `node_id`, unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`, and
- * for a generated ID `GET /sys/storage/raft/autopilot/state`. For an older node, unless they are blocked:
- * `GET /sys/health`, `GET /sys/ha-status`. Token: read on the configuration, for `member`. Retried: until
+ * for a generated ID or `nonVoter` `GET /sys/storage/raft/autopilot/state`. For an older node, unless they are
+ * blocked: `GET /sys/health`, `GET /sys/ha-status`. Token: read on the configuration, for `member`. Retried: until
  * `timeoutMs`, but only for about 8 s if the node fails every join request and has another seal than the
  * cluster, or no `leader_ca_cert` for an HTTPS address.
  *
@@ -152,7 +157,9 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
           return undefined;
         problem = `the cluster's configuration does not list ${node.id}`;
         const server = await tracker.find(member, pollSignal);
-        return server && { server, nextSteps };
+        if (server === undefined) return undefined;
+        const roleSteps = plan.nonVoter === true ? await nonVoterSteps(member, server, pollSignal) : [];
+        return { server, nextSteps: [...nextSteps, ...roleSteps] };
       } catch (error) {
         if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);

@@ -142,7 +142,7 @@ async function removeOldMember(
 /** Returns the old member, the ID under which the new node is or will be listed, and whether it votes already. */
 async function expectOldMember(
   leader: VaultClient,
-  { oldId, node }: Replacement,
+  { oldId, node, join }: Replacement & { readonly join: Pick<JoinPlan, 'nonVoter'> },
   { signal }: MembershipOptions,
 ): Promise<{ readonly old: RaftServer; readonly newId: string; readonly isVoter: boolean }> {
   const { servers } = await leader.raft.configuration({ signal });
@@ -154,8 +154,12 @@ async function expectOldMember(
     if (ids.includes(node.id)) await expectMember(node, { signal });
     return { old, newId, isVoter: servers.some(({ node_id, voter }) => node_id === newId && voter) };
   }
+  const wait =
+    join.nonVoter === true
+      ? `Call addNode with nonVoter first, which waits until ${node.id} has caught up`
+      : `Call addNode first, which waits until ${node.id} is a voter`;
   const done = ids.includes(newId)
-    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced. Call addNode first, which waits until ${node.id} is a voter, and then stop the old server if it still runs`
+    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced. ${wait}, and then stop the old server if it still runs`
     : '';
   throw new InvalidInputError('oldId', `there is no member ${oldId}; there are ${ids.join(', ')}${done}`);
 }

@@ -1,0 +1,83 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
+import { demoteNode } from '../../../../src/lifecycle/members/change-member.ts';
+import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
+import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
+import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+
+const advice = expect.stringMatching(/node4 has not joined as a permanent non-voter.*"demoteNode"/);
+
+/** Three members and an empty node4. Each of `states` is the response to one read of the autopilot state. */
+function setup() {
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3 });
+  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const states: Response[] = [];
+  const transport: Transport = request => {
+    const response = request.path.endsWith('autopilot/state') ? states.shift() : undefined;
+    return (response ? fetchTransport(async () => response) : fake.transport)(request);
+  };
+  const options = { transport, clock: movingClock(fake) };
+  const vault = new VaultClient({ ...options, address: fake.node('node1').url, token });
+  const node = { id: 'node4', vault: new VaultClient({ ...options, address: fake.add().url }) };
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const joinAsVoter = () => joinNode(node, { member: vault, shares });
+  return { vault, node, join: { shares, nonVoter: true }, joinAsVoter, states, warn };
+}
+
+it('addNode with nonVoter does not warn if the node joins as a permanent non-voter', async () => {
+  const { vault, node, join, warn } = setup();
+  await addNode(vault, node, join);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it('addNode with nonVoter warns if the node has already joined and awaits its promotion', async () => {
+  const { vault, node, join, joinAsVoter, warn } = setup();
+  expect((await joinAsVoter()).voter).toBe(false);
+  await addNode(vault, node, join);
+  expect(warn.mock.calls).toEqual([[advice]]);
+});
+
+it('addNode with nonVoter warns about a voter until demoteNode has demoted it', async () => {
+  const { vault, node, join, warn } = setup();
+  await addNode(vault, node, { shares: join.shares });
+  await addNode(vault, node, join);
+  await demoteNode(vault, node.id);
+  await addNode(vault, node, join);
+  expect(warn.mock.calls).toEqual([[advice]]);
+});
+
+it('replaceNode with nonVoter advises a demotion in nextSteps if the new node has joined as a voter', async () => {
+  const { vault, node, join, joinAsVoter } = setup();
+  await joinAsVoter();
+  expect((await replaceNode(vault, { oldId: 'node3', node, join })).nextSteps).toContainEqual(advice);
+});
+
+it('joinNode with nonVoter waits for autopilot to list the node before it decides whether to warn', async () => {
+  const { vault, node, join, joinAsVoter, states, warn } = setup();
+  await joinAsVoter();
+  states.push(Response.json({ data: { ...(await vault.raft.autopilot.state()), servers: {} } }));
+  await joinNode(node, { ...join, member: vault });
+  expect(states).toEqual([]);
+  expect(warn.mock.calls).toEqual([[advice]]);
+});
+
+it('joinNode with nonVoter succeeds if the token may not read the autopilot state', async () => {
+  const { vault, node, join, states, warn } = setup();
+  states.push(Response.json({ errors: ['permission denied'] }, { status: 403 }));
+  expect(await joinNode(node, { ...join, member: vault })).toMatchObject({ node_id: 'node4', voter: false });
+  expect(states).toEqual([]);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it('a rerun of a finished replaceNode with nonVoter advises addNode with nonVoter, not a wait for a voter', async () => {
+  const { vault, node, join } = setup();
+  await replaceNode(vault, { oldId: 'node3', node, join });
+  const { message } = await failure(replaceNode(vault, { oldId: 'node3', node, join }));
+  expect(message).toContain('Call addNode with nonVoter first, which waits until node4 has caught up');
+});
