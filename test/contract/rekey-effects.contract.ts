@@ -132,7 +132,7 @@ describe('the effects of a rekey', () => {
   });
 
   it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
-    'the error says to log in again if the token expires while holders enter shares (%s)',
+    'the error says to log in again if the token is revoked while holders enter shares, except on Vault 1.x, which needs none (%s)',
     async moment => {
       const vault = await operator();
       const keyStore = memoryStore();

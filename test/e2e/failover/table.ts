@@ -86,6 +86,6 @@ export function allScenarios(product: Product): Scenario[] {
 }
 
 export function titleOf({ failure, deployments }: Scenario): string {
-  const where = deployments === allDeployments ? 'every deployment' : deployments.join(', ');
+  const where = deployments === allDeployments ? 'and without a load balancer' : deployments.join(', ');
   return `callers survive ${failure} with ${where}`;
 }

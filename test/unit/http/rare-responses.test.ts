@@ -129,9 +129,13 @@ it.each([
 });
 
 it.each([
-  ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', { message: expect.stringContaining('rejected the client certificate') }],
-  ['ERR_SSL_WRONG_VERSION_NUMBER', { unsent: false }],
-])('%s after the TLS handshake yields a certificate hint or unsent: false', async (code, expected) => {
+  [
+    'ERR_SSL_TLSV1_ALERT_UNKNOWN_CA',
+    'is reported as a rejected client certificate',
+    { message: expect.stringContaining('rejected the client certificate') },
+  ],
+  ['ERR_SSL_WRONG_VERSION_NUMBER', 'does not mark the request as unsent', { unsent: false }],
+])('%s after the TLS handshake %s', async (code, _, expected) => {
   const transport = scriptedTransport(Object.assign(networkError(code), { unsent: false }));
   const vault = new VaultClient({ address, transport, clock: manualClock() });
   expect(await failure(vault.send({ route: 'POST /sys/seal' }))).toMatchObject(expected);

@@ -192,7 +192,7 @@ it("rekeyCluster reports the new shares as valid, with a warning in nextSteps, i
   ]);
 });
 
-it('rehearseShares makes one attempt even if timeoutMs has already elapsed', async () => {
+it('rehearseShares still checks the shares if timeoutMs has already elapsed', async () => {
   const { vault, keys } = openCluster();
   expect((await rehearseShares(vault, keys, { timeoutMs: -1 })).proven).toHaveLength(5);
 });

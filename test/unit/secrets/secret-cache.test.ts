@@ -57,7 +57,7 @@ describe('a secret cache', () => {
     expect(reads()).toBe(2);
   });
 
-  it('throws from get() for a deleted version, where read() returns data: null', async () => {
+  it('throws NOT_FOUND from get() for a deleted version, where read() returns data: null', async () => {
     const fake = createFakeVault();
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
     const kv = secretCache(vault).kv('secret');
@@ -66,7 +66,10 @@ describe('a secret cache', () => {
     expect([data.password, from, (await kv.get('app')).from]).toEqual(['first', 'server', 'cache']);
     await kv.delete('app');
     expect((await kv.read('app')).data).toBeNull();
-    await expect(kv.get('app')).rejects.toThrow('version 1 was deleted at');
+    await expect(kv.get('app')).rejects.toMatchObject({
+      code: 'NOT_FOUND',
+      message: expect.stringContaining('version 1 was deleted at'),
+    });
     await vault.kv('secret').undelete('app', [1]);
     expect(await kv.get('app')).toMatchObject({ data: { password: 'first' }, from: 'server' });
   });

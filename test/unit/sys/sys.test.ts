@@ -126,7 +126,7 @@ test.each(['', '  ', undefined, 5, null])(
   },
 );
 
-test('every method that parses a response throws PROTOCOL for a 200 with an unexpected body', async () => {
+test('sys, raft and auth methods throw PROTOCOL for a 200 with an unexpected body', async () => {
   const shapes = [{}, { data: null }, { data: 'x' }, { sealed: null }];
   for (const body of shapes) {
     const { vault } = connect({ body });

@@ -90,7 +90,7 @@ describe('removeNode for a non-voter that autopilot may still promote', () => {
   });
 
   it.each<[string, Scenario]>([
-    ['if the node is already a voter', { staleReads: 0, voter: true }],
+    ['if autopilot has already promoted the node', { staleReads: 0, voter: true }],
     ['if the autopilot state is unavailable', { staleReads: 0, noState: true }],
   ])('checks the removal only once %s', async (_, scenario) => {
     const { vault, requests } = withStaleAutopilot(scenario);

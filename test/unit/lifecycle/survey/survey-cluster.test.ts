@@ -50,7 +50,7 @@ it.each([
   [60_000, [], 'pass'],
   [1000, ['RATE_LIMITED'], 'unknown'],
 ])(
-  'under a rate limit, surveyCluster with timeoutMs %d reports the errors %j for the data it could not read',
+  'under a rate limit, surveyCluster with timeoutMs %d reports %j as the first error code of the data it could not read',
   async (timeoutMs, codes, result) => {
     vi.useFakeTimers();
     const { cluster, vault } = onFake(1);

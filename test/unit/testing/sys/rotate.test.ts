@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { readCoreRecords } from '../../../../src/seal/key-generation/read-key-generation.ts';
 import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
 import { request } from './request.ts';
 
@@ -46,9 +48,19 @@ describe.each(flavors)('the keyring of %s', flavor => {
 });
 
 describe.each(['openbao-2.7', 'openbao-2.6'] as const)('sys/rotate/root on a fake %s', flavor => {
-  it('succeeds without shares, and keeps the existing shares valid', async () => {
-    const vault = createFakeVault({ flavor });
+  it('stores a new root key without any share, and keeps the shares valid', async () => {
+    const vault = createFakeVault({ flavor, storage: 'raft' });
+    const client = new VaultClient({
+      address: vault.url,
+      transport: vault.transport,
+      token: vault.keys.root,
+    });
+    const storedRootKey = async () =>
+      (await readCoreRecords(client, undefined))?.get('core/hsm/barrier-unseal-keys');
+    const before = await storedRootKey();
+    expect(await storedRootKey()).toEqual(before);
     expect((await request(vault.fetch, vault.keys.root, 'POST', 'sys/rotate/root')).status).toBe(204);
+    expect(await storedRootKey()).not.toEqual(before);
     vault.restart();
     const unsealed = await request(vault.fetch, '', 'POST', 'sys/unseal', { key: vault.keys.unseal[0] });
     expect(unsealed.body['sealed']).toBe(false);
