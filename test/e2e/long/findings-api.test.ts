@@ -206,7 +206,7 @@ describeOnServers('auditCluster findings for API settings', flavor => {
     expect(worsened(before, await servers.audit())).toEqual(['TOK-1', 'TOK-2']);
   });
 
-  it("a token with surveyPolicy can survey everything, and a root token's survey adds only the finding TOK-5", async () => {
+  it('a token with surveyPolicy can survey everything, and a survey as root adds only the finding TOK-5', async () => {
     const [mounts, authMethods] = [await root.sys.mounts.list(), await root.sys.auth.list()];
     await root.write('sys/policies/acl/survey', {
       policy: surveyPolicy({ lookUpTokens: true, mounts, authMethods, namespaces: { shop: {} } }),
