@@ -85,15 +85,21 @@ describe('failover from a frozen node', () => {
     ['that has written', { reads: 'own-writes' }],
     ["with reads: 'leader'", { reads: 'leader' }],
     ['with a namespace', { namespace: 'team', reads: 'any' }],
-  ] as const)('a client %s fails over after one failed read, even if probes hang', async (_, options) => {
-    const cluster = scriptedCluster('openbao');
-    const vault = cluster.client({ address: two, ...options });
-    if (options.reads === 'own-writes') await write(vault);
-    cluster.states[two] = 'frozen';
-    await outcome(cluster, read(vault, deadline(cluster, 1500)));
-    await cluster.clock.advance(600);
-    expect(await outcome(cluster, read(vault, deadline(cluster, 1500)))).toEqual({ result: one, afterMs: 0 });
-  });
+  ] as const)(
+    'a client %s fails over after one read has missed its deadline, even if probes hang',
+    async (_, options) => {
+      const cluster = scriptedCluster('openbao');
+      const vault = cluster.client({ address: two, ...options });
+      if (options.reads === 'own-writes') await write(vault);
+      cluster.states[two] = 'frozen';
+      await outcome(cluster, read(vault, deadline(cluster, 1500)));
+      await cluster.clock.advance(600);
+      expect(await outcome(cluster, read(vault, deadline(cluster, 1500)))).toEqual({
+        result: one,
+        afterMs: 0,
+      });
+    },
+  );
 
   test("a client with reads: 'leader' follows a later election, instead of staying at the node that it failed over to", async () => {
     const cluster = scriptedCluster('openbao');
@@ -211,7 +217,7 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, write(vault))).toEqual({ result: three, afterMs: 0 });
   });
 
-  test('when its node goes down, sys.leader() fails over past a node that is known to be frozen', async () => {
+  test('when the current node goes down, sys.leader() fails over without trying a node that is known to be frozen', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     cluster.states[two] = 'frozen';
@@ -282,7 +288,7 @@ describe('when a Vault standby forwards to a frozen leader', () => {
     expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true, retryable: true });
   });
 
-  test("only the first write waits for the frozen leader's probe; the next throws NO_ACTIVE_NODE after 500 ms", async () => {
+  test('once a probe of the leader has timed out, the next write with no retries throws NO_ACTIVE_NODE after only 500 ms', async () => {
     const cluster = frozenLeader();
     cluster.states[three] = 'down';
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
@@ -291,7 +297,7 @@ describe('when a Vault standby forwards to a frozen leader', () => {
     expect(await outcome(cluster, write(vault))).toMatchObject({ result: 'NO_ACTIVE_NODE', afterMs: 500 });
   });
 
-  test("a later write waits for the recovered leader's slow probe, and succeeds there, if all standbys are down", async () => {
+  test("a write succeeds at the leader once it has recovered, even if the leader's probe is slow and all standbys are down", async () => {
     const cluster = frozenLeader();
     const vault = cluster.client({ address: two, retry: { attempts: 1 } });
     await outcome(cluster, write(vault));
@@ -438,7 +444,7 @@ test('a read after a forwarded write goes to the new leader, not to the former o
   expect(cluster.requested()).toEqual([two, three]);
 });
 
-test('an unseal request still goes to the configured address after a probe of that node has failed', async () => {
+test('an unseal request goes to the node in the address option, even if an earlier write found that node sealed', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client({ address: two });
   cluster.states[two] = 'sealed';
@@ -453,7 +459,7 @@ test.each([
   ['a known', (origin: string) => origin],
   ['an unknown', podIp],
 ])(
-  'sys.leader() still goes to the first node after a write was redirected to %s address',
+  'sys.leader() stays at the former leader after that node has redirected a write to %s address',
   async (_, advertised) => {
     const cluster = scriptedCluster();
     cluster.advertised = advertised;
@@ -617,7 +623,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
   });
 
   test.each([{}, { repeat: 'never' } as const])(
-    'does not fail a write with the options %j after a step-down',
+    'does not keep a write without retries from reaching the new leader after a step-down (call options: %j)',
     async options => {
       const cluster = scriptedCluster();
       cluster.advertised = podIp;
@@ -697,14 +703,17 @@ describe('a request that is not idempotent', () => {
   test.each([
     [{ repeat: 'never' }, {}],
     [{}, { retry: { attempts: 1 } }],
-  ] as const)('reaches a new leader (call: %j, client: %j)', async (options, clientOptions) => {
-    const cluster = scriptedCluster();
-    const vault = cluster.client({ address: two, ...clientOptions });
-    await write(vault);
-    cluster.states[one] = 'down';
-    cluster.elect(three);
-    expect((await write(vault, options)).data.node).toBe(three);
-  });
+  ] as const)(
+    'reaches the new leader without a retry after the old one went down (call options: %j, client options: %j)',
+    async (options, clientOptions) => {
+      const cluster = scriptedCluster();
+      const vault = cluster.client({ address: two, ...clientOptions });
+      await write(vault);
+      cluster.states[one] = 'down';
+      cluster.elect(three);
+      expect((await write(vault, options)).data.node).toBe(three);
+    },
+  );
 
   test("is not sent again after a gateway's redirect to its login page", async () => {
     const cluster = scriptedCluster();
@@ -734,7 +743,7 @@ describe('a request that is not idempotent', () => {
     expect(await outcome(cluster, write(vault))).toEqual({ result: two, afterMs: 0 });
   });
 
-  test("causes no probe with reads: 'any'", async () => {
+  test("is sent without a sys/leader probe if the client has reads: 'any'", async () => {
     const cluster = scriptedCluster();
     await write(cluster.client({ address: two, reads: 'any' }));
     expect(cluster.sent).toHaveLength(1);

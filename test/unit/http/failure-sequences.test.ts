@@ -4,7 +4,7 @@ import { nameOf, playAll, scenarios, violations } from './failure-sequences.ts';
 
 // `test/compat/behaviour/failures.slow.ts` plays three failures in a row.
 it.each(scenarios.filter(({ addresses }) => addresses === 1).map(one => [nameOf(one), one] as const))(
-  'a call reports correctly whether it was applied after one or two failures (rival = another writer): %s',
+  'after one or two failed attempts, a call reports correctly whether the server applied it (rival = a concurrent writer): %s',
   async (_, scenario) => {
     const runs = await playAll(VaultClient, scenario, 2);
     expect(runs.length).toBeGreaterThan(14);

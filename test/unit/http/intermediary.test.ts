@@ -80,7 +80,7 @@ describe.each([
   });
 });
 
-describe('a single address that may be a load balancer', () => {
+describe('when the client has a single address, which may be a load balancer', () => {
   const sealed = { status: 503, body: { errors: ['Vault is sealed'] } };
 
   test('a read is retried at that address after "Vault is sealed", or after a redirect to an unlisted node', async () => {
@@ -119,15 +119,18 @@ describe('a single address that may be a load balancer', () => {
 test.each([
   ['<html>', "nothing was restored; raise the proxy's limit"],
   [{ errors: ['http: request body too large'] }, 'nothing was restored; raise max_request_size'],
-])('a 413 with the body %j for a restore says which size limit to raise', async (body, advice) => {
-  const { vault } = open([{ status: 413, body }]);
-  await expect(
-    vault.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: new Uint8Array(1) }),
-  ).rejects.toThrow(advice);
-});
+])(
+  'a snapshot restore that gets a 413 with the body %j says which size limit to raise',
+  async (body, advice) => {
+    const { vault } = open([{ status: 413, body }]);
+    await expect(
+      vault.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: new Uint8Array(1) }),
+    ).rejects.toThrow(advice);
+  },
+);
 
 describe('the headers option of a client', () => {
-  test('applies to internal lookups and derived clients, and call headers override it', async () => {
+  test('applies to health probes and to clients from withNodes or withNamespace, and call headers override it', async () => {
     const { vault, sent } = open([secret], {
       headers: { Authorization: new Secret('Bearer CANARY'), 'x-team': 'a' },
     });

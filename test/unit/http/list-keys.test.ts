@@ -48,7 +48,7 @@ test.each([undefined, {}, { data: null }, { data: {} }, { data: { keys: 'a' } }]
 
 const ignored = (names: string) => [`Endpoint ignored these unrecognized parameters: [${names}]`];
 
-test('listKeys treats missing keys as an empty list if the server warns about paging parameters', async () => {
+test('listKeys treats a response without "keys" as an empty list if the server warns that it ignored "limit"', async () => {
   expect(await list({ data: {}, warnings: ignored('limit') })).toEqual([]);
   await expect(list({ data: {}, warnings: ['something else'] })).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
@@ -114,7 +114,7 @@ describe('listPages', () => {
     expect(queries).toEqual([{ after: 'a', limit: 2 }, {}, {}]);
   });
 
-  test('listUnordered returns every name, or throws PERMISSION_DENIED if the server limits the page size and ignores "after"', async () => {
+  test('in its listUnordered variant returns every name, or throws PERMISSION_DENIED if the server limits the page size and ignores "after"', async () => {
     expect(await listUnordered(server(names).requestPage)).toEqual(names);
     expect(await listUnordered(server(names, 6).requestPage)).toEqual(names);
     for (const most of [5, 2]) {

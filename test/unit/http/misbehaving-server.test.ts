@@ -207,7 +207,7 @@ describe.each<[string, () => Transport]>([
     expect(error.message).toContain('responded with text/html instead of a snapshot');
   });
 
-  test('a share and a token that the server echoes are redacted from the error', async () => {
+  test('an unseal key share and a token that the server echoes are redacted from the error', async () => {
     const { origin } = await loopback((request, response) => {
       void bodyOf(request).then(body => {
         const { key } = JSON.parse(body) as { key: string };

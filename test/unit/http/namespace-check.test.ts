@@ -71,19 +71,22 @@ test.each([
   ["a proxy's rate limit", { status: 429, body: '<html>' }],
   ["a gateway's rate limit", { status: 429, body: { message: 'slow down' } }],
   ["Vault's rate limit", { status: 429, body: { errors: ['rate limit quota exceeded'] } }],
-])('if the namespace check gets %s, a write is held back, but a read is sent', async (_, outage) => {
-  const without = inNamespace(outage, outage, { body: community });
-  await expect(without.kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
-  expect(without.methods()).not.toContain('POST');
+])(
+  'if the check for namespace support gets %s, a write is not sent until a check succeeds, but a read is',
+  async (_, outage) => {
+    const without = inNamespace(outage, outage, { body: community });
+    await expect(without.kv.write('a', {})).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+    expect(without.methods()).not.toContain('POST');
 
-  const openBao = inNamespace(outage, outage, { body: { version: '2.7.2' } }, { status: 204 });
-  await openBao.kv.write('a', {});
-  expect(openBao.methods()).toEqual(['GET', 'GET', 'GET', 'POST']);
+    const openBao = inNamespace(outage, outage, { body: { version: '2.7.2' } }, { status: 204 });
+    await openBao.kv.write('a', {});
+    expect(openBao.methods()).toEqual(['GET', 'GET', 'GET', 'POST']);
 
-  const lasting = open(outage).team.kv1('kv');
-  expect(await lasting.read('a')).toEqual({});
-  await expect(lasting.delete('a')).rejects.toMatchObject({ unsent: true, retryable: true });
-});
+    const lasting = open(outage).team.kv1('kv');
+    expect(await lasting.read('a')).toEqual({});
+    await expect(lasting.delete('a')).rejects.toMatchObject({ unsent: true, retryable: true });
+  },
+);
 
 test('the check for namespace support runs again after a gateway returned 404 for every route', async () => {
   const { kv } = inNamespace({ status: 404 }, { status: 404 }, { body: community });

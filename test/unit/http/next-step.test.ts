@@ -79,9 +79,12 @@ it.each<[Name, Attempt['applied'], Attempt['cause']]>([
   ['reset', 'maybe', 'interrupted'],
   ['internal', 'maybe', 'interrupted'],
   ['conflict', 'no', 'final'],
-])('classifyAttempt maps the failure "%s" to applied: %s, cause: %s', (name, applied, cause) => {
-  expect(attempts[name]).toMatchObject({ applied, cause });
-});
+])(
+  'classifyAttempt classifies an attempt that failed as "%s" (applied by the server: %s, cause: %s)',
+  (name, applied, cause) => {
+    expect(attempts[name]).toMatchObject({ applied, cause });
+  },
+);
 
 it("classifyAttempt returns applied: 'no' if a request was never sent, or was redirected with forwarding disabled", () => {
   expect(classifyAttempt(attempts.reset.error).applied).toBe('no');
@@ -221,9 +224,9 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
     { retry: { ...retry, forMs: 600 } },
     [['busy busy busy', '250 350 !busy']],
   ],
-])('nextStep for %s', (_, policy, table) => {
+])('nextStep, which decides whether and how to retry, for %s', (_, policy, table) => {
   it.each(table)(
-    'after the failures "%s" returns "%s" (n: wait n ms, !: throw, ?: verify)',
+    'maps the failed attempts "%s" to the steps "%s" (n: wait n ms, !x: throw x, ?: look up whether the write was applied)',
     (names, steps) => {
       expect(stepsAfter(names, policy)).toBe(steps);
     },
@@ -236,10 +239,13 @@ it.each<[string, boolean, string, Partial<RetryPolicy>]>([
   ["a request with repeat: 'never'", false, '', { repeat: 'never' }],
   ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
   ['a read that was abandoned at every node', false, 'abandoned abandoned', {}],
-])('mayAbandonAttempt for %s returns %s', (_, expected, names, policy) => {
-  const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
-  expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
-});
+])(
+  'mayAbandonAttempt, which allows failover from a stalled attempt, for %s returns %s',
+  (_, expected, names, policy) => {
+    const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
+    expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
+  },
+);
 
 describe('findLostResponse, if it cannot look up whether a write was applied,', () => {
   const aborted = attempts.aborted.error;
@@ -254,13 +260,16 @@ describe('findLostResponse, if it cannot look up whether a write was applied,', 
     ['reset redirect conflict', 'throw', aborted, 'redirect'],
     ['gateway reset refused conflict', 'throw', attempts.internal.error, 'reset'],
     ['reset denied', 'throw', attempts.internal.error, 'denied'],
-  ])('retries or throws after the failures %s, at step %s (%#)', async (names, step, error, expected) => {
-    const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(error) };
-    const history = named(names).map(attempt => ({ ...attempt, step, atMs: 0 }));
-    expect(await findLostResponse(call as Call, history).then(found => found ?? 'retry', nameOf)).toBe(
-      expected,
-    );
-  });
+  ])(
+    'either allows a retry or picks the error to throw after the failed attempts "%s" (planned step: %s, case %#)',
+    async (names, step, error, expected) => {
+      const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(error) };
+      const history = named(names).map(attempt => ({ ...attempt, step, atMs: 0 }));
+      expect(await findLostResponse(call as Call, history).then(found => found ?? 'retry', nameOf)).toBe(
+        expected,
+      );
+    },
+  );
 });
 
 describe('reportedError, which picks the attempt whose error a failed call throws,', () => {
@@ -275,10 +284,13 @@ describe('reportedError, which picks the attempt whose error a failed call throw
     expect(nameOf(reportedError(error, named('gateway reset refused'), request(true)))).toBe('reset');
   });
 
-  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])('returns %s, not a cas conflict', name => {
-    const reported = reportedError(attempts.conflict.error, named(`${name} conflict`), request(true));
-    expect([nameOf(reported), reported.unsent]).toEqual([name, false]);
-  });
+  it.each(['redirect', 'unknownAddress', 'lostLeader', 'reset'])(
+    'prefers a possibly applied "%s" attempt to a later cas conflict',
+    name => {
+      const reported = reportedError(attempts.conflict.error, named(`${name} conflict`), request(true));
+      expect([nameOf(reported), reported.unsent]).toEqual([name, false]);
+    },
+  );
 
   it('returns a cas conflict if no earlier attempt can have been applied', () => {
     const history = named('ownRedirect notActive election conflict');

@@ -27,7 +27,7 @@ it('paginate joins the pages of a sorted list, with their key_info', async () =>
   );
 });
 
-it('paginate returns all keys or throws, even if the server lists a stored key such as a-b as a:b', async () => {
+it('paginate returns all keys or throws, even if the server pages by stored names (a-b) but lists them in another form (a:b)', async () => {
   const show = (name: string): string => name.replace('-', ':');
   const statuses = new Set<string>();
   await fc.assert(

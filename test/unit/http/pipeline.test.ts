@@ -220,11 +220,14 @@ describe('a response', () => {
     ['auth.client_token', 'INVALID_INPUT', 0],
     ['database', 'PROTOCOL', 1],
     ['wrap_info.token', 'PROTOCOL', 1],
-  ])('without the required field "%s" throws %s under wrapTtl (%i sent)', async (field, code, requests) => {
-    const { send, sent } = open([{ body: {} }]);
-    await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
-    expect(sent).toHaveLength(requests);
-  });
+  ])(
+    'that must be wrapped (wrapTtl) and have the field "%s" fails with %s (requests sent: %i)',
+    async (field, code, requests) => {
+      const { send, sent } = open([{ body: {} }]);
+      await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
+      expect(sent).toHaveLength(requests);
+    },
+  );
 });
 
 describe('a redirect', () => {
@@ -368,7 +371,7 @@ describe('retries', () => {
     expect(sent).toHaveLength(times);
   });
 
-  test('after a connection reset happen for GET and LIST, but not for POST, PUT or DELETE, unless "repeat" is set', async () => {
+  test('follow a connection reset for GET and LIST, but not for POST, PUT or DELETE, unless "repeat" is set', async () => {
     for (const [route, times] of [
       ['GET /x', 4],
       ['LIST /x', 4],
@@ -604,7 +607,7 @@ describe('the TokenAuthority of a client', () => {
     expect(sent).toHaveLength(5);
   });
 
-  test('gets a settled() call after every attempt, whatever its outcome', async () => {
+  test('has its settled() hook called with the token of every finished attempt, whatever the outcome', async () => {
     const settled: string[] = [];
     const authority = { ...renewing(true), settled: (token: string) => settled.push(token) };
     await open([denied, reset, ok]).send({ authority });

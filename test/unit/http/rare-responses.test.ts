@@ -20,7 +20,7 @@ it.each([
   [503, 'namespace is sealed', 'NAMESPACE_SEALED', 'unseal this namespace'],
   [400, 'Upgrading from non-versioned to versioned data', 'INVALID_REQUEST', 'needs a moment'],
   [472, 'secondary', 'NO_ACTIVE_NODE', 'does not serve requests'],
-])('the error for %i "%s" has a hint', async (status, message, code, advice) => {
+])('the error for %i "%s" adds a troubleshooting hint', async (status, message, code, advice) => {
   const transport = scriptedTransport({ status, body: { errors: [message] } });
   const error = await failure(
     new VaultClient({ address, transport, clock: manualClock() }).send({ route: 'GET /sys/mounts' }),
@@ -44,7 +44,7 @@ it.each([
 describe('a list under a pagination limit', () => {
   it.each([
     ['the next page', (query: object) => 'after' in query],
-    ['the probe for the limit', (query: object) => 'limit' in query],
+    ['the request that discovers the page size limit', (query: object) => 'limit' in query],
   ])('throws instead of returning a partial list when %s fails', async (_, fails) => {
     const list = paginate(async query => {
       if (query.limit === -1 || query.limit === 3) throw new VaultError('PERMISSION_DENIED', 'denied');
@@ -55,7 +55,7 @@ describe('a list under a pagination limit', () => {
   });
 });
 
-it('after a sys/leader probe times out, NodeProbes reports "unanswered" at once until a background probe succeeds', async () => {
+it('after a sys/leader probe times out, NodeProbes.leader() returns "unanswered" immediately, until a background probe succeeds', async () => {
   const view = { is_self: true };
   const queryNode = vi
     .fn<QueryNode>()
@@ -154,7 +154,7 @@ it('NodeProbes returns "unanswered" instead of throwing if a probe throws', asyn
   expect(await probes.leader(address)).toBe('unanswered');
 });
 
-it("an error thrown by a custom transport's response is rethrown without a retry", async () => {
+it("an error thrown by header() of a custom transport's response is rethrown without a retry", async () => {
   const transport = scriptedTransport({ status: 307 });
   const bug = new RangeError('a bug');
   const odd: Transport = async request => ({

@@ -99,7 +99,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     ]);
   });
 
-  test("a late response with reads: 'leader' does not lower the index of a newer write", async () => {
+  test("a late response to a reads: 'leader' read does not replace the higher index of a newer write", async () => {
     let respond = (_: ScriptedResponse): void => {};
     const late = new Promise<ScriptedResponse>(resolve => (respond = resolve));
     let value = 7;
@@ -302,7 +302,7 @@ describe('read-your-writes with a server that returns no X-Vault-Index', () => {
     ]);
   });
 
-  test('the active node is looked up again after a write through another node', async () => {
+  test('the active node is looked up again after a withNode write to another node', async () => {
     const state = { active: two as string };
     const { vault, sent } = open(older(state));
     await vault.kv1('kv').write('a', {});

@@ -44,7 +44,7 @@ test('redact keeps non-secret fields and very short values', () => {
   ]);
 });
 
-test('redact does not scan a binary value', () => {
+test('redact does not search a Uint8Array in the request body for secrets', () => {
   // A scan would visit every byte, and would then find this property too.
   const data = Object.assign(new Uint8Array(8), { note: 'canary' });
   expect(redact(['canary'], {}, { data })).toEqual(['canary']);

@@ -18,7 +18,7 @@ describe.each<[string, Transport]>([
     return await (await transport({ ...get, ...request })).text();
   }
 
-  describe.each([[false], [undefined]])('with streams: %s', streams => {
+  describe.each([[false], [undefined]])('for a response that is read as text (streams: %s)', streams => {
     test('a body that exceeds maxTextBytes fails the request and closes its connection', async () => {
       const closed: Promise<unknown>[] = [];
       const { origin } = await loopback((request, response) => {

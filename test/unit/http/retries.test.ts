@@ -63,7 +63,7 @@ describe('the default retry policy', () => {
     expect(known.clock.monotonicMs()).toBe(30_000);
   });
 
-  test('retries three times at a node selected with withNode', async () => {
+  test('retries only three times, without waiting for an election, at a node selected with withNode', async () => {
     const { vault, clock } = open([noLeader]);
     await expect(read(vault.withNode(one))).rejects.toMatchObject({ attempts: 4 });
     expect(clock.monotonicMs()).toBeLessThan(2000);

@@ -41,7 +41,7 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
   describe.each([
     ['OpenBao 2.6', { version: '2.6.2' }, 'X-Vault-Index'],
     ['Vault Enterprise', { version: '2.0.1+ent', performance_standby: false }, 'X-Vault-Forward'],
-  ])('of %s', (_, health, header) => {
+  ])('in front of %s', (_, health, header) => {
     test.each(Object.entries(failures))(
       'is retried on the next node, and still requests forwarding, if one of three nodes %s',
       async (_, failure) => {
@@ -114,7 +114,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
   ] as const;
 
   test.each(editions)(
-    'requests forwarding on a retry if the server is known to be %s only from the check for namespace support',
+    'still requests forwarding to the leader on a retry if an earlier check for namespace support identified the server as %s',
     async (_, health, header) => {
       const { vault, failing, lastHeaders } = clientOf(health, 'raft', { namespace: 'team' });
       await vault.read('kv/a');
@@ -127,7 +127,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
   );
 
   test.each(editions)(
-    'requests forwarding from %s if only the first health probe reaches a failed node',
+    'still asks %s to forward it to the leader if only the first health probe fails',
     async (_, health, header) => {
       const { vault, failing, lastHeaders } = clientOf(health, 'raft');
       failing.push(true);
@@ -136,7 +136,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
     },
   );
 
-  test("sends the maximum X-Vault-Index in PostgreSQL's format on a retry if the storage probe and the first attempt have failed", async () => {
+  test("forces forwarding with PostgreSQL's maximum X-Vault-Index on a retry, after the storage type lookup and the first attempt have failed", async () => {
     const { vault, failing, lastHeaders } = clientOf({ version: '2.7.2' }, 'postgresql');
     failing.push(false, true, true);
     await vault.withReads('leader').read('kv/a');

@@ -40,7 +40,7 @@ describe('the target of a redirect', () => {
   });
 });
 
-describe('a write to a namespace', () => {
+describe('a write to a namespace, which needs a sys/health check for namespace support,', () => {
   const community = { body: { version: '1.21.0', performance_standby: false } };
   const blocked = { status: 403, body: '<html>' };
   const reset = networkError('ECONNRESET');
@@ -77,7 +77,7 @@ describe('a write to a namespace', () => {
   });
 });
 
-describe('NodeProbes', () => {
+describe('NodeProbes, which stops waiting for sys/leader probes that hang,', () => {
   const view = { ha_enabled: true, is_self: true };
   const timeout = new VaultError('TIMEOUT', 'no response');
   const failingOnce = (error: Error) =>
@@ -86,14 +86,14 @@ describe('NodeProbes', () => {
   test.each([
     ['a broken connection', new VaultError('NETWORK', 'reset'), {}],
     ['the timeout of a quick probe', timeout, { timeoutMs: quickProbeMs }],
-  ])('does not treat sys/leader as unresponsive after %s', async (_, error, options) => {
+  ])('still waits for the next sys/leader probe after %s', async (_, error, options) => {
     const probes = failingOnce(error);
     await probes.leader(one, options);
     probes.requestSucceeded();
     expect(await probes.leader(one)).toBe(view);
   });
 
-  test('does not treat sys/leader as unresponsive if one node timed out while another responded', async () => {
+  test('still waits for the next sys/leader probe if one node timed out while another responded', async () => {
     const probes = new NodeProbes(async (_, origin) => {
       if (origin === two) return view;
       await new Promise(setImmediate);

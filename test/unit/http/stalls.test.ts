@@ -53,7 +53,7 @@ test.each(transports)(
   },
 );
 
-test("over the fake's transport, a read fails over from a paused standby before its timeout", async () => {
+test('in a fake cluster, a read fails over from a paused standby before its timeout', async () => {
   const fake = createFakeCluster({ seed: 7 });
   const { rootToken: token } = fake.initAndUnseal();
   const [active, paused] = [fake.node('node1').url, fake.node('node2').url];

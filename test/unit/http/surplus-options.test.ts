@@ -14,10 +14,13 @@ it.each<[string, object, unknown[]]>([
   ['read', vault.kv('secret'), ['app', {}]],
   ['read', vault.kv1('cubbyhole'), ['app', {}]],
   ['get', vault.secrets('secret'), ['app', {}]],
-])('%s() rejects wrapTtl in an extra argument, but not unknown keys (%#)', async (name, owner, given) => {
-  await vault.kv('secret').write('app', { a: 1 });
-  await vault.kv1('cubbyhole').write('app', { a: 1 });
-  const call = async (surplus: object) => Reflect.get(owner, name).call(owner, ...given, surplus);
-  await expect(call({ wrapTtl: '1m' })).rejects.toMatchObject({ where: 'last argument.wrapTtl' });
-  await expect(call({ colour: 'blue' })).resolves.toBeDefined();
-});
+])(
+  '%s() rejects a surplus last argument with wrapTtl, but ignores one with unknown keys (case %#)',
+  async (name, owner, given) => {
+    await vault.kv('secret').write('app', { a: 1 });
+    await vault.kv1('cubbyhole').write('app', { a: 1 });
+    const call = async (surplus: object) => Reflect.get(owner, name).call(owner, ...given, surplus);
+    await expect(call({ wrapTtl: '1m' })).rejects.toMatchObject({ where: 'last argument.wrapTtl' });
+    await expect(call({ colour: 'blue' })).resolves.toBeDefined();
+  },
+);

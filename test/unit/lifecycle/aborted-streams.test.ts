@@ -34,7 +34,7 @@ it('an abort of restoreSnapshot closes a source that hangs', async () => {
   expect([code, close.mock.calls.length]).toEqual(['ABORTED', 1]);
 });
 
-it('an abort ends findGoodBackup while it reads the raft members from a legacy backup that hangs', async () => {
+it('an abort ends findGoodBackup while it hangs reading a snapshot for the raft members that the manifest lacks', async () => {
   const store = new MemoryStore();
   const [older] = [0, 1].map(day => {
     const atMs = takenAtMs + day * 86_400_000;
@@ -60,7 +60,7 @@ it('an abort ends findGoodBackup while it reads the raft members from a legacy b
   expect((await failure(findGoodBackup(store, { signal }))).code).toBe('ABORTED');
 });
 
-it('saveSnapshot starts no commit after an abort, even one that comes just after the last response', async () => {
+it('saveSnapshot does not commit the file to the store after an abort, even if the abort comes just after the last response', async () => {
   const cluster = clusterWith(bytes, 'leader');
   const abortedAtCommit: boolean[] = [];
   for (let ticks = 0; abortedAtCommit.length === 0 && ticks < 100; ticks++) {

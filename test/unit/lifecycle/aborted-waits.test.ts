@@ -16,7 +16,7 @@ import { clusterWith, skippingClock, smallSnapshot } from './snapshots/small-sna
 const anySleep = (): boolean => true;
 
 describe('an abort ends the wait', () => {
-  it('of joinNode for a heartbeat of the member that has the same ID', async () => {
+  it('of joinNode to see whether an existing member with the same node ID is still alive', async () => {
     const { fake, vault, node, join } = clusterWithSpare({ nodes: 2 });
     fake.clock.advance('10s');
     const code = await abortDuringSleep(vault.clock, anySleep, signal =>

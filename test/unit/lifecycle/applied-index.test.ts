@@ -34,7 +34,7 @@ describe('a leader whose applied index is behind its committed index', () => {
     expect(report.nodes.map(({ state }) => state)).toEqual(['active', 'standby', 'standby']);
   });
 
-  it('is not reported by untilReplicated as having missed a rekey', async () => {
+  it('is not reported as lagging by untilReplicated, which waits for all nodes to apply a rekey', async () => {
     const { vault } = await afterSuchWrite();
     expect(await untilReplicated(vault)).toEqual({ missed: [], isComplete: true });
   });

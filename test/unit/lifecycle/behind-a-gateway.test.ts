@@ -70,7 +70,7 @@ it('bootstrapCluster writes a policy that a gateway blocks it from reading, but 
   expect((await root.sys.policies.read('app')).policy).toBe(policy);
 });
 
-it('moveFolder reports that an empty folder had nothing to move, even if a gateway blocks the reads that look for a cause', async () => {
+it('moveFolder reports that an empty folder had nothing to move, even if a gateway blocks the reads that diagnose why it is empty', async () => {
   const { vault, blocked } = await behindGateway(({ path }) => /\/data\/old$|\/metadata\/new/.test(path));
   const report = await moveFolder(vault, {
     from: { mount: 'secret', path: 'old' },
@@ -80,7 +80,7 @@ it('moveFolder reports that an empty folder had nothing to move, even if a gatew
   expect(new Set(blocked.map(path => path.split('/')[3]))).toEqual(new Set(['data', 'metadata']));
 });
 
-it("recoverSecrets succeeds if a gateway blocks reading the engine's settings", async () => {
+it("recoverSecrets succeeds if a gateway blocks reading the KV engine's config endpoint", async () => {
   const { root, vault, keys, blocked } = await behindGateway(reads('secret/config'));
   await root.kv('secret').write('app', { colour: 'blue' });
   const backup = await openSnapshot(await snapshotOf(root), { shares: keys.keys });

@@ -10,7 +10,7 @@ const check = (mount: string, step: Step) =>
     {},
   );
 
-it('isUpgraded throws UNSUPPORTED_BY_SERVER for an engine that is not KV v2', async () => {
+it('isUpgraded, the readiness check of a new KV v2 engine, throws UNSUPPORTED_BY_SERVER for another engine', async () => {
   await expect(check('old', { body: { data: {} } })).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
 });
 

@@ -62,11 +62,11 @@ class Runner {
   }
 }
 
-describe('acquiring the backup lease', () => {
+describe('acquiring the backup lease, a lock in KV that lets one of several runners back up,', () => {
   it.each([
     ['another runner has released it', { ...ofAnother, state: 'free' }, 8],
     ['its secret was deleted', null, 1],
-    ['its secret has no valid fence', { ...ofAnother, fence: '7' }, 1],
+    ['its secret has no valid fencing token', { ...ofAnother, fence: '7' }, 1],
     ['its secret has no TTL', { ...ofAnother, ttlMs: undefined }, 1],
   ])('succeeds immediately if %s', async (_, data, fence) => {
     const runner = new Runner();
@@ -103,8 +103,8 @@ describe('acquiring the backup lease', () => {
   });
 });
 
-describe('a runner that holds the backup lease', () => {
-  it('releases it without a backup if another runner has just taken one', async () => {
+describe('a backupSchedule runner that holds the backup lease (a lock in KV)', () => {
+  it('releases the lease without backing up if another runner has just taken a backup', async () => {
     const runner = new Runner();
     await takeBackup(runner.cluster.client({ clock: runner.clock }), runner.store);
     vi.spyOn(runner.store, 'list').mockResolvedValueOnce([]);
@@ -124,7 +124,7 @@ describe('a runner that holds the backup lease', () => {
     expect([...timeouts]).toEqual([timeoutMs]);
   });
 
-  it('finishes its backup after an outage of half the TTL', async () => {
+  it('finishes its backup even if lease renewals fail for half the TTL', async () => {
     const runner = new Runner();
     await runner.clock.advance(600_000);
     runner.delayDownloads(40_000, () => {
@@ -138,8 +138,14 @@ describe('a runner that holds the backup lease', () => {
 
   it.each([
     ['once it could not renew the lease for a TTL', broken(), 60_000, 'CHECK_AND_SET_FAILED', true],
-    ['if a renewal is invalid', new InvalidInputError('token', 'is invalid'), 15_000, 'INVALID_INPUT', false],
-  ])('aborts its download %s', async (_, error, afterMs, code, retryable) => {
+    [
+      'if a renewal throws INVALID_INPUT',
+      new InvalidInputError('token', 'is invalid'),
+      15_000,
+      'INVALID_INPUT',
+      false,
+    ],
+  ])('aborts its snapshot download %s', async (_, error, afterMs, code, retryable) => {
     const runner = new Runner();
     const schedule = await runner.start();
     runner.delayDownloads(61_000);
@@ -154,8 +160,8 @@ describe('a runner that holds the backup lease', () => {
   });
 
   it.each<[string, (own: object) => unknown]>([
-    ['another owner and the same fence', own => ({ ...own, owner: 'another' })],
-    ['the same owner and a later fence', own => ({ ...own, fence: 2 })],
+    ['another owner and the same fencing token', own => ({ ...own, owner: 'another' })],
+    ['the same owner and a higher fencing token', own => ({ ...own, fence: 2 })],
     ['no data', () => null],
   ])('stores nothing if the lease is overwritten with %s', async (_, change) => {
     const runner = new Runner();
@@ -166,7 +172,7 @@ describe('a runner that holds the backup lease', () => {
     expect(runner.store.files.size).toBe(0);
   });
 
-  it('releases it if the store cannot be listed', async () => {
+  it('releases the lease if the backup store cannot be listed', async () => {
     const runner = new Runner();
     vi.spyOn(runner.store, 'list')
       .mockResolvedValueOnce([])

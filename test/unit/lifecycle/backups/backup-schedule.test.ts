@@ -158,7 +158,7 @@ describe('backupSchedule', () => {
     await clock.advanceUntil(() => saves(runner) === 2, 10_000, 1000);
   });
 
-  it('ignores the backups of another cluster if its own cluster was sealed at the start', async () => {
+  it('backs up a cluster that was sealed at startup once it is unsealed, despite a recent backup of another cluster and prefix', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const other = new ScriptedCluster('leader');
@@ -377,10 +377,15 @@ describe('backupSchedule', () => {
   });
 
   it.each([
-    ['a lease in the options', {}, { lease: { mount: 'kv', path: 'lease' } }, 'put it into the plan'],
+    [
+      'a lease that is passed in the options rather than the plan',
+      {},
+      { lease: { mount: 'kv', path: 'lease' } },
+      'put it into the plan',
+    ],
     ['planOnly in the plan', { planOnly: true }, {}, 'planOnly'],
     ['planOnly in the options', {}, { planOnly: true }, 'planOnly'],
-  ])('throws for %s instead of ignoring it', (_, more, options, message) => {
+  ])('rejects, instead of ignoring, %s', (_, more, options, message) => {
     const vault = new ScriptedCluster('leader').client({ clock: new VirtualClock() });
     const plan = { store: new MemoryStore(), everyMs: hourMs, ...(more as object) };
     expect(() => backupSchedule(vault, plan, options as object)).toThrow(message);
@@ -810,7 +815,7 @@ describe('listing and pruning a backup store', () => {
     expect(store.files.has('notes.txt') && store.files.has('holiday.json')).toBe(true);
   });
 
-  it('pruneBackups keeps a backup whose manifest has a later format', async () => {
+  it('pruneBackups keeps a backup whose manifest has a newer, unknown format version', async () => {
     const store = new MemoryStore();
     const clock = new VirtualClock();
     const vault = new ScriptedCluster('leader').client({ clock });

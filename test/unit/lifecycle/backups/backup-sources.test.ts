@@ -35,11 +35,11 @@ it.each<[string, Facts, Facts]>([
   ['another cluster id', {}, { clusterId: 'two' }],
   ['another prefix', {}, { prefix: 'vault-staging' }],
   ['another prefix, in manifests without members', legacy, { ...legacy, prefix: 'staging' }],
-  ['no member in common', {}, { members: ['x'] }],
-  ['the same members and a lower index', {}, { index: 99 }],
-  ['the same members and a lower term', {}, { index: 200, term: 4 }],
-  ['another leader than a manifest without members', legacy, { leader: 'http://x:8200' }],
-  ['no members and another leader', {}, { ...legacy, leader: 'http://x:8200' }],
+  ['no raft member in common with it', {}, { members: ['x'] }],
+  ['the same raft members and a lower index', {}, { index: 99 }],
+  ['the same raft members and a lower term', {}, { index: 200, term: 4 }],
+  ['another leader, and the earlier lists no raft members', legacy, { leader: 'http://x:8200' }],
+  ['another leader, and lists no raft members', {}, { ...legacy, leader: 'http://x:8200' }],
   ['a lower term, in the same minute', { minute: 0 }, { minute: 0.1, term: 4 }],
   ['a lower index, one minute later', { minute: 0 }, { minute: 1, index: 99 }],
 ])('chooseBackups with last: 1 also keeps the earlier backup if the later has %s', (_, earlier, later) => {
@@ -50,7 +50,7 @@ it.each<[string, Facts, Facts]>([
   ['after a failover', {}, { leader: 'http://b:8200', term: 6, index: 101 }],
   ['after two nodes were replaced', {}, { members: ['c', 'd', 'e'] }],
   ['of a concurrent run with a lower index', { minute: 0 }, { minute: 0.1, index: 99 }],
-  ['by an earlier release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
+  ['by an earlier SDK release, after a failover', legacy, { ...legacy, leader: 'http://b:8200' }],
   ['after an upgrade of this package', legacy, {}],
   ['after a downgrade of this package', {}, legacy],
 ])(
@@ -70,7 +70,7 @@ it.each<[string, Facts, Facts]>([
   ['term', { term: 3, index: 110 }, {}],
   ['index', { members: ['a'] }, { members: ['b'], index: 110 }],
 ])(
-  'chooseBackups attributes an ambiguous backup to the clone with the higher raft %s',
+  'chooseBackups counts a backup that could be of either of two clones toward the one with the higher raft %s',
   (_, copy, original) => {
     for (const earlier of [
       [copy, original],
@@ -104,11 +104,14 @@ it.each<[string, Facts, Facts]>([
   ['a total recovery', {}, { members: ['x'], term: 2 }],
   ['a rollback on the same machines', {}, { term: 2, index: 50 }],
   ['a failover at the upgrade of this package', legacy, { leader: 'http://b:8200' }],
-])('after %s, chooseBackups expires earlier backups only after 8 days', (_, earlier, later) => {
-  const removedAt = (minute: number): number =>
-    chooseBackups(backups(earlier, { ...later, minute }), { last: 1 }).remove.length;
-  expect([removedAt(eightDays), removedAt(eightDays + 1)]).toEqual([0, 1]);
-});
+])(
+  'after %s, chooseBackups keeps the last earlier backup until a backup is over 8 days newer',
+  (_, earlier, later) => {
+    const removedAt = (minute: number): number =>
+      chooseBackups(backups(earlier, { ...later, minute }), { last: 1 }).remove.length;
+    expect([removedAt(eightDays), removedAt(eightDays + 1)]).toEqual([0, 1]);
+  },
+);
 
 it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
   'chooseBackups keeps an old backup if the only later one has another cluster ID or prefix: %j',
@@ -117,7 +120,7 @@ it.each<Facts>([{ clusterId: 'two' }, { prefix: 'staging' }])(
   },
 );
 
-it('chooseBackups keeps the backups of replaced machines until the new machines have enough to fill the retention rules', () => {
+it('after all nodes were replaced, chooseBackups keeps older backups until the new nodes have enough to fill the retention rules', () => {
   const all = backups({}, {}, {}, { members: ['x'], minute: 2 * eightDays });
   expect(chooseBackups(all, { daily: 3 }).remove).toEqual([all[0]]);
 });
@@ -127,7 +130,7 @@ it('chooseBackups does not count the backups of a stopped clone against the rete
   expect(chooseBackups(all, { last: 2 }).keep).toContain(all[0]);
 });
 
-it("chooseBackups does not count a running clone's newer backups toward expiring those of replaced machines", () => {
+it("after all nodes were replaced, chooseBackups does not count a running clone's newer backups toward expiring the old nodes' backups", () => {
   const onDay = (day: number, member: string): Facts => ({ members: [member], minute: day * 1440 });
   const all = backups(onDay(0, 'old'), onDay(19, 'copy'), onDay(20, 'copy'), onDay(21, 'new'));
   expect(chooseBackups(all, { last: 2 }).remove).toEqual([]);
@@ -148,7 +151,7 @@ it.each([
   [0, '2025-01-01T00:00:00.000Z'],
   [1, '2026-02-02T00:00:00.000Z'],
 ])(
-  "chooseBackups keeps both clones' backups if takenAt of backup %i contradicts its file name",
+  "chooseBackups keeps the backups of two clones if a manifest's takenAt contradicts its file name (backup %i)",
   (damaged, takenAt) => {
     const all = backups({}, { members: ['copy'] }).map((one, at) =>
       at === damaged ? { ...one, takenAt } : one,

@@ -74,7 +74,7 @@ it('findGoodBackup skips a backup dated in the future, and reports it in nextSte
   });
 });
 
-it('findGoodBackup does not choose a newer backup that an upgrade keeps for rollback, and lists it in passedOver', async () => {
+it('findGoodBackup skips a newer snapshot that a server upgrade saved for rollback, and lists it in passedOver', async () => {
   const { store } = await twoBackups();
   for (const year of [2025, 2027]) store.files.set(`before-2.7.2.vault-${year}0101T000000Z.snap`, archive);
   expect((await findGoodBackup(store)).passedOver).toEqual([
@@ -93,12 +93,12 @@ it('findGoodBackup throws SNAPSHOT_INVALID and names the newest snapshot if ever
 
 it.each([
   ['a 503', new VaultError('SERVER_ERROR', 'down', { retryable: true })],
-  ['expired keys', new VaultError('CREDENTIALS_REJECTED', 'expired')],
+  ['expired credentials', new VaultError('CREDENTIALS_REJECTED', 'expired')],
   ['a stale network folder', Object.assign(new Error('stale'), { code: 'ESTALE' })],
   ['a failed fetch', new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } })],
   ['invalid input', new InvalidInputError('name', 'is wrong')],
 ])(
-  'findGoodBackup rethrows the error for %s, and does not fall back to an older backup',
+  'findGoodBackup rethrows the read error of the store for %s, and does not fall back to an older backup',
   async (_, error) => {
     for (const ending of ['', '.json']) {
       const { store, newer } = await twoBackups();
@@ -164,7 +164,7 @@ it('findGoodBackup with a cluster ID does not report the missing snapshot of ano
   expect((await findGoodBackup(store, { clusterId: older.clusterId })).passedOver).toEqual([]);
 });
 
-it('findGoodBackup still warns that clones share a prefix when another backup is dated in the future', async () => {
+it('findGoodBackup warns that a cluster and its clone share a prefix, even if a third backup is dated in the future', async () => {
   const { store, older, newer } = await twoBackups();
   const ahead = { ...newer, snapshot: 'vault-21260101T000000Z.snap', takenAt: '2126-01-01T00:00:00.000Z' };
   store.files.set(ahead.snapshot, archive);

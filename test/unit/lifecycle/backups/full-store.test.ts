@@ -29,7 +29,7 @@ it.each([
   });
 });
 
-it('takeBackup suggests pruneBackups if the file cannot be created, and keeps the error class', async () => {
+it('takeBackup suggests pruneBackups if creating the snapshot file fails with ENOSPC, and keeps the error class', async () => {
   const error = new InvalidInputError('path', 'cannot be written: ENOSPC', { cause: withCode('ENOSPC') });
   const thrown = await failure(backUpFailing('.snap', error));
   expect(thrown).toBeInstanceOf(InvalidInputError);

@@ -82,7 +82,7 @@ it.each<[string, Backup[]]>([
 });
 
 it.each([copy.leader, old.leader])(
-  "pruneBackups keeps a cluster's last backup in the old manifest format if a clone at %s has newer ones",
+  "pruneBackups keeps a cluster's last backup, whose manifest lists no raft members, if a clone at %s has newer ones",
   async leader => {
     const [store, , original, , ofCopy] = await storeOf(old, old, { ...copy, leader }, { ...copy, leader });
     await pruneBackups(store, { last: 1 }, { nowMs });
@@ -91,7 +91,7 @@ it.each([copy.leader, old.leader])(
   },
 );
 
-it("pruneBackups expires an old-format backup of replaced nodes even after the backups that link it to today's nodes are pruned", async () => {
+it('pruneBackups expires an old-format backup of replaced nodes even after the backups that listed both old and new nodes are pruned', async () => {
   const before = { ...old, hosts: ['10.0.0.7'] };
   const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
   const [store, ...names] = await storeOf(before, before, between, ...Array<Backup>(8).fill(failedOver));
@@ -185,12 +185,12 @@ it('pruneBackups and findGoodBackup throw if the store is unreachable while they
 });
 
 it.each<[string, Backup[], number]>([
-  ['in a store of an earlier release', [old, old, { ...copy, legacy: true }], 1],
-  ['behind the same address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
-  ['after a rollback of this package', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
-  ['beside a newer one of the copy', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
+  ['if all manifests have the old format', [old, old, { ...copy, legacy: true }], 1],
+  ['if both have the same leader address', [old, old, { ...copy, leader: old.leader, legacy: true }], 1],
+  ['after an SDK downgrade', [failedOver, failedOver, old, { ...copy, legacy: true }], 2],
+  ['if the clone also has a new-format backup', [{ ...old, term: 9 }, copy, { ...copy, legacy: true }], 0],
 ])(
-  "pruneBackups keeps a cluster's last backup despite a clone's later old-format one %s",
+  "pruneBackups keeps a cluster's last backup despite a clone's later old-format backup, %s",
   async (_, backups, newest) => {
     const [store, ...names] = await storeOf(...backups);
     await pruneBackups(store, { last: 1 }, { nowMs });

@@ -65,13 +65,19 @@ const lost: Facts = { day: 1, clusterId: 'lost', index: 100, bytes: 5000 };
 const larger: Facts = { day: 9, clusterId: 'new', index: 101, bytes: 5001 };
 
 it.each<[string, readonly Facts[]]>([
-  ['has no higher raft index', [lost, { ...larger, index: 100 }]],
-  ['has no more bytes', [lost, { ...larger, bytes: 5000 }]],
-  ['began at the same time and is smaller', [lost, { ...larger, day: 1 }, { ...larger, bytes: 1 }]],
+  ['has no higher raft index than the other', [lost, { ...larger, index: 100 }]],
+  ['has no larger snapshot than the other', [lost, { ...larger, bytes: 5000 }]],
+  [
+    'began its backups at the same time as the other, and is smaller',
+    [lost, { ...larger, day: 1 }, { ...larger, bytes: 1 }],
+  ],
   ['is larger than only one of two others', [lost, { ...lost, clusterId: 'big', bytes: 9000 }, larger]],
-])('findGoodBackup requires clusterId if the newest cluster %s', async (_, all) => {
-  expect((await failure(findGoodBackup(storeOf(...all)))).message).toMatch(/^clusterId: is needed/);
-});
+])(
+  'findGoodBackup requires clusterId if, of the clusters in the store, the one with the newest backup %s',
+  async (_, all) => {
+    expect((await failure(findGoodBackup(storeOf(...all)))).message).toMatch(/^clusterId: is needed/);
+  },
+);
 
 it('findGoodBackup warns, and needs no clusterId, if the newest of two clusters in the store has more data', async () => {
   expect((await findGoodBackup(storeOf(lost, larger))).nextSteps).toEqual([
@@ -85,7 +91,7 @@ it('findGoodBackup requires clusterId if the newest backup is damaged and the ne
   expect(error.message).toMatch(/is of cluster new .*also has cluster lost/);
 });
 
-it('findGoodBackup needs no clusterId if unsealKey decrypts the newest backup', async () => {
+it('findGoodBackup needs no clusterId for a store with two clusters if unsealKey decrypts the newest backup', async () => {
   const { unsealKey } = fixture('openbao-2.7');
   const found = await findGoodBackup(storeOf(lost, { ...larger, bytes: 1 }), { unsealKey });
   expect([found.manifest.clusterId, found.nextSteps]).toEqual(['new', undefined]);

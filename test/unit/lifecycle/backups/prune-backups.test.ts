@@ -76,7 +76,7 @@ it.each([{ last: 1, planOnly: true }, { last: 0 }])(
 );
 
 it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
-  'pruneBackups deletes no backup that does not match %j',
+  'pruneBackups with the filter %j deletes no backup outside that filter',
   async selection => {
     const [store] = await threeBackups();
     expect(await pruneBackups(store, { last: 1 }, { nowMs, ...selection })).toEqual([]);
@@ -84,7 +84,7 @@ it.each([{ prefix: 'other' }, { clusterId: 'other' }])(
 );
 
 it.each(['', '.json'])(
-  'pruneBackups keeps both files of a backup if the store locks its .snap%s file',
+  'pruneBackups keeps both snapshot and manifest if the .snap%s file has a retention lock',
   async suffix => {
     const [store, oldest, middle] = await threeBackups();
     Object.assign(store, { isRetained: async (name: string) => name === oldest + suffix });

@@ -154,7 +154,7 @@ it('pruneBackups keeps the backups of stopped clones while the live cluster has 
   expect(snapshotsIn(store)).toEqual([intact, ...ofOthers, damaged].map(({ snapshot }) => snapshot));
 });
 
-it('pruneBackups keeps the backups of replaced machines while the new machines have no intact backup', async () => {
+it('after all nodes were replaced, pruneBackups keeps the earlier backups while the new nodes have no intact backup', async () => {
   const store = new MemoryStore();
   backUp(store, { members: ['old'], term: 5, index: 100 }, startMs);
   backUp(store, { members: ['new'], term: 5, index: 200 }, startMs + 20 * dayMs, false);
@@ -169,7 +169,7 @@ it("pruneBackups keeps a cluster's backup even if a clone of the cluster has one
   expect(await pruneBackups(store, { last: 1 }, { nowMs: startMs + dayMs })).toEqual([]);
 });
 
-it('scheduled pruning deletes the backups of replaced machines, but keeps and reports those of a running clone', async () => {
+it('after all nodes were replaced, scheduled pruning deletes the backups of the old nodes, but keeps and reports those of a running clone', async () => {
   const store = new MemoryStore();
   const on = (member: string, day: number): BackupManifest =>
     backUp(store, { members: [member], term: 5, index: day }, startMs + day * dayMs);

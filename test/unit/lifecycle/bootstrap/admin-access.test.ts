@@ -45,7 +45,7 @@ function administrator(): (policy: string) => Partial<BootstrapPlan> {
   });
 }
 
-it('bootstrapCluster without a token for an auto-unseal cluster explains how to start over only if no keys were stored', async () => {
+it('bootstrapCluster without a token for an initialized auto-unseal cluster suggests wiping the data only if no recovery keys were stored', async () => {
   const fake = createFakeCluster({ seal: { type: 'transit' } });
   const vault = new VaultClient({
     address: fake.nodes[0]?.url ?? '',
@@ -71,18 +71,21 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
   it.each([
     ['an administrator who lacks permissions', 'path "secret/*" { capabilities = ["read"] }'],
     ['a mistyped policy', 'path "*" {'],
-  ])("is in the error's takeKeys() after %s, and works for a corrected plan", async (_, policy) => {
-    const { run } = server();
-    const plan = administrator();
-    const error = await failure(run(plan(policy)));
-    expect(error).toBeInstanceOf(KeysNotHandedOverError);
-    const { keys, root_token: token } = (error as KeysNotHandedOverError).takeKeys();
-    expect(keys).toEqual([]);
-    expect(error.message).not.toContain(token);
-    expect(error.message).not.toContain('was kept');
-    expect((await failure(run(plan(everything)))).message).toContain('withRootToken');
-    expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
-  });
+  ])(
+    "is in the error's takeKeys() if the run fails due to %s, and works for a corrected plan",
+    async (_, policy) => {
+      const { run } = server();
+      const plan = administrator();
+      const error = await failure(run(plan(policy)));
+      expect(error).toBeInstanceOf(KeysNotHandedOverError);
+      const { keys, root_token: token } = (error as KeysNotHandedOverError).takeKeys();
+      expect(keys).toEqual([]);
+      expect(error.message).not.toContain(token);
+      expect(error.message).not.toContain('was kept');
+      expect((await failure(run(plan(everything)))).message).toContain('withRootToken');
+      expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+    },
+  );
 
   it("is in the error's takeKeys() even if onKeys was called", async () => {
     const { run } = server();
@@ -94,7 +97,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true });
   });
 
-  it('is reported as possibly lost if it was passed to onKeys and the plan has no "admin"', async () => {
+  it('is reported as possibly lost if it was passed to onKeys and the plan has no "admin" login', async () => {
     const onKeys = (): void => {};
     expect(await server().run({ ...administrator()(everything), onKeys })).toMatchObject({ nextSteps: [] });
     expect((await server().run({ onKeys })).nextSteps).toEqual([
@@ -103,7 +106,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
     ]);
   });
 
-  it('is not added to the error if onKeys is a key store', async () => {
+  it('is not added to the error of a failed run if onKeys is itself a key store', async () => {
     const { prepare, save, load } = envelopes;
     const onKeys = Object.assign(() => {}, { prepare, save, load });
     const error = await failure(server().run({ ...administrator()('path "*" {'), onKeys }));
@@ -111,7 +114,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
   });
 
   it.each([undefined, false])(
-    'is reported as lost if the plan has no "admin" (revokeRootToken: %s)',
+    'is reported as lost if the plan has no "admin" login (revokeRootToken: %s)',
     async revokeRootToken => {
       const { nextSteps } = await server().run({ revokeRootToken });
       expect(nextSteps).toEqual([
@@ -121,7 +124,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
   );
 });
 
-describe('rootTokenRevoked of a second bootstrap, after a killed first one lost its root token,', () => {
+describe('rootTokenRevoked in the report of a second bootstrap, after the first was killed and left its root token valid but lost,', () => {
   async function killedRun() {
     const { vault, run } = server();
     const plan = administrator()(everything);
@@ -137,7 +140,7 @@ describe('rootTokenRevoked of a second bootstrap, after a killed first one lost 
   }
 
   it.each(['a root token from the key shares', 'an invalid token'])(
-    'is false if the run gets %s, and nextSteps says how to revoke the lost one',
+    'is false if the run is given %s, and nextSteps says how to revoke the lost token',
     async given => {
       const { run, plan, initial, accessor, generate } = await killedRun();
       const token = given === 'an invalid token' ? 'expired' : await generate();
@@ -170,7 +173,7 @@ describe('rootTokenRevoked of a second bootstrap, after a killed first one lost 
   });
 });
 
-it('bootstrapCluster reports the token\'s expiry in nextSteps if "admin" returns a token instead of logging in', async () => {
+it('bootstrapCluster reports in nextSteps when the admin token expires if the "admin" callback creates a token instead of logging in', async () => {
   const { fake, run } = server();
   const { nextSteps } = await run({
     policies: { admin: everything },

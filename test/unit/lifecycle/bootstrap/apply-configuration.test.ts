@@ -15,7 +15,7 @@ describe('the delivery of AppRole credentials by bootstrapCluster', () => {
   const appRoles = { approle: { app: {} } };
 
   it.each(['before', 'after-commit'] as const)(
-    'leaves one valid secret_id if the connection is reset during its registration (reset phase: %s)',
+    'hands over one valid secret_id even if the request that registers it is reset (reset phase: %s)',
     async phase => {
       const { fake, run, root } = runningServers();
       fake.faults.on(register).reset(phase).times(1);
@@ -42,7 +42,7 @@ describe('the delivery of AppRole credentials by bootstrapCluster', () => {
   });
 });
 
-describe("a bootstrap plan's role with local_secret_ids that the token may not read", () => {
+describe("a bootstrap plan's AppRole role with local_secret_ids, if reading the role is denied,", () => {
   const path = '/v1/auth/approle/role/app';
   const planOf = (local_secret_ids: boolean, token_ttl = 60): Partial<BootstrapPlan> => ({
     appRoles: { approle: { app: { local_secret_ids, token_ttl } } },
@@ -96,7 +96,7 @@ describe('the audit devices of a bootstrap plan', () => {
     );
   });
 
-  it("are listed in nextSteps for a manual check if a dry run may not read OpenBao's configuration", async () => {
+  it("are listed in nextSteps for a manual check if a dry run may not read OpenBao's server configuration", async () => {
     const { fake, run } = runningServers();
     fake.faults.on({ path: '/v1/sys/config/state/sanitized' }).respond(403);
     expect(await run({ ...keepRoot, audit: { log } }, planOnly)).toMatchObject({

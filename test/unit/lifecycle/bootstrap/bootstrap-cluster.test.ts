@@ -44,7 +44,7 @@ const plan = {
 } as const;
 
 describe.each([
-  ['sys/seal-status', 'reaches its nodes'],
+  ['sys/seal-status', 'first contacts its nodes'],
   ['autopilot/configuration', 'sets up autopilot'],
 ])('a bootstrap that gets no response from %s while it %s', path => {
   it('leaves no request pending when it is aborted', async () => {
@@ -145,7 +145,7 @@ describe('bootstrapCluster on a running cluster', () => {
     });
   });
 
-  it('reports that the root token was revoked if a node becomes unreachable during verification', async () => {
+  it('says in its error that the root token was already revoked if a node is unreachable in the final check', async () => {
     const { fake, nodes, token } = finished();
     const options = {
       token,

@@ -53,7 +53,7 @@ describe('the unsealing of members by bootstrapCluster', () => {
   it.each([
     [500, 'internal error'],
     [503, 'Vault is sealed'],
-  ])('is retried in the join phase if a member responds with %i', async (status, text) => {
+  ])('is retried later in the run if a member responds to sys/unseal with %i', async (status, text) => {
     const { fake, run, shares } = runningServers({ nodes: 3 });
     fake.restart('node3');
     fake.faults

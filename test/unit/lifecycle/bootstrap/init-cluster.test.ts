@@ -79,7 +79,7 @@ describe('initCluster', () => {
     expect((await failure(init())).code).toBe('ALREADY_INITIALIZED');
   });
 
-  it('does not poll a node that refused the connection', async () => {
+  it('throws NETWORK without polling the init status if the node refused the connection', async () => {
     const { fake, init, sent } = emptyServer();
     fake.kill('node1');
     expect((await failure(init())).code).toBe('NETWORK');
@@ -97,7 +97,7 @@ describe('initCluster', () => {
     expect(await failure(init())).toBeInstanceOf(InitResultLostError);
   });
 
-  it('throws the error of the request if the node stays uninitialized', async () => {
+  it('throws SERVER_ERROR if sys/init gets a 500 and the node stays uninitialized', async () => {
     const { fake, init } = emptyServer();
     fake.faults.on(initRoute).respond(500);
     expect((await failure(init())).code).toBe('SERVER_ERROR');
@@ -106,7 +106,7 @@ describe('initCluster', () => {
   it.each<[string, (keys: InitResult) => unknown]>([
     ['the root token', keys => keys.root_token],
     ['an object with the keys', keys => keys],
-  ])('omits the "code" of an error thrown by onKeys if it is %s', async (_, codeOf) => {
+  ])('redacts the "code" property of an error thrown by onKeys if that code is %s', async (_, codeOf) => {
     const onKeys = (keys: InitResult): never => {
       throw Object.assign(new Error('failed'), { code: codeOf(keys) });
     };
@@ -157,7 +157,7 @@ describe('the keys from initCluster, if onKeys throws,', () => {
   it.each([
     ['synchronously', (fail: () => never) => fail()],
     ['asynchronously', async (fail: () => never) => await Promise.resolve().then(fail)],
-  ])('are exposed only by takeKeys(), even if onKeys throws them %s', async (_, invoke) => {
+  ])('are exposed only by takeKeys(), even if the error thrown %s contains them', async (_, invoke) => {
     const fake = createFakeVault({ state: 'uninitialized' });
     const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
     let created: InitResult | undefined;
@@ -185,7 +185,7 @@ describe('the keys from initCluster, if onKeys throws,', () => {
   });
 });
 
-describe('an observer of bootstrapCluster that throws', () => {
+describe('an onEvent listener of bootstrapCluster that throws', () => {
   it('does not prevent onKeys from receiving the keys', async () => {
     const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
     const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport: fake.transport }) };
