@@ -126,7 +126,7 @@ it('leases are listed, counted and force-revoked by prefix, and the prefix app d
 });
 
 describe('remount', () => {
-  it('returns when the engine or auth method works at its new path', async () => {
+  it('returns only once the engine or auth method is available at its new path', async () => {
     await root.sys.mounts.enable('here', { type: 'kv' });
     await root.kv1('here').write('a', { n: 1 });
     await remount(root, { from: 'here', to: 'over/there' });

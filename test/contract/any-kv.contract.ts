@@ -13,7 +13,7 @@ it.each([
   ['1', 'app/db', undefined],
   ['2', 'data/app/db', 1],
 ])(
-  'vault.secrets writes, reads, lists and deletes in an engine of version %s',
+  'vault.secrets writes, reads, lists and deletes in a KV engine of version %s',
   async (version, stored, numbered) => {
     const { root, mount, secrets } = await engine(version);
     await secrets.write('app/db', { user: 'ada' });

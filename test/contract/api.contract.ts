@@ -17,8 +17,8 @@ beforeAll(async () => {
   await root.kv(mount).write('first', { a: 1 });
 });
 
-describe('a raw API path such as secret/app', () => {
-  it('can be written, read, patched, listed and deleted, as with the CLI', async () => {
+describe('a raw API call with a path such as secret/app', () => {
+  it('writes, reads, patches, lists and deletes like the CLI', async () => {
     const written = await root.write<{ version: number }>(`${mount}/data/app/db`, {
       data: { user: 'ada' },
     });
@@ -45,7 +45,7 @@ describe('a raw API path such as secret/app', () => {
     expect(auth?.policies).toEqual(['default']);
   });
 
-  it('is accepted by send with the /v1 prefix of curl examples', async () => {
+  it('accepts the /v1 prefix of curl examples in send()', async () => {
     const { body } = await root.send({ route: 'GET /v1/sys/seal-status' });
     expect(body).toMatchObject({ sealed: false });
   });
@@ -114,7 +114,7 @@ describe('vault.server()', () => {
   });
 });
 
-it('a KV v2 write throws INVALID_INPUT instead of overwriting if cas is passed where the server would ignore it', async () => {
+it('a KV v2 write throws INVALID_INPUT instead of overwriting if cas is at a nesting level that the server ignores', async () => {
   await root.kv(mount).write('guarded', { n: 1 });
   const fields = { data: { n: 2 }, cas: 0 };
   const invalidInput = { code: 'INVALID_INPUT' };

@@ -305,9 +305,9 @@ describe('rotateSecretId', () => {
     ['token_bound_cidrs of the role', { token_bound_cidrs: elsewhere }, {}],
     ['cidr_list of the request', {}, { cidr_list: elsewhere }],
     ['token_bound_cidrs of the request', {}, { token_bound_cidrs: elsewhere }],
-    ['a role that the caller cannot read', { secret_id_bound_cidrs: elsewhere }, {}, 'update only'],
+    ['an unreadable role', { secret_id_bound_cidrs: elsewhere }, {}, 'update only'],
   ])(
-    'verifies the new secret ID by lookup, not login, if CIDRs are bound by %s',
+    'verifies the new secret ID by lookup, not login, if %s excludes the client IP',
     async (_who, rules, request, capabilities = '') => {
       const role = unique('bound');
       await approle.writeRole(role, { token_policies: ['app'], ...rules });

@@ -48,7 +48,7 @@ const standbys = (): number[] => [0, 1, 2].filter(n => n !== activeIndex);
 const inTime = (): AuditLogEntry[] =>
   played.flatMap(({ added }) => [...standbys(), activeIndex].flatMap(n => added[n] ?? []));
 
-it(`the test requests that populate the audit logs each get the expected HTTP status (seed "${seed}")`, () => {
+it(`setup: the random requests that populate the audit logs get their expected HTTP status (seed "${seed}")`, () => {
   expect(played.map(({ request, status }) => `${request.route} ${status}`)).toEqual(
     requests().map(({ route, status }) => `${route} ${status}`),
   );

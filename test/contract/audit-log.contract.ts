@@ -59,7 +59,7 @@ it.each(['shop/data/pay/card', 'shop/pay/card', 'shop/+/pay/*'])(
   },
 );
 
-it('whoRead finds a list request by the CLI path of its folder', async () => {
+it('whoRead finds a KV v2 list request by its CLI path, which omits metadata/', async () => {
   const entries = await entriesOf(() => day.admin.kv('shop').list('pay'));
   expect(await whoRead(entries, 'shop/pay/*')).toMatchObject([{ path: 'shop/metadata/pay/', reads: 1 }]);
 });

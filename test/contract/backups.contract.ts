@@ -200,7 +200,7 @@ describe('on a three-node cluster', () => {
     expect(await (await findLeader(subject.root)).kv1(mount).read('a')).toEqual({ value: 'mine' });
   });
 
-  it("restoreSnapshot with force seals all nodes for another cluster's snapshot, and following nextSteps recovers them", async () => {
+  it("a forced restoreSnapshot of another cluster's snapshot seals all nodes, which recover with a restart and that cluster's shares", async () => {
     const { mount } = await withCanary(other.root, 'foreign');
     const foreign = await saved(other.root);
     const report: RestoreReport = await whileTimePasses(

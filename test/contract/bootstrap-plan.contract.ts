@@ -124,7 +124,7 @@ it('a bootstrap dry run lists resources that are not in the plan, and a real run
   ]);
 });
 
-it('a bootstrap dry run lists settings that a real run cannot change, and marks those that stop it with stopsRun', async () => {
+it('a bootstrap dry run lists settings that cannot be changed, and sets stopsRun on those that make a real run fail', async () => {
   const audit = (log_raw: string) => ({ log: { type: 'file', options: { file_path: 'discard', log_raw } } });
   await run({ audit: audit('true'), mounts: { kv: { type: 'kv' } } });
   const mild = {
@@ -178,7 +178,7 @@ it("a bootstrap dry run warns if the plan removes the caller's permission to wri
     expect(await stepsOf(plan)).toEqual([]);
 });
 
-it('bootstrapCluster resets the settings that its plan names on a manually tuned engine, and keeps the others', async () => {
+it('bootstrapCluster resets a manually tuned mount setting to its planned value, and keeps settings that are not in the plan', async () => {
   const plan = { mounts: { kv: { type: 'kv', config: { max_lease_ttl: '2h' } } } };
   await run(plan);
   await root.sys.mounts.tune('kv', { description: 'shop', default_lease_ttl: '1h', max_lease_ttl: '9h' });

@@ -63,7 +63,7 @@ describe('cluster membership', () => {
     expect((await cluster(5).vault.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it('demoteNode and promoteNode change voter status, if the product supports that', async () => {
+  it('demoteNode and promoteNode change voter status, or demoteNode throws UNSUPPORTED_BY_SERVER on a server without non-voters', async () => {
     const demoted = demoteNode(root, 'node4');
     if (fact('demotesVoters') === 'yes') {
       expect((await demoted).plan).toMatchObject({ before: { quorum: 3 }, after: { quorum: 2 } });

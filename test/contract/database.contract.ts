@@ -81,7 +81,7 @@ describe('the database engine', () => {
     expect(await users.canLogIn(data)).toBe(false);
   });
 
-  it('issues a new user in lease.ready({ verify: true }) only if the current lease was revoked', async () => {
+  it('issues new credentials on lease.ready({ verify: true }) only if the current lease was revoked', async () => {
     await using leases = new LeaseSet(subject.root);
     const lease = await leases.issue(db.leased('app'));
     const first = lease.data;

@@ -24,7 +24,7 @@ import { type Subject, type SubjectNode, start } from './target.ts';
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 
-describe('through bootstrap, backup, rekey and restore', () => {
+describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', () => {
   const credentials = new Map<string, AppRoleCredentials>();
   let folder: string;
   let subject: Subject;
@@ -85,7 +85,7 @@ describe('through bootstrap, backup, rekey and restore', () => {
     expect(token.policies).toEqual(['root']);
   });
 
-  it('the key file and a backup record the same generation of key shares', async () => {
+  it('the key share file and a backup both record which set of key shares is current', async () => {
     const backups = new MemoryStore();
     const backup = await takeBackup(await logIn('admin'), backups);
     expect(backup.mark).toMatchObject({
@@ -103,7 +103,7 @@ describe('through bootstrap, backup, rekey and restore', () => {
     );
   });
 
-  it('bootstrapCluster reports a key file from before a rekey as outdated, even if it records no key generation', async () => {
+  it('bootstrapCluster reports a key share file from before a rekey as outdated, even if the file has no metadata', async () => {
     const path = join(folder, 'unmarked.json');
     writeFileSync(path, JSON.stringify({ keys: (await first.load())?.keys }), { mode: 0o600 });
     const unmarked = await keyFile(path);

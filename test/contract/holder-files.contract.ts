@@ -10,7 +10,7 @@ import { start } from './target.ts';
 
 skipWithoutGpg();
 
-it('holderFiles writes PGP-encrypted shares, which unseal the cluster after decryption', async () => {
+it('holderFiles writes one PGP-encrypted key share file per holder, and the decrypted shares unseal the node', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'envelopes-'));
   const gpg = new Gpg();
   const subject = await start({ storage: 'inmem' });

@@ -101,7 +101,7 @@ it.each([
   },
 );
 
-it("groupAliases.write does not replace a group's alias unless its auth method is disabled, but update does", async () => {
+it("groupAliases.update replaces a group's alias, whereas write does so only if the old alias's auth method is disabled", async () => {
   const { root, groups, groupAliases, alias } = await setUp();
   const { alias: second } = await setUp();
   const ops = await groups.write(unique('ops'), { type: 'external' });

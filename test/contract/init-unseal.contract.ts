@@ -351,7 +351,7 @@ describe('unsealNode', () => {
     ]);
   });
 
-  it('throws SHARES_REJECTED for the shares of another cluster, and says that they match each other but not this one', async () => {
+  it('throws SHARES_REJECTED for the shares of another cluster, and says that they belong together but not to this cluster', async () => {
     await sealed();
     const foreign = split(new Uint8Array(32).fill(7), { shares: 5, threshold: 3 });
     const shares = foreign.map(share => formatShare(share, 'hex'));

@@ -4,7 +4,7 @@ import type { BootstrapPlan } from '../../src/lifecycle/bootstrap/bootstrap-plan
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
 import { startReady } from './shared.ts';
 
-it('bootstrapCluster given a generated root token reports rootTokenRevoked: false while the initial one is valid', async () => {
+it('bootstrapCluster, run with a token from generateRootToken, reports rootTokenRevoked: false until the initial root token is revoked', async () => {
   const subject = await startReady({ shares: 3, threshold: 2 });
   onTestFinished(() => subject.stop());
   const vault = subject.connect({ clock: subject.clock });

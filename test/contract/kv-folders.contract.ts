@@ -62,7 +62,7 @@ it('patchMetadata changes only the given fields', async () => {
 });
 
 describe.each([1, 2])('a folder in KV version %i', version => {
-  it('is listed and read at every depth, with progress', async () => {
+  it('is listed and read recursively, and readFolder reports its progress', async () => {
     const mount = await kvWith(version, { ...tree('a'), ...siblings });
     expect(await listFolder(root, `${mount}/`, '/a/')).toEqual(Object.keys(tree('a')));
     expect(await listFolder(root, mount, 'none')).toEqual([]);
@@ -143,7 +143,7 @@ describe('moveFolder in KV version 2', () => {
   it.each([
     ['/delete/a/x', 'a/x', 'changed'],
     ['/data/b/x', 'b/x', 'conflict'],
-  ])('keeps a concurrent write made just before it sends POST %s', async (request, written, reason) => {
+  ])('keeps a concurrent write made just before its own POST %s', async (request, written, reason) => {
     const mount = await kvWith(2, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(
       ({ method, path }) =>
@@ -181,7 +181,7 @@ describe('moveFolder in KV version 2', () => {
 
 describe('moveFolder', () => {
   it.each([1, 2] as const)(
-    'throws if the source is a single secret, or if source and target are both empty, in KV v%i',
+    'throws if the source is a secret, not a folder, or if neither folder holds a secret, in KV v%i',
     async version => {
       const mount = await kvWith(version, { a: { n: 1 }, 'full/c': { n: 2 } });
       const move = (from: string, to: string) =>
@@ -197,7 +197,7 @@ describe('moveFolder', () => {
     },
   );
 
-  it('does not make a non-expiring secret expire, and lists in nextSteps each secret whose expiry changes', async () => {
+  it('does not apply delete_version_after to a version that had no expiry, and lists each changed expiry in nextSteps', async () => {
     const mount = await kvWith(2, { 'a/lasting': { n: 1 } });
     const kv = root.withReads('leader').kv(mount);
     await kv.writeMetadata('a/guest', { delete_version_after: '1h' });

@@ -94,7 +94,7 @@ describe('KV version 2', () => {
   });
 
   // For some milliseconds after the mount, the server reports an upgrade and rejects requests.
-  it('works right after it was enabled', async () => {
+  it('accepts a write immediately after the engine is enabled', async () => {
     for (let n = 0; n < 5; n++) {
       const path = unique('kv2');
       await subject.root.sys.mounts.enable(path, { type: 'kv', options: { version: '2' } });
@@ -250,7 +250,7 @@ describe('KV version 2', () => {
     expect((await kv.read(path)).data).toBeNull();
   });
 
-  it('stores settings and custom_metadata with the versions of a secret', async () => {
+  it('readMetadata returns the max_versions, delete_version_after and custom_metadata that writeMetadata set', async () => {
     const path = unique('s');
     await kv.write(path, { n: 1 });
     await kv.writeMetadata(path, {
@@ -389,7 +389,7 @@ describe('KV version 2', () => {
   });
 });
 
-describe('a KV version mismatch', () => {
+describe('using the API of the wrong KV version', () => {
   let subject: ReadySubject;
   let one: string;
   let two: string;

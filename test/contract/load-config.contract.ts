@@ -61,7 +61,7 @@ it.each([
   [1, undefined, /(\S+) for KV v1/],
   [2, undefined, /(\S+) for KV v2/],
 ])(
-  "loadConfig's 403 error names the policy path that KV v%i needs, if the policy grants %s",
+  "loadConfig's 403 error names the policy path that KV v%i needs (wrong path in the policy: %s)",
   async (version, wrong, advice) => {
     const mount = await kvWith(version, { orders: { port: 80 } });
     const anything = {

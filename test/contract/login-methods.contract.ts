@@ -71,7 +71,7 @@ describe('a login with a certificate', () => {
     await expectSecondFactor({ ...server, vault }, mount, cert({ mount }));
   });
 
-  it('fails at once without a certificate, or with one that is expired or has another name or issuer', async () => {
+  it('fails at once if the certificate is missing or expired, or has a disallowed common name or an untrusted issuer', async () => {
     const mount = await mounted();
     for (const [vault, words] of [
       [server.vault, /client certificate/],

@@ -32,7 +32,7 @@ describe.each([0, -3_600_000, 3_600_000])(
       expect((await rival.readMetadata('app')).current_version).toBe(3);
     });
 
-    it('throws CHECK_AND_SET_FAILED if it never arrived and another client wrote the same data earlier', async () => {
+    it('throws CHECK_AND_SET_FAILED with cas: 0 if it never arrived and another client had already written identical data', async () => {
       const { subject, kv, rival } = await open('before');
       await rival.write('job', { claimed: true }, { cas: 0 });
       await subject.passTime(2100);

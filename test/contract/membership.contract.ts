@@ -78,7 +78,7 @@ describe('raft.join', () => {
     await root.raft.autopilot.configure({ server_stabilization_time: '1s' });
   });
 
-  it('returns true before the node is a member', async () => {
+  it('returns true while the joining node is still sealed and not yet a member', async () => {
     expect(await join(node2)).toBe(true);
     expect(await at(node2).sys.sealStatus()).toMatchObject({ initialized: true, sealed: true, t: 2, n: 3 });
     expect(await at(node2).sys.initialized()).toBe(true);

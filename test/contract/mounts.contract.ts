@@ -83,7 +83,7 @@ describe('secrets engines', () => {
     expect(error.message).toMatch(messageLike('DELETE /sys/mounts/{+path}: 400 cannot unmount "sys/"'));
   });
 
-  it('are tuned, and read back in whole seconds', async () => {
+  it('are tuned, and readTune returns their TTLs in seconds', async () => {
     const { mounts } = subject.root.sys;
     const path = unique('kv');
     await mounts.enable(path, { type: 'kv' });

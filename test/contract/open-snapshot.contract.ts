@@ -200,7 +200,7 @@ describe('recoverSecrets', () => {
     },
   );
 
-  it('needs only the capabilities that the manual names', async () => {
+  it('recovers a disabled KV v2 engine with access to only its data, metadata and config paths and sys/mounts', async () => {
     const mount = await engine(2);
     await root.kv(mount).writeConfig({ delete_version_after: '-1s' });
     await root.kv(mount).write('a', { a: 1 });
@@ -231,7 +231,7 @@ describe('recoverSecrets', () => {
 });
 
 it.runIf(isOpenbao)(
-  'openSnapshot decrypts a sealed OpenBao namespace only with namespaceShares, and prove() lists undecrypted ones',
+  'openSnapshot needs namespaceShares for an OpenBao namespace with its own seal, and prove() lists the namespaces left encrypted',
   async () => {
     const team = unique('team');
     const namespaceShares: Record<string, readonly string[]> = {};

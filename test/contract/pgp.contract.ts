@@ -70,7 +70,7 @@ describe('an init with PGP keys', () => {
     }
   });
 
-  it('with a signing-only key leaves the node half initialized, reported as INIT_HALF_DONE', async () => {
+  it('fails midway on the server for a signing-only key, and a later initCluster throws INIT_HALF_DONE', async () => {
     const subject = await start();
     try {
       const node = { id: 'node1', vault: subject.vault };

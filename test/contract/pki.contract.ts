@@ -122,7 +122,7 @@ it('pki replaces, lists and deletes roles', async () => {
   await responseError('NOT_FOUND', engine.readRole('web'));
 });
 
-it('certificate() gets a new private key on renew(), and throws at once if the server rejects the first request', async () => {
+it('certificate() gets a new private key on renew(), and throws at once if the server refuses to issue the initial certificate', async () => {
   const { mount, engine } = await setUp();
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });
@@ -138,7 +138,7 @@ it('certificate() gets a new private key on renew(), and throws at once if the s
   expect((await engine.readCertificate(tls.current.serialNumber)).revocation_time).toBe(0);
 });
 
-it('certificate() with generate_lease is reissued after a new login, and the old certificate is revoked on session close', async () => {
+it('certificate() reissues a generate_lease certificate when its session logs in again, and the old certificate is revoked on session close', async () => {
   const { mount, engine, eventually } = await setUp({ generate_lease: true });
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });

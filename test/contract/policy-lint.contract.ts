@@ -75,7 +75,7 @@ describe('lintPolicy reports a policy that denies a request that it seems to all
       'LIST /auth/token/accessors',
     ],
     ['missing-sudo', 'sys/leases/lookup list', 'sys/leases/lookup list sudo', 'LIST /sys/leases/lookup'],
-  ])('as a finding of the rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
+  ])('under the lint rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], false]);
     expect(await verdicts(right, route)).toEqual([[], true]);
   });
@@ -86,7 +86,7 @@ it.each([
   ['OLD/* list; * deny', 'OLD', 'OLD'],
   ['OLD/+/* list; * deny', 'OLD/+', 'OLD/app'],
   ['OLD/app/db/* list; OLD/app/* read', 'OLD/app/db', 'OLD/app/db'],
-])('lintPolicy reports that "%s" denies a LIST on Vault only', async (blocks, fix, folder) => {
+])('lintPolicy reports that the policy "%s" blocks LIST on Vault only', async (blocks, fix, folder) => {
   expect(await verdicts(blocks, `LIST /${folder}`)).toEqual(
     product === 'vault' ? [['hidden-list'], false] : [[], true],
   );
@@ -123,13 +123,13 @@ describe('lintPolicy reports a policy that allows more than it seems to', () => 
       read,
     ],
     ['deny-overridden', 'KV/data/a* read; KV/data/+/db deny', 'KV/+/a* read; KV/data/+/db deny', read],
-  ])('as a finding of the rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
+  ])('under the lint rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], true]);
     expect(await verdicts(right, route)).toEqual([[], false]);
   });
 });
 
-describe('lintPolicy reports a policy that allows privilege escalation', () => {
+describe('lintPolicy reports whether a policy allows privilege escalation', () => {
   const name = unique('granted');
 
   it.each([
@@ -159,7 +159,7 @@ describe('lintPolicy reports a policy that allows privilege escalation', () => {
   });
 });
 
-describe('lintPolicy reports a policy that can grant the policy "admin" to a login', () => {
+describe('lintPolicy reports whether a policy lets its holder create an AppRole role with the "admin" policy', () => {
   const mount = `${unique('team')}/ci`;
   beforeAll(() => root.sys.auth.enable(mount, { type: 'approle' }));
 
@@ -171,7 +171,7 @@ describe('lintPolicy reports a policy that can grant the policy "admin" to a log
     ['allowed_parameters = { token_policies = ["team-a"], "*" = [] }', true],
     ['denied_parameters = { token_policies = [] }', true],
     ['denied_parameters = { token_policies = [], policies = [] }', false],
-  ])('by creating a role under the constraints %j (escalates: %s)', async (limit, escalates) => {
+  ])('given the parameter constraints %j (escalates: %s)', async (limit, escalates) => {
     const path = `auth/${mount}/role/${unique('role')}`;
     const policy = `path "${path}" { capabilities = ["create"]\n${limit} }`;
     expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);

@@ -23,7 +23,7 @@ beforeAll(async () => {
   await subject.eventually('KV is ready', () => root.kv(kv).write('other', { mode: 'on' }));
 });
 
-describe('leastPolicy from the request log of a fake', () => {
+describe('leastPolicy, given the requests that a program sent to createFakeVault,', () => {
   let needs: readonly Need[];
 
   async function program(vault: VaultClient): Promise<void> {

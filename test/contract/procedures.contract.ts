@@ -112,7 +112,7 @@ describe('on a node that was never initialized', () => {
   });
   afterAll(async () => await subject.stop());
 
-  it('unsealNode throws NOT_INITIALIZED, and joinNode throws CLUSTER_MISMATCH after a separate init', async () => {
+  it('unsealNode throws NOT_INITIALIZED, and joinNode throws CLUSTER_MISMATCH once the node is initialized as a separate cluster', async () => {
     const [first, second] = subject.nodes as [SubjectNode, SubjectNode];
     const error = await failureOf(unsealNode(subject.vault.withNode(first.address), ['00'.repeat(33)]));
     expect(error.code).toBe('NOT_INITIALIZED');
@@ -220,7 +220,7 @@ describe('bootstrapCluster', () => {
     expect(written).toBe(2);
   });
 
-  it('accepts a planned audit device that the server configuration declares, and creates a second only on Vault', async () => {
+  it('accepts a planned audit device that the server configuration declares, and creates an undeclared device only on Vault', async () => {
     const audit = { file: { type: 'file', options: { file_path: 'audit.log' } } };
     const plan: BootstrapPlan = { ...basicPlan, audit, onKeys: () => {}, revokeRootToken: false };
     await bootstrapCluster(nodes, plan, { token: keys?.root_token ?? '' });
@@ -269,7 +269,7 @@ describe('bootstrapCluster', () => {
     },
   };
 
-  it('does not revoke the root token if "admin" returns a root token, a child token or one that lacks permissions', async () => {
+  it('does not revoke the root token if the "admin" login of the plan returns a root, child or underprivileged token', async () => {
     const options = { token: keys?.root_token ?? '' };
     const missingWith = async (admin: BootstrapPlan['admin']): Promise<string> => {
       const error = await failureOf(
@@ -294,7 +294,7 @@ describe('bootstrapCluster', () => {
     expect(own).toEqual(['root']);
   });
 
-  it('unseals a cluster after a power loss, and revokes the root token once admin is verified', async () => {
+  it('unseals a cluster after a power loss, and revokes the root token once the "admin" login of the plan is verified', async () => {
     for (const node of subject.nodes) await node.kill();
     for (const node of subject.nodes) await node.start();
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
@@ -308,7 +308,7 @@ describe('bootstrapCluster', () => {
     expect(read.data).toEqual({ colour: 'blue' });
   });
 
-  it('uses the "admin" login when rerun after the root token is revoked, and does not call deliver again', async () => {
+  it('uses the "admin" login when rerun after the root token is revoked, and does not deliver AppRole credentials again', async () => {
     const before = credentials.get('app');
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
     const report = await bootstrapCluster([...nodes].reverse(), lasting, options);

@@ -83,7 +83,7 @@ it('a client with reads: "leader" sees what another client has just written', as
   }
 });
 
-it('sys.health and sys.leader query the first node, even after a write and with reads: "leader"', async () => {
+it('sys.health and sys.leader query the standby given as address, even after a write and with reads: "leader"', async () => {
   const all = subject.connect({
     address: standby.address,
     nodes: [active.address],

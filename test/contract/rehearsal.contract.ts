@@ -71,7 +71,7 @@ describe('rehearseShares', () => {
     expect(await rehearseShares(root, source())).toEqual({ proven: ['h0', 'h1', 'h2', 'h3'], wrong: ['h4'] });
   });
 
-  it('accepts no share of another cluster, and throws SHARES_REJECTED if too few shares remain to find the wrong one', async () => {
+  it('accepts no share of another cluster, and throws SHARES_REJECTED if given only a threshold of shares that includes a wrong one', async () => {
     expect((await rehearseShares(root, foreign.slice(0, 4))).proven).toEqual([]);
     const [one = '', two = ''] = subject.unsealKeys;
     const error = await failure(rehearseShares(root, [one, two, foreign[0] as string]));

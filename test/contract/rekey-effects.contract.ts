@@ -68,14 +68,14 @@ describe('the effects of a rekey', () => {
     expect(nextSteps?.at(-1)).toContain('The keyring was not rotated');
   });
 
-  it('rekeyCluster reports no key generation if its token cannot take a snapshot', async () => {
+  it('rekeyCluster omits the ID of the new share set (generation) if its token cannot take the snapshot that contains it', async () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
     expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
     expect(compareKeyGenerations(mark, previousMark)).toBe('unknown');
     expect(nextSteps?.[0]).toContain('Check that every member');
   });
 
-  it('a second rekeyCluster with the same plan creates no new shares and keeps the rekey date', async () => {
+  it('a second rekeyCluster with the same plan creates no new shares and keeps the rekey date recorded in datePolicy', async () => {
     const { plan } = await rekey({ datePolicy: 'date' });
     const date = await root.sys.policies.read('date');
     await subject.passTime(20);
@@ -110,7 +110,7 @@ describe('the effects of a rekey', () => {
     expect(await inside().load()).toBeUndefined();
   });
 
-  it('vaultKeyStore.prepare fails without the update capability, and loadMark returns what saveMark stored', async () => {
+  it('vaultKeyStore.prepare fails without the update capability, and loadMark returns the key generation that saveMark stored', async () => {
     const weak = await allowed(['safe/*'], ['create', 'read']);
     const path = unique('keys');
     expect((await failure(vaultKeyStore(weak, 'safe', path).prepare())).code).toBe('PERMISSION_DENIED');
@@ -121,7 +121,7 @@ describe('the effects of a rekey', () => {
     expect([await store.loadMark?.(), (await store.load())?.keys]).toEqual([mark, shares]);
   });
 
-  it('vaultKeyStore.saveMark adds the key generation to its secret and keeps the existing data', async () => {
+  it('vaultKeyStore.saveMark adds the key generation to the KV secret that holds the shares, and keeps its other fields', async () => {
     const path = unique('keys');
     const data = { unseal_keys_hex: shares, note: 'copied from the safe' };
     const leader = root.withReads('leader');
@@ -132,7 +132,7 @@ describe('the effects of a rekey', () => {
   });
 
   it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
-    'the error says to log in again if the token is revoked while holders enter shares, except on Vault 1.x, which needs none (%s)',
+    'a token revoked during share entry gives an error that says to log in again, except on Vault 1.x, which needs no token (step: %s)',
     async moment => {
       const vault = await operator();
       const keyStore = memoryStore();
@@ -199,7 +199,7 @@ it('rekeyCluster lists a node that was down in missedNodes, and that node then u
 });
 
 it.each([3, 4])(
-  'bootstrapCluster unseals the other nodes if one was down during a rekey to a threshold of %i',
+  'bootstrapCluster unseals every node except one that was down during a rekey to a threshold of %i',
   { timeout: 180_000 },
   async secret_threshold => {
     const subject = await startReady({ nodes: 3, shares: 5, threshold: 4 });

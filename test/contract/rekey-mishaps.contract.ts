@@ -16,7 +16,7 @@ import { target } from './target.ts';
  * `valid: 'old'` tells the holders to discard the new shares, so it must never be reported if those unseal the
  * cluster.
  */
-describe('rekeyCluster with mistakes and failures', () => {
+describe('rekeyCluster', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   /** The shares that are valid now. */
@@ -70,7 +70,7 @@ describe('rekeyCluster with mistakes and failures', () => {
     expect(report.valid).toBe('new');
   });
 
-  it('rehearseShares reports no share as wrong if a proxy loses the response to the last share', async () => {
+  it('in rehearsal (rehearseShares) reports no share as wrong if a proxy loses the response to the last share', async () => {
     let updates = 0;
     const transport: Transport = async request => {
       const response = await subject.transport(request);

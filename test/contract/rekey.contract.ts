@@ -53,7 +53,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('leaves running standbys with the old threshold, so unsealNode on a sealed one says to restart it', async () => {
+  it('leaves the old threshold cached on running standbys, so unsealNode on a standby sealed afterwards says to restart it', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
     const { t: counted } = await subject.at(node).sys.sealStatus();
     const store = memoryStore();
@@ -77,7 +77,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('records the rekey date in the policy named by datePolicy, and reports valid: "new" when it is run again', async () => {
+  it('records the rekey date in the policy named by datePolicy, and a rerun reports the new shares as valid', async () => {
     const store = memoryStore();
     const plan = { ...scheme, shares, keyStore: store, datePolicy: 'key-shares' };
     expect((await readKeyAges(root, plan)).shares.madeAt).toBeUndefined();
@@ -94,7 +94,7 @@ describe('rekeyCluster', () => {
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('uses newShares on a rerun to report whether the old or new shares are valid, if the key store holds encrypted shares', async () => {
+  it('rerun with a key store of encrypted shares uses their plaintext in newShares to report whether the old or new shares are valid', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, keyStore: store };
@@ -151,7 +151,7 @@ describe('rekeyCluster', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('fails and keeps the old shares valid if newShares yields only four of the five new shares', async () => {
+  it('fails and keeps the old shares valid if only four of the five new shares are read back through newShares', async () => {
     const created: string[] = [];
     const onKeys = ({ keys = [] }: { readonly keys?: readonly string[] }): void => void created.push(...keys);
     // Both iterators may prompt at the same terminal, so they must not overlap.

@@ -23,7 +23,7 @@ function counting(): { vault: VaultClient; sent: () => number } {
   return { vault, sent: () => events.length };
 }
 
-describe('the client rejects before sending', () => {
+describe('without sending a request, the client rejects', () => {
   const paths: readonly [path: string, problem: string][] = [
     ['../sys/seal', 'has a "." or ".." segment, which would name another path'],
     ['a/../../sys/seal', 'has a "." or ".." segment, which would name another path'],
@@ -108,7 +108,7 @@ describe('the client rejects before sending', () => {
     expect(error.message).toBe(`address: ${problem}`);
   });
 
-  it('withNode for an address that is not among its nodes', async () => {
+  it('a withNode() address that is not among its nodes', async () => {
     const address = `http://127.0.0.1:${await freePort()}`;
     const error = await failure(() => root.withNode(address));
     expect(error.message).toContain(`address: ${address} is not among the nodes of this client (`);
@@ -139,7 +139,7 @@ describe('the client rejects before sending', () => {
 });
 
 describe('a request', () => {
-  it('through send returns the status, body, headers and node', async () => {
+  it('made with send() returns the status, body, headers and address of the responding node', async () => {
     const reply = await root.send({ route: 'GET /sys/mounts' });
     expect(reply.status).toBe(200);
     expect(reply.header('content-type')).toBe('application/json');
@@ -227,7 +227,7 @@ describe('a request', () => {
     );
   });
 
-  it('fails over to the next node if nothing was sent, and the client stays on that node', async () => {
+  it('fails over to the next node if the connection is refused, and later requests go to that node', async () => {
     const events: string[] = [];
     const vault = subject.connect({
       address: `http://127.0.0.1:${await freePort()}`,

@@ -77,7 +77,7 @@ async function makeMistakes(
   return { snapshot, served };
 }
 
-it('restoreSnapshot reports standbys that still serve old policies and mounts, and reloads them if given "shares"', async () => {
+it('restoreSnapshot reports standbys that still serve pre-restore policies and mounts, and refreshes those standbys if given the key shares', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const standby = fact('standbyAfterRestore');
@@ -98,7 +98,7 @@ it('restoreSnapshot reports standbys that still serve old policies and mounts, a
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('restoreSnapshot reports a node that was down, which on OpenBao serves old mounts until a second restart', async () => {
+it('restoreSnapshot reports a node that was down, which on OpenBao comes back with pre-restore mounts until it is restarted again', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const [down] = (await subject.standbys()) as [SubjectNode];
@@ -134,7 +134,7 @@ it('standbys with disable_standby_reads serve the restored data after restoreSna
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('restoreSnapshot needs force: true if it would seal every node, and the existing shares then unseal them', async () => {
+it('restoreSnapshot needs force: true if a conflicting keyring would seal every node, and the existing shares then unseal the nodes', async () => {
   const vault = await startThree({ timing: 'restore' });
   const older = await snapshotOf(vault);
   await vault.request('POST /sys/rotate');
@@ -173,7 +173,7 @@ async function startRotated(): Promise<{ vault: VaultClient; first: Uint8Array; 
   return { vault, first, second: await snapshotOf(vault) };
 }
 
-it("restoreSnapshot needs force: true if an earlier restore and two key rotations replaced the snapshot's key", async () => {
+it("restoreSnapshot needs force: true if the keyring lost the snapshot's encryption key in an earlier restore and was then rotated twice", async () => {
   const { vault, first, second } = await startRotated();
   await whileTimePasses(restoreSnapshot(vault, first));
   await vault.request('POST /sys/rotate');
@@ -200,7 +200,7 @@ it('restoreSnapshot needs no force if the keyring was only rotated since the sna
   expect(await rotateAndRestore()).toBe('applied');
 });
 
-it('recoverSecrets recovers every deleted secret without false conflicts when the client knows only a standby', async () => {
+it('recoverSecrets writes back every deleted secret, and reports no conflict, when the client knows only a standby', async () => {
   const vault = await startThree();
   const names = Array.from({ length: 12 }, (_, at) => `app/s${at}`);
   const mounts = { one: '1', two: '2', gone: '2' };

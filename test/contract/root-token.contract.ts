@@ -153,7 +153,7 @@ describe('root tokens from generateRootToken', () => {
     expect((await api.status()).started).toBe(false);
   });
 
-  it('are revoked by revokeRootToken only if the "successor" client has an independent administrator token', async () => {
+  it('are revoked by revokeRootToken only if the "successor" client has an orphan admin service token without a use limit', async () => {
     const old = root.withToken(await generateRootToken(operator, subject.unsealKeys));
     const as = async (policy: string, orphan: boolean): Promise<VaultClient> => {
       const name = unique('successor');
@@ -201,7 +201,7 @@ describe('root tokens from generateRootToken', () => {
     expect((await heir.auth.token.lookupSelf()).orphan).toBe(true);
   });
 
-  it('need a login except on Vault 1.x, and the error names the policy path and the server setting that allow it', async () => {
+  it('are not generated without a token except on Vault 1.x, and the error names the policy path and server setting to add', async () => {
     const anonymous = operator.withToken(undefined);
     if (target().id.includes('vault-1.')) {
       const token = await generateRootToken(anonymous, subject.unsealKeys);

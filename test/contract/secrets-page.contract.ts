@@ -69,7 +69,7 @@ describe('the KV lock example in docs/secrets.md', () => {
   });
 });
 
-it('a Date is stored and read back as an ISO string', async () => {
+it('a Date in a KV secret is read back as an ISO string', async () => {
   const path = unique('s');
   await kv.write(path, { at: new Date(0) });
   expect((await kv.get(path)).data).toEqual({ at: '1970-01-01T00:00:00.000Z' });

@@ -43,7 +43,7 @@ describe('a snapshot', () => {
     expect((await leader.sys.health()).state).toBe('active');
   });
 
-  it('throws ABORTED if its signal is aborted', async () => {
+  it('request throws ABORTED if its signal is already aborted', async () => {
     const error = await failure(leader.raft.snapshot({ signal: AbortSignal.abort() }));
     expect(error.code).toBe('ABORTED');
   });

@@ -100,7 +100,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll()).toEqual([[3], 3]);
   });
 
-  it('report the versions of a deleted and recreated secret, and ignore a stale standby that returns the old secret', async () => {
+  it('report the new versions of a deleted and recreated secret, and ignore a stale standby that returns the deleted secret', async () => {
     const { root, mount, write, copy, poll } = await behindBalancer(2);
     await write(2, 3);
     expect(await poll()).toEqual([[2, 3], 3]);

@@ -54,7 +54,7 @@ describe('the result of surveyCluster', () => {
     expect(finding(auditCluster(survey), 'TOK-1')).toMatchObject({ result: 'fail', severity: 'critical' });
   });
 
-  it('without a token lets auditCluster pass or fail only the checks that use unauthenticated endpoints', async () => {
+  it('taken without a token gives auditCluster a verdict only for checks that use unauthenticated endpoints', async () => {
     const blind = await surveyCluster(subject.vault, patient);
     expect(blind.members.unseen?.code).toBe('PERMISSION_DENIED');
     const isPublic = /^(NODE-.|SEAL-[1-5]|TIM-1|RFT-7|KEY-[23]|TLS-[135]|LSN-4|VER-.)$/;
