@@ -127,7 +127,7 @@ describe("the manual's table of the fake's engines, checked against the real API
     expect(names(one => one.outcome === 'served' && !isListed(one))).toEqual([]);
   });
 
-  it('lists no type or route that does not exist, and lists as an exception no route that the fake serves', () => {
+  it('has no stale entry: an engine type or route that does not exist, or a served route listed as unsupported', () => {
     const stale = rows.flatMap(row => {
       const some = (route: string, outcome: Outcome) =>
         tried.some(one => rowOf(one.engine) === row && one.outcome === outcome && covers(route, one));

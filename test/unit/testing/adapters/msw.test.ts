@@ -35,7 +35,7 @@ describe('MSW handlers', () => {
     ]);
   });
 
-  test('serve an origin that the user chooses', async () => {
+  test('serve the fake at a custom origin passed to mswHandlers', async () => {
     const vault = createFakeVault();
     start(...mswHandlers(vault, http, 'https://vault.internal:8200'));
     const response = await fetch('https://vault.internal:8200/v1/sys/health?standbyok=true');

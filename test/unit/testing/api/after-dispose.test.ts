@@ -77,7 +77,7 @@ describe('a single fake that was disposed', () => {
     ['hangs', (vault: ReturnType<typeof createFakeVault>) => vault.faults.on({}).hang()],
     ['is delayed', (vault: ReturnType<typeof createFakeVault>) => vault.faults.on({}).delay('1h')],
     ['waits for the disk', (vault: ReturnType<typeof createFakeVault>) => vault.faults.storage('slow', '1h')],
-  ])('rejects a pending request that %s', async (_name, goWrong) => {
+  ])('rejects a request that %s at the time of disposal', async (_name, goWrong) => {
     const vault = createFakeVault();
     vault.clock.freeze();
     goWrong(vault);

@@ -42,7 +42,7 @@ it('audit.entries keeps the lines of a disabled device, without a warning', asyn
   expect(warnings).toEqual([]);
 });
 
-it('the audit option warns that it ignores a device if the flavor is Vault or the path is a duplicate', () => {
+it('a fake warns that it ignores a declared audit device if it emulates Vault or the path is a duplicate', () => {
   const warnings = watchWarnings();
   createFakeVault({ flavor: 'vault-2.0', audit: [] });
   createFakeVault({ audit: [device, { ...device, path: 'other' }] });

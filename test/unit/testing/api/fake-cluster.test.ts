@@ -152,7 +152,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect((await rig.send('node1', 'PUT', 'sys/rotate')).status).toBe(204);
   });
 
-  it('steps down at once, and elects another node', async () => {
+  it('demotes the leader at once on sys/step-down, and elects another node', async () => {
     const rig = new Rig(flavor);
     expect((await rig.send('node2', 'PUT', 'sys/step-down')).status).toBe(204);
     expect((await rig.send('node1', 'GET', 'sys/health')).status).toBe(429);
@@ -213,7 +213,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     ]);
   });
 
-  it('does not respond while a node is paused, and responds after resume', async () => {
+  it('holds a request to a paused node, and responds after that node is resumed', async () => {
     const rig = new Rig(flavor);
     rig.cluster.pause('node1');
     let received = false;

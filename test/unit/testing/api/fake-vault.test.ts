@@ -218,7 +218,7 @@ describe('a route that the fake does not support', () => {
     ['openbao-2.7', 'cert', 'ldap'],
     ['openbao-2.6', 'ldap', 'github'],
     ['vault-1.21', 'github', 'nonsense'],
-  ] as const)('does not prevent enabling its auth method on %s, such as %s', async (flavor, real, none) => {
+  ] as const)('may belong to an auth method that %s can still enable: %s', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
     expect(await send(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await send(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({

@@ -68,7 +68,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engi
     ]);
   });
 
-  it('issues leases that can be looked up, renewed up to their maximum, and revoked once', async () => {
+  it('issues leases that can be looked up, renewed up to their max TTL, and revoked idempotently', async () => {
     const { vault, ended } = withDatabase(flavor);
     const created = await send(vault, 'GET database/creds/app');
     expect(created.body).toMatchObject({
@@ -191,7 +191,7 @@ describe('a stub engine', () => {
     expect(log).not.toContain('123456');
   });
 
-  it("responds with a copy of the handler's data, so later changes do not affect it", async () => {
+  it("copies the handler's data, so that mutating the data later does not change a wrapped response", async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const data = { expiration: new Date(0), serial: 2n ** 64n, chain: ['first'] };
     vault.stubEngine('pki', () => ({ data }));
@@ -205,7 +205,7 @@ describe('a stub engine', () => {
     );
   });
 
-  it('logs callers in as an auth method', async () => {
+  it('mounted below auth/ acts as an auth method, and issues a token on login', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     vault.stubEngine('auth/ldap', ({ path, data }) =>
       path === 'login/ann' && data['password'] === 'right'

@@ -139,7 +139,7 @@ describe('argument validation of faults', () => {
     expect(statuses).toEqual([503, 200]);
   });
 
-  it('accepts names of declared and enabled audit devices', async () => {
+  it('accepts in faults.auditFailure the name of a declared or enabled audit device', async () => {
     const declared = createFakeVault({ state: 'uninitialized', audit: [{ type: 'file', path: 'file/' }] });
     expect(declared.faults.auditFailure('file').struck).toBe(0);
     const vault = createFakeVault({ flavor: 'vault-1.21' });
@@ -159,7 +159,7 @@ describe('argument validation of faults', () => {
     ).toBe(500);
   });
 
-  it('accepts names of existing nodes, including added ones', async () => {
+  it('accepts a node name in faults.on only once that node has been added to the cluster', async () => {
     const cluster = createFakeCluster();
     expect(await errorOf(() => cluster.faults.on({ node: 'node4' }))).toContain('node1, node2, node3');
     cluster.add();
@@ -239,7 +239,7 @@ describe('argument validation of a single fake', () => {
     expect(await errorOf(() => createFakeVault(wrong(options)))).toBe(message);
   });
 
-  it('rejects an unknown option, and options that are null', async () => {
+  it('rejects an unknown option, and null in place of the options object', async () => {
     expect(await errorOf(() => createFakeVault(wrong({ storge: 'raft' })))).toMatch(
       /^createFakeVault: unknown option "storge"; options are: flavor, seed, .*, storage, nodeId, url$/,
     );

@@ -22,7 +22,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of 
     expect(() => createFakeCluster({ flavor }).restart('node1', transit as never)).toThrow('type');
   });
 
-  it('rejects valid shares of a joining node after a migration to transit and back, until the next rekey', async () => {
+  it('rejects valid shares on a joining node after a seal migration to transit, a rekey and a migration back, until the next rekey', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const connect = (address: string) =>

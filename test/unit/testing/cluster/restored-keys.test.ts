@@ -73,7 +73,7 @@ describe('the raft TLS key of a fake cluster', () => {
   it.each([
     ['23h', true],
     ['25h', false],
-  ])('from a restored %s old snapshot lets a downed node rejoin: %s', async (age, catchesUp) => {
+  ])('of a %s old snapshot admits a node that missed the restore (expected: %s)', async (age, catchesUp) => {
     const { cluster, take, restore, restart, follows } = bringUp();
     const snapshot = await take();
     cluster.clock.advance(age);
@@ -126,7 +126,7 @@ describe('a fake namespace with its own seal', () => {
     };
   }
 
-  it('keeps its newer keyring in memory across restores that remove and then recreate the namespace', async () => {
+  it('keeps a rotated keyring in memory after restores remove and recreate the namespace, so new writes cannot be decrypted after a seal and unseal', async () => {
     const { post, without, snapshot, restore, read, reload } = await withNamespace();
     await post('team/sys/rotate/keyring');
     await restore(without);
@@ -140,7 +140,7 @@ describe('a fake namespace with its own seal', () => {
     expect(String((await read('kv/db')).body['errors'])).toContain('message authentication failed');
   });
 
-  it('loses no later write if it is sealed and unsealed right after a snapshot restore', async () => {
+  it('can decrypt new writes if it was sealed and unsealed right after a restore undid its keyring rotation', async () => {
     const { post, snapshot, restore, read, reload } = await withNamespace();
     await post('team/sys/rotate/keyring');
     await restore(snapshot);
@@ -150,7 +150,7 @@ describe('a fake namespace with its own seal', () => {
     expect((await read('kv/db')).data).toEqual({ value: 'later' });
   });
 
-  it('is sealed by a restore that reloads the root keyring under auto-unseal', async () => {
+  it('is sealed under auto-unseal by restoring a snapshot whose root keyring has diverged from the current one', async () => {
     const { post, snapshot, take, restore, read } = await withNamespace({ seal: { type: 'transit' } });
     await post('sys/rotate');
     const rotated = await take();

@@ -92,7 +92,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     ]);
   });
 
-  it('holds no value in plain text', async () => {
+  it('has storage paths in plain text, but not the value of a secret', async () => {
     const rig = bringUp(flavor);
     const tar = gunzipSync(await rig.take());
     expect(tar.includes('core/keyring')).toBe(true);

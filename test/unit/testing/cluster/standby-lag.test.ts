@@ -99,7 +99,7 @@ describe('the latest write to a fake cluster', () => {
 });
 
 describe('a lagging standby of a fake OpenBao', () => {
-  it('rejects a check-and-set write with the version that the leader has just created', async () => {
+  it('rejects a check-and-set write whose cas is the version that the leader has just created', async () => {
     const { fake, send } = cluster();
     const first = await send('node1', 'POST kv2/data/a', { data: { n: 1 } });
     const second = { data: { n: 2 }, options: { cas: first.body.data?.['version'] } };
@@ -140,7 +140,7 @@ describe('a lagging standby of a fake OpenBao', () => {
     expect((await send('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('counts failed logins towards a user lockout on that node only, and a success does not reset the count', async () => {
+  it('counts logins with a secret ID that it has not replicated yet towards a local user lockout, despite successful logins in between', async () => {
     const { fake, send } = cluster();
     await send('node1', 'POST sys/auth/approle', { type: 'approle' });
     await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });

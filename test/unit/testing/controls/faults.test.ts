@@ -117,7 +117,7 @@ describe('an injected fault', () => {
     expect(await run(7)).toMatch(/x.*\..*x/);
   });
 
-  it('in an audit device gives 500, and the write is applied only if it was the response entry that failed', async () => {
+  it('in an audit device gives 500; the write is applied if auditing the response failed, but not if auditing the request failed', async () => {
     const vault = createFakeVault({
       audit: [{ type: 'file', path: 'file', options: { file_path: 'a.log' } }],
     });
@@ -162,7 +162,7 @@ const noLeader = {
 const noLog = (why: string): string =>
   `unable to store logs within log store, err: "write /vault/data/raft/raft.db: ${why}"`;
 
-describe.each(flavors)('a storage fault (%s)', flavor => {
+describe.each(flavors)('a disk fault on a single raft node (%s)', flavor => {
   function setUp() {
     const vault = createFakeVault({ flavor, storage: 'raft', seed: 5 });
     vault.clock.freeze();
@@ -254,7 +254,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     ]);
   });
 
-  it('fails a login, with a different error for the first login on OpenBao', async () => {
+  it('fails a login with "internal error", or on OpenBao with the storage error if the user never logged in before', async () => {
     const { vault, send } = setUp();
     await send('POST', 'sys/auth/userpass', { type: 'userpass' });
     await send('POST', 'auth/userpass/users/u', { password: 'p' });
@@ -272,7 +272,7 @@ describe.each(flavors)('a storage fault (%s)', flavor => {
     expect(await login()).toEqual({ status: 500, errors: ['internal error'] });
   });
 
-  it('fails a wrapped read, and a read with a limited-use token', async () => {
+  it('fails reads that must write to storage: a wrapped read, and a read with a limited-use token', async () => {
     const { vault } = setUp();
     const created = await vault.fetch('/v1/auth/token/create', {
       method: 'POST',
@@ -354,7 +354,7 @@ describe('a slow disk', () => {
 });
 
 describe('faults.rateLimit', () => {
-  it('rejects requests over the limit as a quota does, and exempts the same paths', async () => {
+  it('responds with 429 to requests over the limit, and exempts sys/health, as a rate limit quota does', async () => {
     const vault = createFakeVault();
     vault.clock.freeze();
     const send = sender(vault);

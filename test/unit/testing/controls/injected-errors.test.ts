@@ -87,7 +87,7 @@ describe('faults.respond', () => {
   });
 });
 
-describe('a fault on a KV v2 path without "data/"', () => {
+describe('a fault whose KV v2 path pattern omits "data/"', () => {
   it.each([
     ['secret/app/db', 'GET secret/data/app/db', true],
     ['secret/app/db', 'POST secret/destroy/app/db', true],

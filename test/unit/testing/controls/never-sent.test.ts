@@ -48,7 +48,7 @@ async function logOf(target: string, init: RequestInit = {}) {
 }
 
 describe('assertNeverSent', () => {
-  it.each(Object.entries(encodings))('finds a secret as %s anywhere in a request', async (_name, encoded) => {
+  it.each(Object.entries(encodings))('finds a secret encoded as %s in a request', async (_name, encoded) => {
     for (const [place, request] of Object.entries(places)) {
       const requests = await logOf(...request(encoded(secret)));
       expect(() => requests.assertNeverSent(secret)).toThrow(`in the ${place}`);

@@ -34,7 +34,7 @@ describe.each(flavors)('path help on %s', flavor => {
     expect(help).toMatch(/\n\n## DESCRIPTION\n\n\S[^\n]*$/);
   });
 
-  it('describes bodies with schemas that exist', async () => {
+  it('describes a request body with a $ref to an OpenAPI schema that the response includes', async () => {
     const fake = createFakeVault({ flavor, rootToken: 'root' });
     const { openapi } = (await send(fake, 'GET secret/data/a?help=1')).body as unknown as Help;
     expect(Object.keys(openapi.paths)).toEqual(['/data/{path}']);

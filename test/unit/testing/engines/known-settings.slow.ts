@@ -80,7 +80,7 @@ describe.each(flavors)('the fake as %s', flavor => {
     expect(await read('sys/auth/userpass/tune')).toMatchObject({ token_type: 'default-service' });
   });
 
-  it('rejects invalid names, aliases and log levels', async () => {
+  it('rejects a role name with a colon, invalid entity and group aliases, and an empty log level', async () => {
     const { send, setUp, read } = start(flavor);
     await setUp([...secretsMount('pki'), ...secretsMount('ssh')]);
     for (const folder of ['pki/roles', 'ssh/roles', 'identity/mfa/login-enforcement'])

@@ -27,7 +27,7 @@ const hello = Buffer.from('hello').toString('base64');
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 // Each text and status was seen on the server of the flavour, 2026-11-25.
-describe.each(flavors)('an import into transit as %s', flavor => {
+describe.each(flavors)('a transit key import on a fake %s', flavor => {
   const server = new TestServer(flavor);
   const send = (what: string, body: unknown = undefined): readonly [number, unknown] => {
     const [method = '', path = ''] = what.split(' ');
@@ -112,7 +112,7 @@ describe.each(flavors)('an import into transit as %s', flavor => {
     expect(attempt(good.subarray(0, 520))).toEqual([500, errorBody('kwp: wrapped key size too small')]);
   });
 
-  it('can be rotated with import_version, but not with rotate, unless rotation was allowed', () => {
+  it('creates a key that accepts import_version, but rejects rotate by default', () => {
     const wrapped = (bytes: number) => ({ ciphertext: wrap(wrappingKey, randomBytes(bytes)) });
     send('POST transit/keys/v/import', wrapped(32));
     const rejected = errorBody('imported key v does not allow rotation within Vault');

@@ -53,7 +53,7 @@ const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 describe.each(flavors)('a transit key from a real %s, restored on the fake', flavor => {
   const keys = readKeys(flavor);
 
-  it('is covered by the test vectors for every key type of the product', () => {
+  it('has a test vector for each key type that the server supports', () => {
     const types = new Set(keys.map(key => key.type));
     expect(types.size).toBe(flavor === 'vault-1.21' ? 10 : 11);
     expect(keys.reduce((sum, key) => sum + key.cases.length, 0)).toBeGreaterThan(150);

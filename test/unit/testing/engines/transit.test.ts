@@ -21,7 +21,7 @@ async function data(vault: FakeVault, what: string, body?: unknown): Promise<Rec
 }
 
 describe('a transit key', () => {
-  it("rotates automatically as often as its period has passed on the fake's clock", async () => {
+  it("rotates once for each auto_rotate_period that has passed on the fake's clock", async () => {
     const vault = withTransit();
     await data(vault, 'POST transit/keys/k', { auto_rotate_period: '2h' });
     vault.clock.advance('1h59m');

@@ -231,7 +231,7 @@ describe('a malformed or oversized request body', () => {
   test.each([
     ['Content-Length: 5\r\n', '{}'],
     [chunked, '2\r\n{'],
-  ])('that is truncated after %j gets a 500 with "unexpected EOF"', async (extra, body) => {
+  ])('that is shorter than announced with %j gets a 500 with "unexpected EOF"', async (extra, body) => {
     const { text, end } = await sendRaw(urlOf(), put(extra, body), { halfClose: true });
     expect(text).toMatch(/^HTTP\/1\.1 500 [\s\S]*\{"errors":\["unexpected EOF"\]\}\n$/);
     expect(end).toBe('closed');

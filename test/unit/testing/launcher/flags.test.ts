@@ -106,7 +106,7 @@ describe('flags of a dev server', () => {
     expect(performance.now() - began).toBeGreaterThan(250);
   });
 
-  test("invalid numbers, pairs and durations are reported with the server's error messages", async () => {
+  test("invalid numbers, key=value pairs and durations are reported with the real server's error messages", async () => {
     for (const [flag, problem] of [
       [
         '-dev-latency=5s',

@@ -4,7 +4,7 @@ import { followFake } from '../../../../src/testing/launcher/log-events.ts';
 import { ServerLog } from '../../../../src/testing/launcher/log-line.ts';
 import { send } from '../send.ts';
 
-it('a fake that vault-fake runs writes its audit lines out, and keeps no requests or lines in memory', async () => {
+it('a fake run by the vault-fake CLI writes audit lines to stdout, and keeps no request log or audit log in memory', async () => {
   const vault = createFakeVault({ flavor: 'vault-1.21', rootToken: 'root' });
   let written = '';
   const out = (text: string): void => {

@@ -122,7 +122,7 @@ describe('server -dev', () => {
     expect((await mounts.json()).data).toMatchObject({ type: 'kv', options: { version: '1' } });
   });
 
-  test('creates TLS files with -dev-tls and deletes them at the end', async () => {
+  test('creates TLS files with -dev-tls and deletes them on shutdown', async () => {
     const certs = join(folder, 'certs');
     const launched = await serve('bao', [
       '-dev-tls',
@@ -334,7 +334,7 @@ describe('server -config', () => {
     expect(printed).toMatch(/^ERROR: disable_mlock must be configured 'true' or 'false': Mlock prevents\n/);
   });
 
-  test('missing files are reported like on the server', async () => {
+  test('a missing configuration file or TLS certificate is reported as on a real server', async () => {
     expect(await run('bao', ['server', '-config=no.hcl'])).toEqual([
       1,
       'error loading configuration from no.hcl: stat no.hcl: no such file or directory\n',

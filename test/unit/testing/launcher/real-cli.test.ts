@@ -34,7 +34,7 @@ const env = (...names: string[]) => ({
 const run = (name: string, args: string[], variables: object) =>
   spawnSync(name, args, { env: { ...variables }, input: 'typed\n', encoding: 'utf8' });
 
-test('a script from vault-fake link passes unsupported commands to the real CLI, with streams and exit code', () => {
+test('the vault wrapper script that "vault-fake link" writes passes unsupported commands to the real CLI, with stdio and exit code', () => {
   const variables = { ...env('real'), VAULT_FAKE_FLAVOR: 'openbao-2.6' };
   expect(run('vault', ['kv', 'put', 'a b', ''], variables)).toMatchObject({
     stdout: 'kv|put|a b||typed|address|',
@@ -44,7 +44,7 @@ test('a script from vault-fake link passes unsupported commands to the real CLI,
   expect(run('vault', ['version'], variables).stdout).toMatch(/^OpenBao v2\.6/);
 });
 
-test('a script from vault-fake link does not loop if a shim on the PATH calls it back', () => {
+test('the vault wrapper script that "vault-fake link" writes does not loop if a shim on the PATH calls it back', () => {
   mkdirSync(at('shim'));
   const shim = `#!/bin/sh
     [ -n "$CALLED" ] && exit 99
@@ -53,18 +53,18 @@ test('a script from vault-fake link does not loop if a shim on the PATH calls it
   expect(run('vault', ['kv'], env('shim', 'real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
-test('the real CLI can itself start a script from vault-fake link, as Vault Agent does', () => {
+test('the vault wrapper script that "vault-fake link" writes still reaches the real CLI when the real CLI started it, as Vault Agent does', () => {
   expect(run('vault', ['exec'], env('real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
-test('a script from vault-fake link exits with 1 if no real CLI of the same name is on the PATH', () => {
+test('the vault wrapper script that "vault-fake link" writes exits with 1 if no real CLI of the same name is on the PATH', () => {
   expect(run('bao', ['kv', 'put'], env('real'))).toMatchObject({
     stderr: expect.stringContaining('no other "bao" is on the PATH'),
     status: 1,
   });
 });
 
-test('a script from vault-fake link forwards SIGTERM to the real CLI, and exits with 137 if that is killed', async () => {
+test('the vault wrapper script that "vault-fake link" writes forwards SIGTERM to the real CLI, and exits with 137 if the CLI gets SIGKILL', async () => {
   const child = spawn('vault', ['agent'], { env: env('real') });
   await once(child.stdout, 'data');
   child.kill('SIGTERM');

@@ -108,7 +108,7 @@ describe('buildAcl', () => {
     expect(timed.decide(read('a')).allowed).toBe(false);
   });
 
-  it('names the rule and the policies behind a decision', () => {
+  it('explains a decision with the matching path rule and the policies that contain the rule', () => {
     const both = buildAcl(
       [
         parsePolicy('one', 'path "a/*" { capabilities=["read"] }', facts),

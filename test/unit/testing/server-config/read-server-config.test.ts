@@ -54,7 +54,7 @@ audit "file" "to-stdout" {
 seal "shamir" {}
 `;
 
-describe('the diagnostics that a configuration enables', () => {
+describe('the diagnostic endpoints that a server configuration enables', () => {
   const diagnosticsOf = (text: string) => readServerConfig(`storage "inmem" {}\n${text}`, bao).diagnostics;
 
   test('include Prometheus with a telemetry stanza, unless its retention time is 0', () => {
@@ -132,7 +132,7 @@ describe('readServerConfig', () => {
   });
 
   // OpenBao 2.7.2 and Vault 1.21.0 warn of the same names at the same places
-  test('reports unknown names with their position', () => {
+  test('reports unknown fields with their line and column', () => {
     const text =
       'ui = true\ndisable_mlock = true\nbogus_thing = 1\nlistener "tcp" {\n  weird = 3\n  tls_disable = 1\n}';
     const places = (facts: typeof bao): string[] =>

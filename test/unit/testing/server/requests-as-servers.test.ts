@@ -231,14 +231,14 @@ describe.each(flavors)('the fake as %s', flavor => {
 });
 
 // Taken from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-12-17.
-describe.each(flavors)('a KV v2 request without a secret name, or with a trailing slash, on %s', flavor => {
+describe.each(flavors)('an irregular KV v2 request on %s', flavor => {
   const isVault = flavor === 'vault-1.21';
 
   it.each([
     ['data', 'Non-listing operations on the root of a K/V v2 mount are not supported.'],
     ['destroy', 'Non-listing operations on the root of a K/V v2 mount are not supported.'],
     ['subkeys', 'Invalid path for a versioned K/V secrets engine.'],
-  ])('gets 404 and a warning for secret/%s', async (path, warning) => {
+  ])('to secret/%s, without a secret name, gets 404 and a warning', async (path, warning) => {
     const vault = await createFake(flavor);
     for (const method of ['GET', 'POST', 'DELETE']) {
       const body = method === 'POST' ? { data: { n: 1 } } : undefined;
@@ -251,7 +251,7 @@ describe.each(flavors)('a KV v2 request without a secret name, or with a trailin
     }
   });
 
-  it("reads and deletes the secret's metadata at metadata/app/, but cannot read data/app/", async () => {
+  it("with a trailing slash reads and deletes a secret's metadata, but cannot read its data", async () => {
     const vault = await createFake(flavor);
     vault.seed({ kv: { 'secret/app': { n: 1 }, 'secret/app/db': { n: 1 } } });
     expect((await send(vault, 'GET', 'secret/metadata/app/')).status).toBe(200);
@@ -261,7 +261,7 @@ describe.each(flavors)('a KV v2 request without a secret name, or with a trailin
     expect((await send(vault, 'GET', 'secret/data/app/db')).status).toBe(200);
   });
 
-  it('deletes the newest version with DELETE data/app/ on OpenBao, and nothing on Vault', async () => {
+  it('to DELETE data/app/, with a trailing slash, deletes the newest version on OpenBao, and nothing on Vault', async () => {
     const vault = await createFake(flavor);
     vault.seed({ kv: { 'secret/app': { n: 1 } } });
     expect((await send(vault, 'DELETE', 'secret/data/app/')).status).toBe(isVault ? 404 : 204);

@@ -13,7 +13,7 @@ describe('Store', () => {
     expect(store.below('logical/u/').list('a/')).toEqual(['x', 'y']);
   });
 
-  it('resets to any of several marks, in any order, any number of times', () => {
+  it('resets to any of several checkpoints from mark(), in any order, any number of times', () => {
     const store = new Store();
     store.put('a/x', 1);
     const one = store.mark();
@@ -44,7 +44,7 @@ describe('Store', () => {
     expect(store.version('a/x')).not.toBe(changed);
   });
 
-  it('behaves like a Map that is copied at each mark', () => {
+  it('matches a Map model under random puts, deletes, checkpoints and resets', () => {
     const key = fc.constantFrom('a/x', 'a/y', 'b/c/x', 'b/c/y', 'b/d');
     const step = fc.oneof(
       fc.record({ kind: fc.constant('put' as const), key, value: fc.integer() }),

@@ -18,7 +18,7 @@ describe('leases', () => {
     expect((await request(vault.fetch, token, 'GET', 'auth/token/lookup-self')).status).toBe(403);
   });
 
-  it('listed with type=irrevocable are always empty on the fake, and an invalid limit is rejected', async () => {
+  it('are never irrevocable on the fake: sys/leases?type=irrevocable lists none, and rejects an invalid limit', async () => {
     const { fetch, keys } = createFakeVault();
     const list = (limit: string) =>
       request(fetch, keys.root, 'GET', `sys/leases?type=irrevocable&limit=${limit}`);

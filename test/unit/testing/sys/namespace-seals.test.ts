@@ -59,7 +59,7 @@ describe.each(openbao)('a namespace of %s with a seal of its own', flavor => {
     expect((await request(vault.fetch, root, 'GET', 'sys/key-status')).data['term']).toBe(1);
   });
 
-  it('is sealed after the server was sealed', async () => {
+  it('stays sealed after the server is sealed and unsealed again', async () => {
     const vault = createFakeVault({ flavor });
     const { root, unseal } = vault.keys;
     const shares = await sealedNamespace(vault.fetch, root);

@@ -37,7 +37,7 @@ describe.each(flavors)('a PGP key that can sign but not encrypt, on %s', flavor 
     expect((await init({ pgp_keys: [good] })).status).toBe(200);
   });
 
-  it('fails an in-memory init; as root_token_pgp_key it leaves the server initialized with its shares lost', async () => {
+  it('fails an init on inmem storage, and as root_token_pgp_key leaves the server initialized without returning its shares', async () => {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
     const init = (body: object): Promise<Reply> =>
       request(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });

@@ -46,7 +46,7 @@ describe.each(flavors)('a rate limit of %s', flavor => {
     expect(seconds).toBe(flavor === 'vault-1.21' ? 40 : 39);
   });
 
-  it('blocks an address for block_interval', async () => {
+  it('blocks a client that exceeded the rate until block_interval has passed', async () => {
     const { vault, send } = setUp();
     const rule = { rate: 1, interval: '1s', block_interval: '30s', path: 'secret/' };
     await send('POST', 'sys/quotas/rate-limit/kv', rule);

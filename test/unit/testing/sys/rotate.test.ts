@@ -7,7 +7,7 @@ import { request } from './request.ts';
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('the keyring of %s', flavor => {
-  it('gets a new term with each rotation, and a restore can still read older data', async () => {
+  it('gets a new term on rotation, and decrypts data of both terms after a snapshot restore', async () => {
     const vault = createFakeVault({ flavor, storage: 'raft' });
     const send = (method: string, path: string, body?: unknown) =>
       request(vault.fetch, vault.keys.root, method, path, body);

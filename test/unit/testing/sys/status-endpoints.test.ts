@@ -147,7 +147,7 @@ describe.each(flavors)('the diagnostic sys/ endpoints of a fake %s', flavor => {
     );
   });
 
-  it('hash data and generate random bytes', async () => {
+  it('hash data and generate random bytes at sys/tools', async () => {
     const vault = createFake(flavor);
     const hash = await send(vault, 'POST sys/tools/hash/sha3-256', { input: 'aGVsbG8=' });
     expect(hash.body.data).toEqual({

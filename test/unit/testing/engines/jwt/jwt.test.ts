@@ -115,7 +115,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('JWT auth on
     );
   });
 
-  it('checks issuer, subject, audience and claims', async () => {
+  it('rejects a token whose issuer, subject, audience or bound claims do not match', async () => {
     const { api } = await begin(flavor, {
       bound_subject: 'amy',
       bound_claims_type: 'glob',
@@ -131,7 +131,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('JWT auth on
     expect(await loginResult(api, { team: 'ops' })).toMatch('claim "/deep/x" is missing');
   });
 
-  it('makes the entity a member of exactly the external groups in the token', async () => {
+  it('makes the entity a member of exactly the external groups in the groups claim of the JWT', async () => {
     const { api } = await begin(flavor, { groups_claim: 'groups' });
     const accessor = await api.member('data', 'accessor', 'GET sys/auth/jwt');
     for (const name of ['ops', 'dev']) {
