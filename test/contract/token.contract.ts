@@ -119,7 +119,7 @@ describe('a new token', () => {
 });
 
 describe('looking up a token', () => {
-  it('works with lookupSelf, by token and by accessor', async () => {
+  it('returns its details through lookupSelf, lookup and lookupAccessor', async () => {
     const { client_token, accessor } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     expect((await holder(client_token).auth.token.lookupSelf()).id).toBe(client_token);
     expect((await root.auth.token.lookup(new Secret(client_token))).accessor).toBe(accessor);
@@ -181,7 +181,7 @@ describe('a request', () => {
 });
 
 describe('renewing a token', () => {
-  it('works with renewSelf, by token and by accessor', async () => {
+  it('sets its TTL to the increment through renewSelf, renew and renewAccessor', async () => {
     const { client_token, accessor } = await root.auth.token.create({ policies: ['default'], ttl: '10m' });
     const self = await holder(client_token).auth.token.renewSelf({ increment: '20m' });
     expect(self).toMatchObject({ client_token, lease_duration: 1200, renewable: true });

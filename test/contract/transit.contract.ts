@@ -203,7 +203,7 @@ describe('transit batches', () => {
     },
   );
 
-  it('throw for a missing key, also with onError', async () => {
+  it('throw if the transit key does not exist, even if onError is given', async () => {
     const results = engine.decryptMany('missing', ['vault:v1:AAAA'], { onError() {} });
     expect((await responseError('INVALID_REQUEST', collect(results))).message).toContain('key not found');
   });

@@ -32,7 +32,7 @@ async function watching(vault: VaultClient, mount: string, options?: WatchSecret
 }
 
 describe('watchSecret', () => {
-  it.each([1, 2])('reports creation, change and deletion once each in version %i', async version => {
+  it.each([1, 2])('reports creation, change and deletion once each on KV v%i', async version => {
     const mount = await kvWith(version);
     const { watch, changes, write } = await watching(root, mount);
     expect([watch.current, await changes()]).toEqual([undefined, []]);

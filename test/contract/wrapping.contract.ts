@@ -103,7 +103,7 @@ describe('a wrapped response', () => {
   it.each([
     ['zz', 'error parsing X-Vault-Wrap-TTL header: time: invalid duration "zz"'],
     ['0', 'endpoint requires response wrapping to be used'],
-  ])('is rejected for the TTL %j, by the client and by the server', async (ttl, reason) => {
+  ])('cannot be requested with the wrap TTL %j, which client and server both reject', async (ttl, reason) => {
     const { root } = subject;
     expect((await failure(root.auth.token.createWrapped({}, { ttl }))).code).toBe('INVALID_INPUT');
     const call = { route: 'POST /sys/wrapping/wrap', body: { n: 1 }, headers: { 'X-Vault-Wrap-TTL': ttl } };

@@ -59,7 +59,7 @@ describe('the comparison of fake and recorded responses', () => {
 });
 
 describe('the masking of random values in a recording', () => {
-  it('does not mask or count a field that the scenario lists under "exact"', () => {
+  it('skips a field that the scenario marks as deterministic ("exact"), and does not count it as masked', () => {
     const hmac = 'vault:v1:dGhpcyBpcyBhbiBITUFDLCBub3QgcmVhbGx5';
     const renamed = (exact?: readonly string[]) => {
       const text = JSON.stringify({ data: { hmac, other: hmac } });

@@ -61,7 +61,7 @@ describe.each(allFlavors)('the fake of %s', flavor => {
   });
 });
 
-describe("the fake's fidelity score", () => {
+describe("the fake's score for matching recorded real-server responses", () => {
   it('is at least as high as the score committed to the repository, in every metric', () => {
     const counts = [...recordings.values()].flatMap(recording =>
       [...(recording?.scenarios.values() ?? [])].map(({ count }) => count),
@@ -70,7 +70,7 @@ describe("the fake's fidelity score", () => {
     expect(regressions(readScore(), now)).toEqual([]);
   });
 
-  it('uses every entry in the register of known divergences, so that none is obsolete', () => {
+  it('still shows every divergence in the register of known divergences, so that no entry is obsolete', () => {
     const used = new Set(
       [...verdicts.values()].flat().flatMap(({ differences }) => differences.map(({ known }) => known)),
     );
@@ -78,8 +78,8 @@ describe("the fake's fidelity score", () => {
   });
 });
 
-describe('the measurements in figures.json', () => {
-  it('have known names, and record their command, date and machine', () => {
+describe('the measured figures in figures.json', () => {
+  it('are each listed in figureNames, and record their command, date and machine', () => {
     for (const [name, { figure, command, date, machine }] of Object.entries(readFigures())) {
       expect(figureNames).toContain(name);
       for (const text of [figure, command, date, machine]) expect(text).not.toBe('');

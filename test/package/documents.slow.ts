@@ -146,7 +146,7 @@ describe('the documents', () => {
     expect(dead.map(({ target }) => target)).toEqual([]);
   });
 
-  it.each(pages.filter(isPacked))('%s has no line of code that would wrap on the site', page => {
+  it.each(pages.filter(isPacked))('%s has no line of code over 84 columns, the docs site width', page => {
     const blocks = textOf(page).match(/^( *)```(?:ts|js)\n.*?^\1```$/gms) ?? [];
     expect(blocks.flatMap(block => block.split('\n')).filter(line => line.length > 84)).toEqual([]);
   });

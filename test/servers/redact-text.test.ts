@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { redactText } from './redact-text.ts';
 
-it('redactText redacts tokens of both products, in old and new formats', () => {
+it('redactText redacts Vault and OpenBao tokens, in old and new formats', () => {
   const log =
     'a=hvs.CAESIJlongLongLongLongLong b=s.abcdefghijklmnopqrstuvwx c=hvb.AAAAAQLongLongLongLongLong';
   expect(redactText(log)).toBe('a=[secret] b=[secret] c=[secret]');
@@ -21,7 +21,7 @@ it('redactText redacts the values of fields with secret names', () => {
   );
 });
 
-it('redactText redacts known secrets, even inside other words', () => {
+it('redactText redacts the secrets that its caller lists, even inside other words', () => {
   expect(redactText('xhunter2x hunter2', ['hunter2', ''])).toBe('x[secret]x [secret]');
 });
 

@@ -116,7 +116,7 @@ describe('imports', () => {
     expect(wrong.map(describeImport)).toEqual([]);
   });
 
-  test('of types go only to the allowed lower-level modules, the route table or the client', () => {
+  test("of types go only to the modules on the importer's allowlists for values and types", () => {
     const wrong = imports.filter(({ from, to, typeOnly }) => {
       const [module, target] = [moduleOf(from), moduleOf(to)];
       const allowed = [...(allowedImports[module] ?? []), ...(allowedTypeImports[module] ?? [])];
@@ -160,9 +160,9 @@ describe('imports', () => {
   });
 });
 
-describe('the bundle of a subpath', () => {
+describe('the bundle of the entry point', () => {
   test.each(Object.entries(forbiddenWords))(
-    '%s uses no Node.js API, nor any other API that is forbidden for it',
+    '%s uses no Node.js API, nor any other API on its forbiddenWords list',
     async (entry, words) => {
       const { outputFiles } = await build({
         absWorkingDir: root,
@@ -187,7 +187,7 @@ describe('the bundle of a subpath', () => {
   );
 });
 
-describe('files', () => {
+describe('source files', () => {
   test('are named in kebab-case, and never util, helper or the like', () => {
     const odd = files.filter(
       file => !/^(?:[a-z0-9]+(?:-[a-z0-9]+)*\/)*[a-z0-9]+(?:-[a-z0-9]+)*\.ts$/.test(file),

@@ -49,7 +49,7 @@ it(`a fake cluster stays unsealable, restorable and administrable through ${numR
 it.each([
   ['openbao-2.6', 'openbao-2.7', ['restore a namespace with its own seal', 'older node rejected']],
   ['vault-1.21', 'vault-2.0', ['older node upgraded']],
-] as const)('the nightly seeds for %s and %s cover upgrades and restores', async (previous, newest, own) => {
+] as const)('nightly runs on %s and %s include upgrades and restores', async (previous, newest, own) => {
   const met: string[] = [];
   for (const [flavor, seeds] of [
     [previous, nightlySeeds.previous],
@@ -80,7 +80,7 @@ it.each([
   ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
-] as const)('the model fails if %s omits nextSteps, with operations %j', async (name, only, broken) => {
+] as const)('the model-based test fails if %s omits nextSteps in %j', async (name, only, broken) => {
   const silent = async (...given: unknown[]) => {
     const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
     return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };

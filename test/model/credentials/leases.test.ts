@@ -135,7 +135,7 @@ it('lease.ready() rejects on its timeout or its signal while the server is unrea
   expect(await codes).toEqual(['TIMEOUT', 'ABORTED', 'INVALID_INPUT']);
 });
 
-it('a lease issued through session.vault.withReads() or database(session) stays valid when the token is replaced', async () => {
+it('a lease issued through session.vault.withReads() or database(session) stays valid when the session replaces its token', async () => {
   const leases = [
     await issue(new LeaseSet(session.vault.withReads('leader'))),
     await new LeaseSet(world.vault.withToken('root')).issue(database(session).leased('app')),

@@ -101,7 +101,7 @@ describe('a long-running handle', () => {
 it.each([
   ['onEvent', ['type', 'at']],
   ['onProgress', ['done']],
-])('every %s callback receives the fields %j', (callback, fields) => {
+])('the argument type of every public %s callback has the fields %j', (callback, fields) => {
   const found = [...allExports, ...allMethods].flatMap(one =>
     optionsOf(one)
       .filter(({ name }) => name === callback)
@@ -113,7 +113,7 @@ it.each([
   expect(namesOf(found.filter(one => !isRight(one)))).toEqual([]);
 });
 
-describe('a safety option is honoured or rejected, never ignored', () => {
+describe('an option that prevents a write or a leak is never silently ignored', () => {
   const placeOfOptions = ({ parameters }: Callee): string =>
     String(parameters.findLastIndex(({ type }) => has(type, 'timeoutMs')));
 
@@ -222,7 +222,7 @@ describe('a safety option is honoured or rejected, never ignored', () => {
   const cannotWrap =
     'This method cannot return a wrapping token. List the fields of `data` or `auth` that it reads in ' +
     "`needs`, or call checkOptions(options, { rejects: ['wrapTtl'] }) if the response may lack them";
-  it.each(named(returning))('wrapTtl is sent or rejected by the method %s', async (_, method) => {
+  it.each(named(returning))('the method %s honours or rejects wrapTtl', async (_, method) => {
     const outcome = await tryCall(method, {
       change: { path: [placeOfOptions(method), 'wrapTtl'], value: '1h' },
     });

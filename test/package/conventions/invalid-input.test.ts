@@ -53,20 +53,20 @@ it('keepUnsealed emits a "failed" event for an invalid token, instead of treatin
   expect(stop.signal.reason).toMatchObject({ type: 'failed', error: aboutToken });
 });
 
-it('readKeyGeneration rethrows INVALID_INPUT, instead of reporting no key generation', async () => {
+it('readKeyGeneration rethrows INVALID_INPUT from its snapshot request, instead of returning a result without a generation', async () => {
   const { vault } = openCluster(rejecting(/raft\/snapshot$/));
   expect(await failure(readKeyGeneration(await findLeader(vault)))).toBe(mistake);
 });
 
-it('generateRootToken rethrows INVALID_INPUT for the last share, without warning that a root token may be lost', async () => {
+it('generateRootToken rethrows INVALID_INPUT from submitting the last key share, without warning that a root token may be lost', async () => {
   const { vault, keys } = openCluster(rejecting(/\/update$/, 3));
   expect(await failure(generateRootToken(vault, keys))).toBe(mistake);
 });
 
 it.each([
-  ['an old share', /\/update$/],
-  ['a new share', /\/verify$/],
-])('rekeyCluster rethrows INVALID_INPUT for %s, instead of assuming a leader change', async (_, path) => {
+  ['submitting an old key share', /\/update$/],
+  ['verifying a new key share', /\/verify$/],
+])('rekeyCluster rethrows INVALID_INPUT from %s, instead of assuming a leader change', async (_, path) => {
   const { vault, keys } = openCluster(rejecting(path));
   const plan = { secret_shares: 5, secret_threshold: 3, shares: keys, keyStore: memoryStore() };
   expect(await failure(rekeyCluster(vault, plan))).toBe(mistake);
@@ -91,7 +91,7 @@ it('a planOnly bootstrap rethrows INVALID_INPUT from its check that a policy cha
   expect((await failure(findLockout(run, openCluster().vault))).code).toBe('INVALID_INPUT');
 });
 
-it('untilReplicated lists every node in "missed" if the token is invalid, instead of throwing', async () => {
+it('untilReplicated reports every node as not caught up ("missed") for an invalid token, instead of throwing', async () => {
   const vault = openCluster().vault.withAuthority(untrimmed);
   expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
 });

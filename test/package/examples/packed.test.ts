@@ -10,7 +10,7 @@ const files = readdirSync(folder)
     name.endsWith('.ts') ? [name] : readdirSync(folder + name).map(file => `${name}/${file}`),
   );
 
-test.each(files)('%s imports only what is available to users of the package', name => {
+test.each(files)('the example %s imports only what is available to users of the package', name => {
   const text = readFileSync(folder + name, 'utf8');
   const imported = [...text.matchAll(/^(?:import|\}) .*?from '(.+)';$/gm)].map(match => match[1] ?? '');
   const there = /^(?:@org\/vault-lifecycle(?:\/.*)?|node:.+|\.\/0.+\.ts|qr|vitest|msw(?:\/node)?)$/;

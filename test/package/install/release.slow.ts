@@ -36,7 +36,7 @@ describe('the manual', () => {
     expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
 
-  it('lists every case of the install tests, with the version of its runtime or tool', () => {
+  it('lists under "Tested runtimes" every runtime and tool of the install tests, with its version', () => {
     const rows = rowsOf('Tested runtimes');
     const cases = rows.flatMap(row => row[2]?.match(/[\w-]+/g) ?? []);
     expect(cases.sort()).toEqual(Object.keys(matrix).sort());
@@ -51,7 +51,7 @@ describe('the manual', () => {
     expect(listed.sort()).toEqual(installed.sort());
   });
 
-  it('lists the oldest Node that package.json allows as its first runtime', () => {
+  it('starts its "Tested runtimes" table with the oldest Node version that package.json allows', () => {
     const oldest = rowsOf('Tested runtimes')[0]?.[1]?.split('.0,')[0];
     expect(JSON.parse(textOf('package.json')).engines.node).toBe(`>=${oldest}`);
   });
@@ -62,7 +62,7 @@ describe('the command name vault-fake, which is not our package on npm,', () => 
     /\b(?:p?npx|bunx|dlx|(?:npm|bun) (?:x|exec|i|install)|add)\s+(?:-\S+\s+)*vault-fake\b|npm:vault-fake\b/;
 
   it.each(['npx', 'npx -y', 'npm exec --', 'pnpm dlx', 'bun x', 'npm i -g'])(
-    'is detected by this test\'s pattern after "%s"',
+    'is detected after "%s" by the regex that scans the repository for such commands',
     runner => {
       expect(`${runner} vault-fake server`).toMatch(fetches);
     },

@@ -33,7 +33,7 @@ it.each([
 });
 
 it.each(['kv', 'generic'])(
-  'sensitivePaths without "data/" match the data, lists and metadata of a %s mount',
+  'auditAlerts matches sensitivePaths without "data/" against the data, list and metadata requests of a %s mount',
   async type => {
     const entries = [
       'read shop/data/pay/a',

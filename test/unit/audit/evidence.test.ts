@@ -14,11 +14,11 @@ const readsOf = async (entries: AuditLogEntry[], path = 'shop/*'): Promise<numbe
   (await whoRead(entries, path)).map(({ reads }) => reads);
 
 it.each<[string, More]>([
-  ['an unknown error', { auth: {}, error: 'lease count quota exceeded' }],
+  ['an unrecognized error', { auth: {}, error: 'lease count quota exceeded' }],
   ['an error and a policy result', { error: 'the request needs approval' }],
   ['a caller and an error', { auth: { policies: ['root'] }, error: 'wrapping token is not valid' }],
   ['neither a caller nor a policy result', { auth: {} }],
-])('whoRead and auditAlerts ignore a request line with %s', async (_, more) => {
+])('whoRead and auditAlerts do not count a request as executed if its audit line has %s', async (_, more) => {
   expect((await readsOf([entryOf(1, 'read shop/a', more)])).filter(Boolean)).toEqual([]);
   expect(await typesOf([entryOf(1, 'read shop/a', more), entryOf(2, 'delete sys/audit/a', more)])).toEqual(
     [],
@@ -53,7 +53,7 @@ it('auditAlerts raises denial-burst, not a sensitive write, for a failed login u
   expect(await typesOf([entryOf(1, call, { request }), failed])).toEqual(['denial-burst']);
 });
 
-describe('a log without mounts and policy results, as older versions of Vault write it,', () => {
+describe('an audit log without mount_point and policy_results, as older versions of Vault write it,', () => {
   const caller = { policies: ['default', 'shop'], metadata: { role_name: 'shop' } };
   const old = (call: string, more: More = {}): AuditLogEntry[] =>
     (['request', 'response'] as const).map(type =>
@@ -61,7 +61,7 @@ describe('a log without mounts and policy results, as older versions of Vault wr
     );
 
   it.each(['shop', 'team/shop'])(
-    'lets whoRead find the readers of mount %s by the CLI-style path',
+    'lets whoRead find the readers of mount %s by a KV v2 path without "data/"',
     async mount => {
       expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/pay/data/card`)).toEqual([1]);
       expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/data/pay/card`)).toEqual([]);
@@ -139,7 +139,7 @@ describe('a request that a standby forwards', () => {
     expect(await typesOf(linesOf(1, 'update shop/a', readOnly))).toHaveLength(1);
   });
 
-  it('is yielded by tokenEntries before it throws for a later invalid entry', async () => {
+  it('is not lost if tokenEntries, which holds entries back to deduplicate them, throws for a later invalid entry', async () => {
     const found = tokenEntries(vault, [linesOf(1, 'read shop/a')[0], 'bytes' as never], { token });
     expect((await found.next()).value).toMatchObject({ request: { id: '1' } });
     await expect(found.next()).rejects.toThrow('pass readAuditLog');

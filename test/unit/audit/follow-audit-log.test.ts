@@ -66,7 +66,7 @@ it.for([
   ['extension .log'],
   ['olddir old'],
   ['copytruncate'],
-])('followAuditLog catches up on 3 logrotate runs with "%s" (%#)', async (directives, context) => {
+])('followAuditLog resumes after 3 logrotate runs with "%s" (%#)', async (directives, context) => {
   needsProgram(context, 'logrotate');
   mkdirSync(join(folder, 'old'));
   writeFileSync(join(folder, 'audit-2.log'), linesOf(99));
@@ -107,7 +107,7 @@ it("followAuditLog loses no entry to logrotate's copytruncate, even if the log h
 });
 
 it.each([[[1, 4]], [[1, 10, 11, 12]]])(
-  'followAuditLog restarts from the top of a file that was rewritten with the entries %j',
+  'followAuditLog rereads a log from the top if its entries 1 to 3 were overwritten with the entries %j',
   async left => {
     write(1, 2, 3);
     await follow();
@@ -137,7 +137,7 @@ it('followAuditLog warns of a gap if the file at the saved position was deleted'
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('may be missing (gap)'));
 });
 
-it('followAuditLog redelivers the entry that the consumer did not finish', async () => {
+it('followAuditLog redelivers after a restart the entry at which the consumer left its loop', async () => {
   write(1, 2, 3);
   for await (const { request } of reader()) if (request.id === '2') break;
   expect(await follow()).toEqual([2, 3]);

@@ -15,7 +15,7 @@ it.each(
     'an array, with CRLF': JSON.stringify(lines, null, '\t').replaceAll('\n', '\r\n'),
     'a record on each line': `{"results": [\n${lines.map(_raw => JSON.stringify({ _raw })).join(',\n')}]}`,
   }),
-)('readAuditLog reports an export that is truncated after any line: %s', async (_, text) => {
+)('readAuditLog reports data loss for a JSON export truncated after any line: %s', async (_, text) => {
   expect(await losses(`${text}\n${text}`)).toEqual({ ids: [1, 2, 3, 1, 2, 3], losses: [] });
   const all = text.split('\n');
   for (let count = all.findIndex(line => line.includes('time')) + 1; count < all.length; count++) {

@@ -104,7 +104,7 @@ it('the "log" command of the operator example prints alerts and query results', 
   expect(printed()).not.toContain('canary');
 });
 
-it('the "log" command reads rotated files oldest first, including empty and damaged files', async () => {
+it('the "log" command of the operator example reads rotated files oldest first, including empty and damaged files', async () => {
   const folder = testFolder();
   const { run } = operatorIn(folder);
   const client_token = 'hmac-sha256:token';

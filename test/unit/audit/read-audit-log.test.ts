@@ -191,7 +191,7 @@ it.each([
   expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(command) });
 });
 
-it('readAuditLog rejects indented entries, and names the command that converts them', async () => {
+it('readAuditLog rejects pretty-printed entries, and suggests jq -c to convert them', async () => {
   await expect(read(JSON.stringify(entryOf(1), null, 2))).rejects.toThrow('jq -c . FILE');
 });
 
@@ -202,7 +202,7 @@ it.each([
   ['a truncated last line', '{"ti', true],
   ["the server's own log", 'core: post-unseal setup complete\n', false],
 ])(
-  'leastPolicy on a log with %s warns and says "Incomplete" only if entries may be missing',
+  'leastPolicy warns and marks its policy "Incomplete" only if entries may be missing: a log with %s',
   async (_, text, isIncomplete) => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());

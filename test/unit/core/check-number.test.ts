@@ -27,7 +27,7 @@ describe('checkNumber', () => {
     ['5', {}, 'limit: must be a number above 0'],
     [infinity, {}, 'limit: must be a number above 0'],
     [999, { min: 1000, unit: 'milliseconds' }, 'limit: must be a number of milliseconds, 1000 or more'],
-  ])('rejects %o for the range %o', (value, range, message) => {
+  ])('rejects %o for the range %o, where {} means finite and above 0', (value, range, message) => {
     expect(() => checkNumber('limit', value, range)).toThrow(invalidInput(message));
   });
 });

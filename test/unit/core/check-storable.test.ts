@@ -81,7 +81,7 @@ describe('checkStorable rejects data that JSON would change', () => {
     expect(verdict({ broken })).toBe('data.broken: cannot be written as JSON');
   });
 
-  test('integers of 2^53 or more, if the engine stores doubles', () => {
+  test('integers of 2^53 or more, if the secrets engine stores numbers as doubles, as KV v2 does', () => {
     for (const id of [2n ** 53n, -(2n ** 60n)]) {
       expect(verdict({ id })).toBe('accepted');
       expect(verdict({ id }, true)).toBe(

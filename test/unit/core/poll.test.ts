@@ -89,7 +89,7 @@ describe('pollUntil', () => {
     expect(polls).toBe(2);
   });
 
-  it('allows two seconds for a poll that starts just before the timeout', async () => {
+  it('lets a poll that starts just before the timeout finish, even if it takes 1.5 s', async () => {
     let polls = 0;
     const late = (): Promise<boolean> => new Promise(resolve => setTimeout(() => resolve(true), 1500));
     const polling = poll(() => (++polls === 1 ? Promise.resolve(false) : late()), {

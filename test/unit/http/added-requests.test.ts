@@ -29,7 +29,7 @@ test.each([
   ['an empty object', { body: { data: {} } }],
   ['a redirect to a login page', { status: 302, headers: { location: 'http://login.example' } }],
   ...[401, 404, 418, 429, 500, 503].map(status => [`status ${status}`, { status }] as const),
-] as const)("KV calls work without backoff when the client's sys/ lookups get %s", async (_, response) => {
+] as const)('KV calls do not fail or back off if implicit sys/ lookups get %s', async (_, response) => {
   const { vault, clock } = mocked(() => response);
   const kv = vault.kv('secret');
   await expect(kv.get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
@@ -39,13 +39,13 @@ test.each([
   expect([data, clock.delays]).toEqual([{ colour: 'blue' }, []]);
 });
 
-test("vault.secrets throws NOT_FOUND for a missing secret even if a mock throws on the client's own sys/ lookups", async () => {
+test('vault.secrets throws NOT_FOUND for a missing secret even if a mock throws on the implicit KV version lookup', async () => {
   const { vault, clock } = mocked(() => new Error('no handler'));
   await expect(vault.secrets('secret').get('none')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   expect(clock.delays).toEqual([]);
 });
 
-test("after one of the client's own sys/ lookups has timed out, later calls do not wait for that lookup", async () => {
+test('after an implicit sys/ lookup (KV version, leader) has timed out, later KV calls do not wait for it', async () => {
   let hangs = false;
   const { vault, sent } = mocked(() => (hangs ? new Promise<never>(() => {}) : new TransportTimeout(1000)));
   const kv = vault.withReads('leader').kv('secret');
@@ -120,7 +120,7 @@ describe.each([
   ['nock 13 and 14', networkError('ERR_NOCK_NO_MATCH')],
   ['nock 15', { status: 501 }],
   ['MSW', new Error('[MSW] Cannot bypass a request')],
-])('when %s has no handler for sys/ lookups', (_, unhandled) => {
+])('when %s has no handler for the implicit sys/ lookups of the client', (_, unhandled) => {
   test('vault.secrets assumes KV v2 for a write, also in a namespace', async () => {
     const { vault, sent } = mocked(() => unhandled, 'team');
     await vault.secrets('secret').write('app', {});
@@ -147,7 +147,7 @@ describe.each<[string, ScriptedResponse | Error]>([
   ['a policy', { status: 403, body: { errors: ['permission denied'] } }],
   ['a gateway', { status: 403 }],
   ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],
-])('when %s rejects the limit parameter that the client adds', (_, rejection) => {
+])('when %s rejects the limit parameter that the client adds for pagination', (_, rejection) => {
   const only = (path: string, response: ScriptedResponse) => {
     const transport = scriptedTransport(request => (request.path === path ? response : rejection));
     return new VaultClient({ address, transport, clock: manualClock() });

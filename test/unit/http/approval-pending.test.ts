@@ -91,7 +91,7 @@ describe('a response that a control group holds for approval', () => {
     },
   );
 
-  it('throws UNSUPPORTED_BY_SERVER if wrap_info has no ttl', async () => {
+  it('throws UNSUPPORTED_BY_SERVER instead of APPROVAL_PENDING if its wrap_info has no ttl', async () => {
     const { ttl: _ttl, ...wrap_info } = held.wrap_info;
     const error = await client(scriptedTransport({ body: { ...held, wrap_info } }))
       .kv('secret')

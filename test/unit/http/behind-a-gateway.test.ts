@@ -7,7 +7,7 @@ import { createFakeVault } from '../../../src/testing/index.ts';
 import { scriptedTransport } from './scripted-transport.ts';
 
 it.each([/\/ui\/mounts\//, /\/metadata\//])(
-  'loadConfig with watch: true loads its values when a gateway blocks %s',
+  'loadConfig with watch: true loads its values when a gateway blocks the paths that match %s',
   async blocked => {
     const fake = createFakeVault();
     const options = { address: fake.url, token: fake.keys.root };

@@ -38,7 +38,7 @@ describe('buildPath', () => {
     ['a\0', 'has a control character at position 2'],
     ['a\u007f', 'has a control character at position 2'],
     ['\ud800', 'is not well-formed Unicode'],
-  ])('rejects %j', (value, problem) => {
+  ])('rejects %j as a path parameter', (value, problem) => {
     expect(() => path(value)).toThrow(InvalidInputError);
     expect(() => path(value)).toThrow(`path: ${problem}`);
   });

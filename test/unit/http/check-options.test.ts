@@ -43,7 +43,7 @@ it('the error for a misspelt option gives the correct spelling', async () => {
   await expect(writing).rejects.toThrow('CAS: has no effect; the option is called "cas"');
 });
 
-it('a call accepts unrelated option keys, dry_run: false, and request fields named dry_run or wrap_ttl', async () => {
+it('the check for unsupported options allows unrelated keys, dry_run: false, and request data named dry_run or wrap_ttl', async () => {
   const { vault, sent } = open();
   await vault
     .kv('secret')

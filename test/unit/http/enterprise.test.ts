@@ -63,7 +63,7 @@ test('a client that lists all nodes reads from the active node, without backoff,
   expect([await count(vault), clock.delays]).toEqual([1, []]);
 });
 
-test('a client that has run for an hour still reads its own writes', async () => {
+test('a client that was created an hour ago still reads its own writes despite a lagging standby', async () => {
   const { client, clock } = enterprise();
   const vault = client();
   clock.schedule(3_600_000, () => {});

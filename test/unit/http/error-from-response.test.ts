@@ -68,7 +68,7 @@ describe('errorFromResponse classifies by status and message', () => {
     [501, undefined, 'ServerError', 'SERVER_ERROR', false],
     [502, undefined, 'ServerError', 'SERVER_ERROR', true],
     [418, undefined, 'InvalidRequestError', 'INVALID_REQUEST', false],
-  ])('%i %s is %s with %s, retryable: %s', (status, message, name, code, retryable) => {
+  ])('%i "%s" becomes a %s with the code %s, retryable: %s', (status, message, name, code, retryable) => {
     const error = message === undefined ? errorOf(status) : errorOf(status, message);
     expect(error).toBeInstanceOf(VaultError);
     expect(error).toMatchObject({ name, code, retryable, status });

@@ -118,7 +118,7 @@ describe.each<[string, Step]>([
       vault => vault.read('plugin/a', {}, { repeat: 'unsent' }),
     ],
     ['a write', true, vault => vault.write('kv/a')],
-  ])('the error of %s warns that it may have been applied: %s', async (_what, warns, call) => {
+  ])('the error of %s says "may have been applied" unless idempotent (%s)', async (_what, warns, call) => {
     const { error } = await fail(call, step);
     expect(/appl(?:y|ied)/.test(error.message), error.message).toBe(warns);
     expect(error.unsent).toBe(false);
@@ -164,17 +164,17 @@ describe('the redaction of paths in errors and events', () => {
       [`in the route ${path}`, vault => vault.send({ route: `POST /${path}` })],
     ]),
     [
-      'in a parameter of that name',
+      'in a path parameter named api_token',
       vault => vault.send({ route: 'GET /own/{api_token}', params: { api_token: 'CANARY' } }),
     ],
     ['in a query inside the path', vault => vault.read('auth/oidc/oidc/callback?code=CANARY')],
     ['at the end of a long path', vault => vault.read(`${'auth/verify/'.repeat(5000)}CANARY`)],
     ['in a query', vault => vault.read('auth/oidc/oidc/callback', { code: 'CANARY' })],
     [
-      'in an operation',
+      'in a path parameter of an api() call',
       vault => api(vault, 'sys').write('leases/renew/{+url_lease_id}', { url_lease_id: 'a/CANARY' }),
     ],
-  ] as [string, (vault: VaultClient) => Promise<unknown>][])('hides a secret (%#)', async (name, call) => {
+  ] as [string, (vault: VaultClient) => Promise<unknown>][])('hides a secret %s', async (name, call) => {
     for (const step of [echo, refused]) expect((await fail(call, step)).logged, name).not.toContain('CANARY');
   });
 
@@ -206,14 +206,14 @@ describe('error.unsent', () => {
       'a standby that has lost its leader',
       [{ status: 503, body: { errors: ['no active Vault instance found'] } }],
     ],
-  ])('is false after %s, which may have been forwarding the write', async (_, steps) => {
+  ])('is false after %s, because a standby may already have forwarded the write', async (_, steps) => {
     const { error } = await fail(once, ...steps);
     expect(error).toMatchObject({ unsent: false, retryable: true, route: 'POST /{+path}' });
     expect(error).toBeInstanceOf(Error);
     expect(error.stack).toContain('the request may have been applied');
   });
 
-  it('is true after a redirect of a write that no standby was allowed to forward', async () => {
+  it('is true after a redirect to a dead leader if standbys were told not to forward the write', async () => {
     const active: Step = ({ origin }) => ({
       body: { ha_enabled: true, is_self: origin === address, performance_standby: false },
     });
@@ -222,7 +222,7 @@ describe('error.unsent', () => {
     expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true });
   });
 
-  it('is false if the login for a retry fails, after an attempt that may have been applied', async () => {
+  it('is false if an attempt may have been applied, even if the login before the retry was never sent', async () => {
     const { error: ofLogin } = await fail(once, refused);
     let logins = 0;
     const authority = { current: () => (logins++ === 0 ? 'token' : Promise.reject(ofLogin)) };

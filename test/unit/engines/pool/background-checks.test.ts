@@ -3,7 +3,7 @@ import { poolWorld } from './pool-world.ts';
 
 const lookup = { path: '/v1/sys/leases/lookup' };
 
-describe('pgPool with an open connection of the rejected user', () => {
+describe('pgPool, if the database rejects logins of a user that still has an open connection,', () => {
   it('gets a new user if that user has lost its CONNECT privilege', async () => {
     const { pool, clock, database, query } = await poolWorld();
     await pool.connect();
@@ -13,8 +13,12 @@ describe('pgPool with an open connection of the rejected user', () => {
   });
 
   it.each([
-    ['keeps a new user that the database accepts at the second attempt', 1, 'user-2'],
-    ['replaces a new user that the database keeps rejecting', Number.POSITIVE_INFINITY, 'user-3'],
+    ['keeps the next user from Vault if the database accepts it at the second attempt', 1, 'user-2'],
+    [
+      'replaces the next user from Vault if the database keeps rejecting it too',
+      Number.POSITIVE_INFINITY,
+      'user-3',
+    ],
   ])('%s', async (_, rejections, expected) => {
     const { pool, clock, database, rotate, query } = await poolWorld();
     await pool.connect();
@@ -28,8 +32,8 @@ describe('pgPool with an open connection of the rejected user', () => {
 
 describe('pgPool, after a query fails for a missing privilege,', () => {
   it.each([
-    ['looks up the lease of the current user', false, 1],
-    ['sends no lookup if that user was already replaced', true, 0],
+    ['looks up the lease of the current user to detect a revocation', false, 1],
+    ['sends no lease lookup if the user of that query was already replaced', true, 0],
   ])('%s', async (_, isReplaced, lookups) => {
     const { fake, pool, rotate, timed, userOf } = await poolWorld();
     const client = await pool.connect();
@@ -47,7 +51,7 @@ describe('pgPool, after a query fails for a missing privilege,', () => {
   });
 });
 
-describe('the test login of pgPool with a new user', () => {
+describe('the trial login with which pgPool checks a new database user after credential rotation', () => {
   it.each([
     ['delays a query by at most a second if it hangs', false, 1000],
     ['delays no query once an earlier attempt has failed', true, 0],

@@ -108,8 +108,8 @@ describe('pgPool with a static role', () => {
 
 describe('a client from the Client class of a pgPool', () => {
   it.each([
-    ['its own user', { user: 'admin' }, 'admin'],
-    ["the pool's user if it has none", {}, 'app'],
+    ['the user in its own config', { user: 'admin' }, 'admin'],
+    ["the pool's user if its own config has none", {}, 'app'],
   ])('logs in as %s', async (_, config, user) => {
     const { PoolClient, database } = staticPool();
     await new Promise(resolve => new PoolClient(config).connect(resolve));

@@ -9,7 +9,7 @@ async function afterOneMinute(...args: Parameters<typeof poolWorld>) {
   return world;
 }
 
-describe('pgPool with a user that the database has lost while its lease is valid', () => {
+describe('pgPool, if its database user is dropped while the Vault lease is still valid,', () => {
   it('gets a new user after a database restore, without failing the pending query', async () => {
     const { pool, database, users, events, timed, userOf } = await afterOneMinute();
     users.clear();
@@ -22,14 +22,14 @@ describe('pgPool with a user that the database has lost while its lease is valid
     ]);
   });
 
-  it('gets a new user even if the pool never logged in as the lost one', async () => {
+  it('gets a new user even if the pool never logged in as the dropped user', async () => {
     const { clock, users, query } = await poolWorld();
     await clock.advance(60_000);
     users.clear();
     expect(await query()).toBe('user-2');
   });
 
-  it('does not request a new user until the lost user is 30 s old', async () => {
+  it('does not request a new user until 30 s after the dropped user was issued', async () => {
     const { pool, clock, database, users, query, timed, userOf } = await poolWorld();
     await query();
     await clock.advance(10_000);
@@ -39,7 +39,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect([name, Math.floor(tookMs / 2000)]).toEqual(['user-2', 10]);
   });
 
-  it('stops reusing a connection of the lost user, even if the caller releases it without an error', async () => {
+  it('stops reusing a connection of the dropped user, even if the caller releases it without an error', async () => {
     const { users, transaction } = await afterOneMinute();
     users.clear();
     expect([await transaction(), await transaction()]).toEqual(['42501', 'user-2']);
@@ -52,7 +52,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect([await query(), await query()]).toEqual(['42501', 'user-2']);
   });
 
-  it('gets a new user each time when eight users are lost in a row, 20 s apart', async () => {
+  it('gets a new user each time when eight users are dropped in a row, 20 s apart', async () => {
     const { clock, database, users, query } = await afterOneMinute();
     for (let loss = 1; loss <= 8; loss++) {
       users.clear();
@@ -76,7 +76,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect(await query()).toBe('user-6');
   });
 
-  it('gets a new user without backoff, even if the database also rejected the user before the last rotation', async () => {
+  it('gets a new user without backoff, even if the previous user was dropped too', async () => {
     const { pool, clock, users, rotate, timed, userOf } = await poolWorld();
     users.clear();
     await timed(userOf(pool));
@@ -86,7 +86,7 @@ describe('pgPool with a user that the database has lost while its lease is valid
     expect((await timed(userOf(pool)))[0]).toBe('user-3');
   });
 
-  it('requests a third user when the database has rejected the new user and then drops the old one', async () => {
+  it('requests a third user if the dropped user was the fallback for a new user that the database rejects', async () => {
     const { clock, database, users, rotate, query } = await afterOneMinute();
     database.rejects = user => (user === 'user-2' ? '28P01' : undefined);
     await rotate();
@@ -119,7 +119,7 @@ it('pgPool closes its connections and throws LOGIN_FAILED if it needs a new user
 });
 
 describe('pgPool requests no new user', () => {
-  it.each(['42501', '42P01'])('after a query fails with %s for a user that exists', async code => {
+  it.each(['42501', '42P01'])('after a query fails with SQLSTATE %s for a user that exists', async code => {
     const { pool, server, database, transaction, userOf } = await afterOneMinute();
     const client = await pool.connect();
     await expect(userOf(client, `FAIL ${code}`)).rejects.toMatchObject({ code });
@@ -127,7 +127,7 @@ describe('pgPool requests no new user', () => {
     expect([await transaction(), server.issued, database.logins.length]).toEqual(['user-1', 1, 1]);
   });
 
-  it.each(['57P03', '53300', 'ECONNREFUSED'])('while the database fails logins with %s', async code => {
+  it.each(['57P03', '53300', 'ECONNREFUSED'])('while the database is unavailable (%s)', async code => {
     const { database, server, query } = await afterOneMinute();
     database.rejects = () => code;
     database.restart();

@@ -131,7 +131,7 @@ describe('pgPool during credential rotation', () => {
   });
 });
 
-describe('pgPool with a rejected login', () => {
+describe('pgPool, if the database rejects its login,', () => {
   it('retries with exponential backoff, and fails after 5 s if it has never logged in', async () => {
     const { pool, database, timed, userOf } = await poolWorld();
     database.rejects = () => '28P01';
@@ -215,7 +215,7 @@ describe('pgPool during a Vault outage', () => {
     ['a shutdown', { severity: 'ERROR', code: '57P01' }, 0],
     ['a timeout in the driver', {}, 0],
     ['a statement error whose code contains 08', { severity: 'ERROR', code: '22008' }, 1],
-  ])('keeps the connection of a failed query only if it is intact: %s', async (_, fields, open) => {
+  ])('keeps the connection of a failed query only after a statement error: %s', async (_, fields, open) => {
     const { database, query } = await outage();
     const fail = (_text: string, _values: unknown, done: (error: Error) => void): void =>
       queueMicrotask(() => done(Object.assign(new Error('failed'), fields)));
