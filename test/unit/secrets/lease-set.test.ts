@@ -268,7 +268,7 @@ describe('LeaseSet', () => {
     await expect(set.issue({ name: 'odd', issue })).rejects.toThrow(message);
   });
 
-  it("revokes a lease whose response is malformed, and releases its hold on the session's token", async () => {
+  it('revokes a lease whose response is malformed, and releases the session.hold() that it took for that lease', async () => {
     let held = 0;
     const source = {
       vault: vault(),
@@ -288,7 +288,7 @@ describe('LeaseSet', () => {
     expect([held, leases.size]).toEqual([0, 0]);
   });
 
-  it('requests credentials that need approval only once, and keeps the ApprovalPendingError', async () => {
+  it('requests new credentials only once if they need control group approval, and keeps the error in lease.problem', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     expect(lease.problem).toBeUndefined();
@@ -374,7 +374,7 @@ describe('LeaseSet', () => {
     await expect(set.issue('database/creds/app')).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
   });
 
-  it('revokes credentials that arrive for a lease that was revoked meanwhile', async () => {
+  it('revokes replacement credentials that arrive after lease.revoke() was called', async () => {
     let deliver = (): void => {};
     const late = new Promise<void>(resolve => {
       deliver = resolve;
@@ -468,7 +468,7 @@ describe('leases of a session', () => {
     };
   }
 
-  it('are issued again when the token is replaced, and hold the old token until their listeners have finished', async () => {
+  it('are issued again when the token is replaced, and keep the old token valid until their onChange listeners finish', async () => {
     const { source, emit, holds, token } = holder();
     const set = new LeaseSet(source);
     const lease = await set.issue('database/creds/app');
@@ -562,7 +562,7 @@ describe('leases of a session', () => {
     await set.close();
   });
 
-  it('are issued again when the token is replaced during the first request', async () => {
+  it('are issued again when the token is replaced while their first request for credentials is in flight', async () => {
     const { source, emit, holds, token } = holder();
     const slow = source.vault;
     const send = slow.send.bind(slow);

@@ -18,7 +18,7 @@ async function loaded<Config>(schema: StandardSchema<Config>, ...secrets: Secret
   return await loadConfig(root, { from: secrets.map((_, at) => `secret/${at}`), schema });
 }
 
-it('loadConfig has the output type of its schema, and shows no value in a log', async () => {
+it('loadConfig returns a config with the output type of its schema, which shows no secret value when logged', async () => {
   const data = { port: '80', key: 'hunter2' };
   const zod = await loaded(z.object({ port: z.coerce.number(), key: z.string() }), data);
   const valibot = await loaded(v.objectAsync({ port: v.pipe(v.string(), v.transform(Number)) }), data);
@@ -100,7 +100,7 @@ it.each<[string, StandardSchema]>([
   expect(shown(error)).not.toMatch(/hunter2/i);
 });
 
-it('a ConfigError names a missing field whose name also occurs in a value', async () => {
+it('a ConfigError does not redact the name of a missing field, even if that name occurs in a secret value', async () => {
   const schema = z.object({ port: z.coerce.number(), env: z.enum(['test']) });
   const error = await failure(loaded(schema, { dsn: 'host=envoy port=5432' }));
   expect(error).toMatchObject({ fields: [{ field: 'port' }, { field: 'env' }] });

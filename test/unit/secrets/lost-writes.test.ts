@@ -122,7 +122,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
     [0, 2],
     [undefined, 'NETWORK'],
   ])(
-    'falls back to the Date header if sys/health is blocked, and throws NETWORK without it (header skew: %s)',
+    'gets the time from the Date header if sys/health is blocked, or throws NETWORK if absent (skew: %s)',
     async (aheadMs, result) => {
       const { fake, kv, client } = interrupted('before');
       await kv.write('app', {});
@@ -146,7 +146,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
     await expect(writing).rejects.toMatchObject({ code: 'NETWORK' });
   });
 
-  it("uses the server's clock if a gateway removes the Date header", async () => {
+  it("uses the server's time to rule out an earlier version with equal data, even without a Date header", async () => {
     const { fake, kv, client } = interrupted('before', async () => fake.clock.advance('6s'));
     await kv.write('app', {});
     fake.clock.advance('5s');
@@ -179,7 +179,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
 });
 
 describe('a KV write whose response is lost', () => {
-  it("is recognized as applied by the Date header if the request for the server's time fails", async () => {
+  it("is recognized as applied, with the Date header as the server's time, if the sys/health request fails", async () => {
     const { fake, client } = interrupted('after-commit');
     const kv = client({}, async request => {
       if (request.path.includes('health')) throw networkError('ECONNRESET');
@@ -232,7 +232,7 @@ describe('a KV write whose response is lost', () => {
   it.each([
     ['deleted', (kv: Kv2) => kv.delete('app', { versions: [1] })],
     ['pruned', (kv: Kv2) => kv.writeConfig({ max_versions: 1 })],
-  ])('has an unknown outcome, not a conflict, if its version was %s', async (_, remove) => {
+  ])('throws NETWORK, not a cas conflict, if the version that it created was %s', async (_, remove) => {
     for (const options of [{}, { cas: 0 }]) {
       const { kv, client } = interrupted('after-commit', async () => {
         await remove(kv);
@@ -249,7 +249,7 @@ describe('a KV write whose response is lost', () => {
     ['a list with one other item', { hosts: ['a', 'b'] }, { hosts: ['a', 'c'] }],
     ['a string in place of a list', { hosts: ['a'] }, { hosts: 'a' }],
     ['an additional field', { a: 1 }, { a: 1, b: 2 }],
-  ])("is not confused with another client's write of %s", async (_, ours, theirs) => {
+  ])("is not confused with another client's similar write that has %s", async (_, ours, theirs) => {
     const { kv, client } = interrupted('before', () => kv.write('app', theirs));
     expect(await client().write('app', ours)).toMatchObject({ version: 2 });
     expect((await kv.get('app')).data).toEqual(ours);
@@ -269,7 +269,7 @@ describe('a KV write whose response is lost', () => {
     expect(await client().write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
   });
 
-  it.each([0, -60_000])('is retried without reading old versions (clock %i ms ahead)', async aheadMs => {
+  it.each([0, -60_000])('is retried without reading old versions (client skew: %i ms)', async aheadMs => {
     const { fake, kv, client } = interrupted('before');
     for (const colour of ['green', 'grey']) await kv.write('app', { colour });
     fake.clock.advance('5s');
@@ -299,7 +299,7 @@ describe('a KV write whose response is lost', () => {
     expect(await client().patch('app', { colour: 'red' })).toMatchObject({ version: 3 });
   });
 
-  it('is recognized as applied although the server dropped a null from a list', async () => {
+  it('is recognized as applied if it was a patch and the server dropped a null field from one of its list items', async () => {
     const { kv, client } = interrupted('after-commit');
     await kv.write('app', {});
     expect(await client().patch('app', { users: [{ name: 'a', mail: null }] })).toMatchObject({ version: 2 });
@@ -419,14 +419,14 @@ describe.each([
     expect([(await kv.write('app', {})).version, await versions()]).toEqual([1, 1]);
   });
 
-  it('is not retried without cas', async () => {
+  it('is not retried if it has no cas option', async () => {
     const { kv, arrive, versions } = overtakenBy(100);
     await expect(kv.write('app', {})).rejects.toMatchObject({ unsent: false });
     await arrive();
     expect(await versions()).toBe(1);
   });
 
-  it('is retried with cas, which lets only one of the two attempts apply', async () => {
+  it('is retried if it has the cas option, which lets only one of the two attempts apply', async () => {
     const { kv, arrive, versions } = overtakenBy(100);
     await kv.write('app', {}, { cas: 0 });
     await arrive();
@@ -435,7 +435,7 @@ describe.each([
 });
 
 describe.each([
-  ['that the client knows', ['http://leader:8200']],
+  ['listed in the nodes option', ['http://leader:8200']],
   ['behind a load balancer', []],
 ])('a KV write that a standby redirects to a dead leader %s', (_, nodes) => {
   /** Returns an engine whose next write is redirected, after the standby has forwarded it or not. */
@@ -529,16 +529,16 @@ describe('a KV write that a standby redirects to a live leader', () => {
     expect(await claim(redirected({}).vault)).toMatchObject({ version: 1 });
   });
 
-  it.each([undefined, 1])('is not stored twice without cas, with retry.attempts %s', async attempts => {
+  it.each([undefined, 1])('and also forwards is stored once (retry.attempts: %s)', async attempts => {
     const { vault, versions } = redirected({ forwarded: true, attempts });
     expect([(await vault.kv('secret').write('lock', ours)).version, await versions()]).toEqual([1, 1]);
   });
 
-  it('does not report a conflict with its own write', async () => {
+  it('throws NO_ACTIVE_NODE, not a cas conflict, if the standby had already forwarded it', async () => {
     await expect(claim(redirected({ forwarded: true }).vault)).rejects.toMatchObject(unknown);
   });
 
-  it('does not report a conflict with its own write through vault.write', async () => {
+  it('throws NO_ACTIVE_NODE from vault.write, not a cas conflict, if the standby had already forwarded it', async () => {
     const { vault } = redirected({ forwarded: true });
     const write = vault.write('secret/data/lock', { data: ours, options: { cas: 0 } });
     await expect(write).rejects.toMatchObject(unknown);
@@ -548,7 +548,7 @@ describe('a KV write that a standby redirects to a live leader', () => {
     await expect(claim(redirected({ rival: ours }).vault)).rejects.toMatchObject(unknown);
   });
 
-  it('reports a conflict with a version that has other data', async () => {
+  it('throws CHECK_AND_SET_FAILED if another client wrote different data first', async () => {
     const { vault } = redirected({ rival: theirs });
     await expect(claim(vault)).rejects.toMatchObject({ code: 'CHECK_AND_SET_FAILED' });
   });

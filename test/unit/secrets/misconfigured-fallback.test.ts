@@ -22,7 +22,7 @@ const open = (vault: VaultClient, method: AuthMethod) => openSession(vault, meth
 const failingWith = (code: string): VaultClient =>
   hookedFake(() => Promise.reject(Object.assign(new Error(code), { code }))).vault;
 
-describe.each(Object.entries(readers))('the fallback of %s', (_, read) => {
+describe.each(Object.entries(readers))('the fallback option of %s', (_, read) => {
   it.each([
     ['a misspelt mount', misspelt],
     ['a misspelt mount in firstOf', () => firstOf(misspelt())],

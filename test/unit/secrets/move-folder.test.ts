@@ -54,7 +54,7 @@ it.each([
   },
 );
 
-it('moveFolder keeps the original if the target acknowledges a write that it did not store', async () => {
+it('moveFolder keeps the source secret if the target acknowledges a write that it did not store', async () => {
   const { fake, root } = hookedFake();
   await fill(root, '1');
   fake.faults.on({ method: 'POST', path: 'kv/b/x' }).respond(204);

@@ -46,7 +46,7 @@ function reads(): number {
 const sealed = { status: 503, errors: ['Vault is sealed'] } as const;
 
 describe('a secret cache', () => {
-  it('sends one request while a secret is fresh, and reports the source of each result', async () => {
+  it('sends one request while a secret is fresh, and reports whether each result is from the server or the cache', async () => {
     const kv = (await cache({ ttlMs: 1000 })).kv('secret');
     expect(await kv.read('app')).toMatchObject({ from: 'server', ageMs: 0, data: { password: 'first' } });
     await clock.advance(900);
@@ -247,7 +247,7 @@ describe('a secret cache', () => {
       ],
       ['got no response', { code: 'ECONNRESET' }, 'NETWORK'],
     ] as const)(
-      'keeps the pending approval when an older read that %s settles later',
+      'keeps throwing the same APPROVAL_PENDING after an older read that %s settles late',
       async (_, fault, code) => {
         let reads = 0;
         let release = (): void => {};
@@ -358,7 +358,7 @@ describe('a secret cache', () => {
     expect(await kv.read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('returns the fallback option only while the server is unavailable, and emits a fallback event each time', async () => {
+  it('returns the data of the fallback option only while the server is unavailable, and emits a fallback event each time', async () => {
     const kv = (await cache()).kv('secret');
     const fallback = { password: 'from-the-file' };
     expect(await kv.read('app', { fallback })).toMatchObject({ from: 'server' });
@@ -384,7 +384,7 @@ describe('a secret cache', () => {
   it.each([
     ['throws', () => Promise.reject(new Error('canary-secret in here'))],
     ['returns nothing', () => undefined as never],
-  ])("throws the server's error when the fallback %s, and emits an event", async (_how, fallback) => {
+  ])("throws the server's error and emits an event if fallback() %s", async (_how, fallback) => {
     const kv = (await cache()).kv('secret');
     server.fault = () => sealed;
     await expect(kv.read('app', { fallback })).rejects.toMatchObject({ code: 'SEALED' });
@@ -392,7 +392,7 @@ describe('a secret cache', () => {
     expect(JSON.stringify(events)).not.toContain('canary');
   });
 
-  it('lets a reader abort a fallback that hangs', async () => {
+  it('lets a reader abort a read whose fallback function hangs', async () => {
     const kv = (await cache()).kv('secret');
     server.fault = () => sealed;
     const controller = new AbortController();
@@ -421,7 +421,7 @@ describe('a secret cache', () => {
   });
 
   it.each(['objects', 'bytes'] as const)(
-    'caches a new secret even if every entry was used recently (keep: %s)',
+    'caches a new secret at maxEntries even if every entry was used recently (keep: %s)',
     async keep => {
       const kept = await cache({ maxEntries: 2, keep });
       const kv = kept.kv('secret');
@@ -484,7 +484,7 @@ describe('a secret cache', () => {
     expect(await kept.kv('secret', { namespace: '' }).read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('of a session does not share secrets between values of session.identity, and is cleared when the session closes', async () => {
+  it('of a session keeps separate entries for each session.identity, and is cleared when the session closes', async () => {
     const session = await openSession(
       server.client(),
       appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' }),

@@ -105,7 +105,7 @@ it('moveFolder reports a mistyped source folder as empty, even if the token may 
   await expect(moveFolder(vault, move)).rejects.toThrow('holds no secret, and neither does the target');
 });
 
-it('validateLayers names an unknown config field in its error, but never a secret value', async () => {
+it('config validation (validateLayers) names an unknown field in its error, but never a secret value', async () => {
   const layers = [{ secret: 'kv/app', value: { pasword: 'canary' } }];
   const unknown = await failure(validateLayers(z.object({}).strict(), layers));
   expect(unknown.message).toContain('pasword');
@@ -147,7 +147,7 @@ it('readFolder throws PERMISSION_DENIED at a denied secret', async () => {
   expect((await failure(readFolder(vault, 'kv').next())).code).toBe('PERMISSION_DENIED');
 });
 
-it('walkFolders passes the list key "/" to onError, and walks a folder that is listed twice only once', async () => {
+it('walkFolders reports a listed key "/" to onError as INVALID_INPUT, and walks a folder that is listed twice only once', async () => {
   const list = async (folder: string) => (folder === '' ? ['/', 'a/', 'a/'] : ['b']);
   const onError = vi.fn();
   const paths: string[] = [];
@@ -183,7 +183,7 @@ it('walkFolders passes timeoutMs and its abort signal to each list request, and 
   expect(calls).toEqual(Array(2).fill({ aborted: true, timeoutMs: 500 }));
 });
 
-it('moveFolder rethrows an unexpected error, and keeps the source', async () => {
+it('moveFolder rethrows a non-Vault error from a write unchanged, and keeps the source secret', async () => {
   const { vault } = await kvOnFake('2');
   await vault.kv('kv').write('old/app', { a: 1 });
   const bug = new RangeError('a bug');
@@ -193,7 +193,7 @@ it('moveFolder rethrows an unexpected error, and keeps the source', async () => 
   expect((await vault.kv('kv').get('old/app')).data).toEqual({ a: 1 });
 });
 
-it('vault.secrets throws SESSION_CLOSED if the session closed before the version lookup', async () => {
+it('vault.secrets throws SESSION_CLOSED if the session closed before the KV engine version was looked up', async () => {
   const server = new ScriptedServer(new VirtualClock());
   const method = appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' });
   const session = await openSession(server.client(), method);

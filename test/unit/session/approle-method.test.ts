@@ -62,7 +62,7 @@ describe('appRole', () => {
     expect(server.log).toEqual([]);
   });
 
-  it('reads the secret_id from a credential source, calls accepted() after the login, and stops watching on close', async () => {
+  it('reads the secret_id from a credential source, calls its accepted() after the login, and stops watching it on close', async () => {
     const { server } = start();
     let accepted = 0;
     let watched = 0;
@@ -87,7 +87,7 @@ describe('appRole', () => {
   it.each([
     ['throws', () => Promise.reject(new Error('the file cannot be deleted'))],
     ['hangs', () => new Promise<void>(() => {})],
-  ])("keeps the token when the source's accepted() %s", async (_how, accepted) => {
+  ])('keeps the token if the accepted() hook of its credential source %s', async (_how, accepted) => {
     const { server } = start();
     const secretId = { read: () => 'canary-secret-id-1', accepted };
     const session = await openSession(server.client(), appRole({ roleId: server.roleId, secretId }));
@@ -173,7 +173,7 @@ describe('tokenMethod', () => {
     await session.close();
   });
 
-  it('switches to a new token when its source changes', async () => {
+  it('switches to a new token when its credential source reports a change', async () => {
     const { clock, server } = start();
     let value = await token(server);
     let changed = (): void => {};

@@ -49,8 +49,8 @@ async function delayedSession(type: Role['type'] = 'service') {
   return { clock, server, session, delay, read };
 }
 
-describe('a session retries a request with its new token if the 403 arrives', () => {
-  it('while the login after a revocation is still running', async () => {
+describe('a session retries a denied request with its new token if the 403 arrives', () => {
+  it('while the login that replaces a revoked token is still running', async () => {
     const { clock, server, delay, read } = await delayedSession();
     server.killTokens();
     const [deliverDenial, deliverLogin] = [delay('app'), delay('login')];
@@ -82,7 +82,7 @@ describe('a session retries a request with its new token if the 403 arrives', ()
     expect(await reading).toMatchObject({ status: 200 });
   });
 
-  it('during an earlier lookup, whose response arrives after the token has expired', async () => {
+  it('during the lookup-self for an earlier 403, and the token expires before that lookup responds', async () => {
     const { clock, server, delay, read } = await delayedSession();
     const [deliverLookup, deliverLogin] = [delay('lookup-self'), delay('login')];
     const denied = failure(read('denied'));
@@ -97,7 +97,7 @@ describe('a session retries a request with its new token if the 403 arrives', ()
   });
 });
 
-describe("a session's second 403 for one request", () => {
+describe('the error for a request that gets a 403 again after the session retried it with a new token', () => {
   const plainDenial = { code: 'PERMISSION_DENIED', message: expect.not.stringContaining('cidrs') };
 
   it('does not mention token_bound_cidrs if the token was replaced by a routine login', async () => {
@@ -110,7 +110,7 @@ describe("a session's second 403 for one request", () => {
     expect(await denied).toMatchObject(plainDenial);
   });
 
-  it('is thrown unchanged if the session has no token when it arrives', async () => {
+  it('is a plain PERMISSION_DENIED if the session has no token when the second 403 arrives', async () => {
     const { clock, server, delay, read } = await delayedSession();
     server.killTokens();
     const deliverLogin = delay('login');

@@ -87,7 +87,7 @@ it("userpass does not resend a rejected password, even if the password occurs in
   expect(context.sent).toHaveLength(1);
 });
 
-it('userpass sends a password again if its rejection arrived after an abort', async () => {
+it('userpass resends a rejected password at the next login if the rejection arrived after an abort', async () => {
   const controller = new AbortController();
   const context = scripted(rejection(400, 'invalid username or password'), granted);
   const send: typeof context.vault.send = call => context.vault.send(call).finally(() => controller.abort());
@@ -120,7 +120,7 @@ describe.each<[string, (credential: Credential) => AuthMethod, string]>([
     await expect(method.login({ ...context, reason: 'asked' })).resolves.toHaveProperty('client_token');
   });
 
-  it('notifies watch() of a changed credential until it is unsubscribed, also through firstOf', () => {
+  it('tells a watch() listener of a changed credential until it unsubscribes, also through firstOf', () => {
     const listeners = new Set<() => void>();
     const watch = (listener: () => void) => {
       listeners.add(listener);
@@ -144,7 +144,7 @@ describe('the classification of a failed login', () => {
     ['jwt', token, true],
     ['firstOf(jwt)', firstOf(token), true],
     ['firstOf(userpass, jwt)', firstOf(userpass(user), token), undefined],
-  ])('suspects a lockout on a 403 only if the method has lockout: %s', async (_, method, noLockout) => {
+  ])('suspects user lockout on a 403 only for userpass or ldap: %s', async (_, method, noLockout) => {
     const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
     const found = classifyLogin(await failure(method.login(context)));
     expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
@@ -206,7 +206,7 @@ describe('firstOf', () => {
   });
 
   it.each(['none', 'ask-again'] as const)(
-    'throws an error with remedy: "%s" if no failed method has a more recoverable remedy',
+    'throws an error with remedy: "%s" if one method fails with that remedy and the other with "none"',
     async remedy => {
       const method = firstOf(
         failing(new CredentialsError('first', { remedy })),
@@ -235,7 +235,7 @@ describe('wrappedSecretId', () => {
   it.each([
     ['creation_path', [empty]],
     ['secret_id', [lookup, empty]],
-  ])('throws WRAP_TAMPERED if a wrapping token has no %s, and does not send it again', async (_, steps) => {
+  ])('throws WRAP_TAMPERED if a wrapping token yields no %s, and never resends it', async (_, steps) => {
     const context = scripted(...steps);
     const source = wrappedSecretId(options);
     await expect(source.read(context)).rejects.toMatchObject({ code: 'WRAP_TAMPERED' });
@@ -253,7 +253,7 @@ describe('wrappedSecretId', () => {
     expect(context.sent).toHaveLength(1);
   });
 
-  it('leaves the wrapping token unused if the login is aborted just after the lookup', async () => {
+  it('leaves the wrapping token unused if the login is aborted just after sys/wrapping/lookup', async () => {
     const controller = new AbortController();
     const context = scripted(lookup);
     const send: typeof context.vault.send = call =>
@@ -343,7 +343,7 @@ describe('wrappedSecretId', () => {
   });
 });
 
-it('appRole stops waiting to retry a new secret_id when the login is aborted', async () => {
+it('appRole cancels the delayed retry of a rejected secret_id from a function when the login is aborted', async () => {
   const controller = new AbortController();
   const context = { ...scripted(rejection(400, 'invalid role or secret ID')), signal: controller.signal };
   const login = failure(appRole({ roleId: 'role', secretId: () => 'canary' }).login(context));

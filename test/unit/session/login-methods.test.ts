@@ -58,7 +58,7 @@ describe('login methods on the fake server', () => {
   const vault = new VaultClient({ address: fake.url, transport: fake.transport });
   const root = vault.withToken(fake.keys.root);
 
-  it('firstOf skips methods whose variables are not set', async () => {
+  it('firstOf skips methods whose environment variables are not set', async () => {
     const mount = await mountLogin(root, 'userpass', { 'users/ada': { password: 'a b' } });
     const last = userpass({
       mount: `${mount}/`,

@@ -247,7 +247,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it("with the manual's custom AuthMethod sends an outdated password only once, and then picks up the new one", async () => {
+    it('with the custom userpass AuthMethod from the docs sends an outdated password only once, and then picks up the new one', async () => {
       const user = async (password: string): Promise<void> => {
         const body = { password, token_ttl: '1m', token_max_ttl: '2m' };
         await root.send({ route: 'POST /auth/userpass/users/{name}', params: { name: 'app' }, body });
@@ -496,7 +496,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
       await session.close();
     });
 
-    it('survives a leader that hangs for 30 s, with a token TTL of 20 s', async () => {
+    it('reads again after the leader hung for 30 s, longer than the token TTL of 20 s', async () => {
       const session = await open('20s');
       const leader = cluster.leader()?.id ?? '';
       cluster.pause(leader);

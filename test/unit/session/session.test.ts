@@ -145,7 +145,7 @@ describe('a session', () => {
     expect(routes).toEqual(new Set(['POST auth/approle/login', 'GET secret/data/app']));
   });
 
-  it('logs in again without a lookup when its batch token is revoked, but not when a policy denies a path', async () => {
+  it('logs in again without lookup-self when its batch token is revoked, but not when a policy denies a path', async () => {
     Object.assign(server.role, { type: 'batch', renewable: false });
     const session = await open();
     await expect(read(session, 'denied')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -247,7 +247,7 @@ describe('a session', () => {
 });
 
 describe('a 403 to a request of a session', () => {
-  it('for a revoked token causes one lookup and one login for 1000 requests, and none fails', async () => {
+  it('for a revoked token causes one lookup-self and one login for 1000 requests, and none fails', async () => {
     const session = await open();
     server.killTokens();
     const reads = await Promise.allSettled(Array.from({ length: 1000 }, () => read(session)));
@@ -284,7 +284,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('that arrives after the token was replaced is retried without a lookup', async () => {
+  it('that arrives after the token was replaced is retried without another login', async () => {
     let deliver = (): void => {};
     const late = new Promise<void>(resolve => {
       deliver = resolve;
@@ -314,7 +314,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('is thrown when the token lookup gets no response', async () => {
+  it('is thrown as PERMISSION_DENIED if the lookup-self that checks the token gets no response', async () => {
     const session = await open();
     server.fault = what => (what.includes('lookup-self') ? 'hang' : undefined);
     const failed = outcome(read(session, 'denied'), 11_000);
@@ -359,7 +359,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('is retried when its token is replaced before the lookup responds', async () => {
+  it('is retried when the token is replaced before the lookup-self that checks it responds', async () => {
     const session = await open();
     server.fault = what => (what.endsWith('lookup-self') ? 'hang' : undefined);
     const reading = read(session, 'denied').catch((error: unknown) => error);
@@ -438,7 +438,7 @@ describe('a 403 to a request of a session', () => {
     },
   );
 
-  it('with two new tokens in a row does not keep health() from reporting that the server is sealed later', async () => {
+  it('that recurs with two new tokens gives way to "Vault is sealed" as the health() reason once the server seals', async () => {
     const session = await open();
     server.fault = what =>
       what.includes('login') ? undefined : { status: 403, errors: ['permission denied'] };
@@ -585,7 +585,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('schedules its renewal by its identity option, so that different processes renew at different times', async () => {
+  it('derives its renewal jitter from its identity option, so that different processes renew at different times', async () => {
     const moments = new Set<number>();
     for (let pod = 0; pod < 20; pod++) {
       const session = await open({ identity: `pod-${pod}` });
@@ -643,7 +643,7 @@ describe('a session after a clock jump', () => {
     await session.close();
   });
 
-  it('looks up the remaining TTL after a short sleep', async () => {
+  it("looks up the token's remaining TTL after the machine slept for less than that TTL", async () => {
     const session = await open();
     clock.sleepMachine(600_000);
     await read(session);
@@ -707,7 +707,7 @@ describe('a session after a clock jump', () => {
 });
 
 describe('a failed login', () => {
-  it('fails openSession at once and is not retried', async () => {
+  it('with a wrong secret_id makes openSession throw CREDENTIALS_REJECTED at once, without a retry', async () => {
     const opening = open({}, role('canary-wrong'));
     await expect(opening).rejects.toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     expect(server.count('POST auth/approle/login')).toBe(1);
@@ -741,7 +741,7 @@ describe('a failed login', () => {
     await session.close();
   });
 
-  it('is not retried with a fixed secret_id, but login() still works', async () => {
+  it('is not retried if the secret_id is a constant string, until login() is called', async () => {
     const session = await open();
     server.secretIds.clear();
     server.killTokens();
@@ -882,7 +882,7 @@ describe('a failed login', () => {
       expect([requests, types()]).toEqual([1, ['login-failed', 'closed']]);
     });
 
-    it('for a renewal makes the session replace later tokens by a login instead of renewing them', async () => {
+    it('for renew-self makes the session replace later tokens by a login instead of renewing them', async () => {
       const session = await open();
       holdBack('POST auth/token/renew-self');
       await clock.advance(10 * hour);
@@ -919,7 +919,7 @@ describe('a failed login', () => {
   it.each([
     ['throws at once for an untrusted certificate', 'DEPTH_ZERO_SELF_SIGNED_CERT', { code: 'NETWORK' }],
     ['keeps retrying after a refused connection', 'ECONNREFUSED', 'pending'],
-  ])('openSession %s', async (_, code, expected) => {
+  ])('in openSession %s', async (_, code, expected) => {
     const transport = scriptedTransport(networkError(code, 'connect'));
     const opening = openSession(server.client({ transport }), role(), { openWithinMs: 500 });
     expect({ result: await outcome(opening, 100) }).toMatchObject({ result: expected });
@@ -931,7 +931,7 @@ describe('a failed login', () => {
     expect(await outcome(open())).toMatchObject({ code: 'REDIRECT_REFUSED' });
   });
 
-  it('makes openSession throw LOGIN_FAILED with the cause after openWithinMs', async () => {
+  it('makes openSession throw LOGIN_FAILED with the cause if the server is still sealed after openWithinMs', async () => {
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     const opening = open({ openWithinMs: 4000 });
     const error = await outcome(opening, 5000);
@@ -951,7 +951,7 @@ describe('a failed login', () => {
   });
 });
 
-describe('the result of a login method', () => {
+describe('the token that a login method returns', () => {
   const methodReturning = (response: unknown): AuthMethod => ({
     name: 'odd',
     login: async () => response as GrantedToken,
@@ -1257,7 +1257,7 @@ describe('closing a session', () => {
     expect(server.revoked).toEqual(['accessor-1']);
   });
 
-  it('may be requested by a listener during any event', async () => {
+  it('completes when a listener of the token-lost event calls close()', async () => {
     const session = await open();
     session.onEvent(event => {
       if (event.type === 'token-lost') void session.close();
@@ -1271,7 +1271,7 @@ describe('closing a session', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('may be requested again by an abort listener of session.signal', async () => {
+  it('revokes the token only once if an abort listener of session.signal calls close() again', async () => {
     const session = await open();
     session.signal.addEventListener('abort', () => void session.close());
     expect(await outcome(session.close())).toBe('done');
@@ -1305,7 +1305,7 @@ describe('closing a session', () => {
     expect(types()).toEqual(['login', 'token-revoked', 'closed']);
   });
 
-  it('revokes the token even if the login method throws when it stops watching', async () => {
+  it("revokes the token even if unsubscribing from the login method's watch() throws", async () => {
     const broken: AuthMethod = {
       ...role(),
       watch: () => () => {

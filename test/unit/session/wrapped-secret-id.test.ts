@@ -71,7 +71,7 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
 
 const failWith = (code: string): Promise<never> => Promise.reject(Object.assign(new Error(code), { code }));
 
-describe('a new wrapping token', () => {
+describe('a new wrapping token for the secret_id of an open session', () => {
   it('is unwrapped when it arrives, and its one-use secret_id is kept for the next login', async () => {
     const { clock, open, rotate, count, events } = await deployment({ uses: 1 });
     const session = await open();
@@ -90,7 +90,7 @@ describe('a new wrapping token', () => {
     expect([count('login 200'), count('login')]).toEqual([2, 2]);
   });
 
-  it('is unwrapped once for all sessions that share the method', async () => {
+  it('is unwrapped once for all sessions that share the login method', async () => {
     const { clock, open, rotate, count, skipped } = await deployment();
     const sessions = await Promise.all([open(), open(), open()]);
     await rotate();
@@ -230,7 +230,7 @@ it('concurrent logins share a wrapping token that a function creates, also if th
 it.each([
   ['fails', () => failWith('ENOENT')],
   ['blocks', () => new Promise<string>(() => {})],
-])('a login uses the unwrapped secret_id if the source of the wrapping token %s', async (_, read) => {
+])('a login reuses the last unwrapped secret_id if reading a new wrapping token %s', async (_, read) => {
   const { clock, open, file, count } = await deployment({ notifies: false });
   const session = await open();
   file.read = read;
@@ -238,7 +238,7 @@ it.each([
   expect(count('login 200')).toBe(2);
 });
 
-it('wrappedSecretId reads its source with isOptional: true once it has a secret_id, so that a pipe need not block', async () => {
+it('wrappedSecretId reads its source with isOptional: true once it has a secret_id, so the source need not wait for a new token', async () => {
   const { clock, open, file, wrap, notify } = await deployment();
   const session = await open();
   const token = await wrap();

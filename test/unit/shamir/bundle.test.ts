@@ -16,7 +16,7 @@ describe('the ./shamir bundle', () => {
       metafile: true,
     });
 
-  it('contains only its own module, the errors and the number check', () => {
+  it('contains only src/shamir, core/errors.ts and core/check-number.ts', () => {
     const inputs = Object.keys(build(false).metafile!.inputs);
     expect(inputs.filter(path => !path.includes('src/shamir/'))).toEqual([
       'src/core/errors.ts',

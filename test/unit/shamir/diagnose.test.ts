@@ -34,7 +34,7 @@ describe('diagnose and recover', () => {
   const byte = (share: Uint8Array, at: number, by = 1): Uint8Array =>
     share.map((value, index) => (index === at ? value ^ by : value));
 
-  it('report seven correct shares with threshold 3 as "consistent", a verdict that holds for up to 4 wrong shares', () => {
+  it('report seven correct shares with threshold 3 as "consistent", and that up to 4 wrong shares would be detected', () => {
     expect(recover(shares, { threshold: 3 })).toEqual({
       status: 'consistent',
       secret,
@@ -61,7 +61,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('identify one wrong share of six with threshold 3, and report that the verdict holds for at most 1 wrong share', () => {
+  it('identify one wrong share of six with threshold 3, and report that this is certain only if at most 1 share is wrong', () => {
     const given = replace({ 4: older[4]! }).slice(0, 6);
     expect(diagnose(given, { threshold: 3 })).toMatchObject({
       status: 'unique',
@@ -70,7 +70,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('identify three wrong shares of seven only with the status "probable", and warn that this proves nothing', () => {
+  it('identify three wrong shares of seven only with the status "probable", and warn that forged shares can make correct ones look wrong', () => {
     const given = replace({
       0: dice.bytes(33).map((b, at) => (at === 32 ? shares[0]![32]! : b)),
       2: older[2]!,
@@ -418,7 +418,7 @@ describe('forged shares', () => {
   ] as const;
 
   it.each(shapes)(
-    '%i shares, threshold %i: recover blames exactly the forgeries, up to (shares - threshold) / 2',
+    '%i shares, threshold %i: recover identifies exactly the forgeries, up to (shares - threshold) / 2',
     (count, threshold) => {
       const dice = new Dice(seed + 10);
       for (let trial = 0; trial < 50; trial++) {
@@ -435,7 +435,7 @@ describe('forged shares', () => {
   );
 
   it.each(shapes)(
-    '%i shares, threshold %i: a "unique" verdict blames a genuine share only if more are forged than its "bound"',
+    '%i shares, threshold %i: diagnose flags a genuine share as a "unique" result only if forgeries exceed its "bound"',
     (count, threshold) => {
       const dice = new Dice(seed + 11);
       for (let size = 1; size <= count - threshold + 1; size++) {
@@ -451,7 +451,7 @@ describe('forged shares', () => {
     },
   );
 
-  it('two forgeries among six shares with threshold 3 yield "probable" or "undecided", never a certain verdict', () => {
+  it('diagnose reports only "probable" or "undecided" for two forgeries among six shares with threshold 3', () => {
     const dice = new Dice(seed + 12);
     for (let trial = 0; trial < 200; trial++) {
       const { shares } = pile(dice, 6, 3);
@@ -461,7 +461,7 @@ describe('forged shares', () => {
     }
   });
 
-  it('two forgeries among five with threshold 3 can get a genuine share blamed, so the verdict says it assumes at most one', () => {
+  it('two forgeries among five with threshold 3 can make diagnose flag a genuine share, so it says it assumes at most one wrong share', () => {
     const dice = new Dice(seed + 13);
     const { shares } = pile(dice, 5, 3);
     const found = diagnose(collude(dice, shares, [0, 1], [2, 3]), { threshold: 3 });

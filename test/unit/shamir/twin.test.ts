@@ -82,7 +82,7 @@ describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240
     expect([...seen.keys()].sort()).toEqual(['SHARES_INCONSISTENT', 'SHARES_INVALID', 'secret']);
   });
 
-  it('combineRows matches the reference weighted sum for any row length, row count and weights', () => {
+  it('combineRows matches the reference GF(256) weighted sum for any length and number of byte arrays', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 140 }),
@@ -110,7 +110,7 @@ describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240
   });
 });
 
-describe('combineRows', () => {
+describe('combineRows, the GF(256) weighted sum of byte arrays (rows),', () => {
   it('multiplies every byte by every weight like the reference implementation', () => {
     const row = Uint8Array.from({ length: 256 }, (_, at) => at);
     const weights = Uint8Array.from({ length: 256 }, (_, at) => at);

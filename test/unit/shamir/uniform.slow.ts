@@ -69,7 +69,7 @@ describe('all 65,536 random inputs of a split', () => {
 });
 
 describe('x coordinates', () => {
-  it('of two shares take each ordered pair of values exactly once over all random bytes that are not rejected', () => {
+  it('of two shares are unbiased: each pair of distinct values results from exactly one pair of random bytes', () => {
     const seen = new Uint8Array(65_536);
     for (let first = 0; first < 255; first++) {
       for (let second = 0; second < 254; second++) {
@@ -139,7 +139,7 @@ describe('fewer shares than the threshold', () => {
   });
 });
 
-describe('a holder in a 2-of-5 scheme who observes 6,000 splits of one secret', () => {
+describe('a key holder in a 2-of-5 scheme who sees one share from each of 6,000 splits of one secret', () => {
   const secret = new Dice(99).bytes(16);
 
   /**

@@ -75,7 +75,7 @@ describe("the fake's HTTP agent", () => {
     expect(vault.requests.all().map(({ method }) => method)).toEqual(['PUT', 'GET']);
   });
 
-  test('serves https URLs without TLS, and localhost', async () => {
+  test('serves https URLs without TLS, and accepts localhost for 127.0.0.1', async () => {
     const vault = createFakeVault({ url: 'https://127.0.0.1:8200' });
     const agent = vault.agent();
     expect((await send('https://localhost:8200/v1/sys/health', { agent, secure: true })).status).toBe(200);

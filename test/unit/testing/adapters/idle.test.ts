@@ -86,7 +86,7 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('0');
   });
 
-  test('garbage-collects a stub engine after its fake was dropped or reset', () => {
+  test('garbage-collects the data of a stubEngine() handler once the fake is unreferenced or reset', () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';
       import { setFlagsFromString } from 'node:v8';

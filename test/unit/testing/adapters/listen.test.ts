@@ -45,7 +45,7 @@ function sendHttp(
 const connectionRefused = { code: 'ECONNREFUSED' };
 
 describe("the fake's listen()", () => {
-  test('serves on a free port of 127.0.0.1, with the same state as fetch', async () => {
+  test('serves on a free port of 127.0.0.1, and shares its server state with fake.fetch', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url, urls, caPem } = kept(await vault.listen());
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
