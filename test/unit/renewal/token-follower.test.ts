@@ -18,7 +18,7 @@ async function followed(openWithinMs?: number) {
   return { clock, server, session, binding: new TokenFollower(session, clock, () => {}).bind() };
 }
 
-it('TokenBinding.works() stays true after a new login, until the token that it is bound to expires', async () => {
+it('the TokenBinding of a lease reports its token as valid after a new login, until that token expires', async () => {
   const { clock, session, binding } = await followed();
   binding.requestFinished();
   await clock.advance(45 * minute);
@@ -28,7 +28,7 @@ it('TokenBinding.works() stays true after a new login, until the token that it i
   expect([binding.works(), session.health().ready]).toEqual([false, true]);
 });
 
-it('TokenBinding.works() is false after the session closes', async () => {
+it('the TokenBinding of a lease reports its token as invalid after the session closes', async () => {
   const { session, binding } = await followed();
   await session.close();
   expect([binding.works(), binding.leftMs()]).toEqual([false, 0]);
@@ -56,6 +56,9 @@ it.each([
   ],
   ['no renewal is scheduled', { state: 'fresh', expiresAt }, Infinity],
   ['a token that never expires is being replaced', { state: 'renewing' }, Infinity],
-])('renewingTokenLeftMs is finite only while an expiring token is being renewed: %s', (_, health, leftMs) => {
-  expect(renewingTokenLeftMs({ health: () => health }, 1000)).toBe(leftMs);
-});
+])(
+  'renewingTokenLeftMs is the TTL left during a token renewal, otherwise Infinity (case: %s)',
+  (_, health, leftMs) => {
+    expect(renewingTokenLeftMs({ health: () => health }, 1000)).toBe(leftMs);
+  },
+);

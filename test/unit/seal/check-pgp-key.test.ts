@@ -20,7 +20,7 @@ function problemOf(key: unknown): string | undefined {
 
 describe('checkPgpKey', () => {
   it.each(keys)(
-    'gives the expected result, acceptance or a specific error, for the key "%s"',
+    'accepts the key "%s", or rejects it with a specific error, as its fixture states',
     (_name, { ok, key, says }) => {
       if (ok) expect(problemOf(key)).toBeUndefined();
       else expect(problemOf(key)).toContain(`pgp_keys[0]: ${says}`);

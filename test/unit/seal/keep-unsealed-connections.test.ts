@@ -120,7 +120,7 @@ it.each([
   [15_000, /^opened/],
   [25_000, /^held: the cause is unknown/],
 ])(
-  'if a restart drops a connection after %i ms idle, and it once survived 20 s idle, keepUnsealed emits %s',
+  'keepUnsealed takes a dropped connection for a restart only within the 20 s idle time that it has survived before (idle: %i ms, event: %s)',
   async (idleMs, expected) => {
     const { fake, pollAfter, skip, nextEvent } = await watchedNode();
     await pollAfter(20_000);
@@ -147,7 +147,7 @@ it.each([
   [0, replaced],
   [3_600_000, /^opened/],
 ])(
-  'if a proxy drops two connections %i ms apart and the node is sealed, the keepUnsealed event matches %s',
+  'keepUnsealed takes a dropped connection for a restart only if none was dropped recently without one (previous drop: %i ms ago, event: %s)',
   async (ms, expected) => {
     const { fake, proxy, pollAfter, untilPolled, nextEvent } = await watchedNode();
     await pollAfter(20_000);

@@ -212,7 +212,7 @@ describe('keepUnsealed', () => {
     ['restart', '2'],
     ['ETIMEDOUT -', undefined],
   ])(
-    'resends rejected shares if the polls show a restart (poll results: "%s", resent at poll: %s)',
+    'resends rejected shares only if later polls show a restart (later polls: "%s", resent at poll number: %s)',
     async (script, poll) => {
       const wrong = (keys: readonly string[]) => ({
         shares: [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))],

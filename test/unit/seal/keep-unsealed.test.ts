@@ -15,7 +15,7 @@ it.each([
   ['ETIMEDOUT', 2, 'held'],
   [429, 30, 'held'],
 ])(
-  'if polls fail with %s for %d s and the node is then sealed, keepUnsealed emits "%s"',
+  'keepUnsealed unseals ("opened") or leaves sealed ("held") a node whose polls failed with %s for %d s: "%s"',
   async (fault, seconds, expected) => {
     let polls = 0;
     let backMs = 0;
@@ -158,7 +158,7 @@ it.each([
 });
 
 it.each(['ECONNREFUSED', 'ECONNRESET'])(
-  'keepUnsealed unseals a sealed node if just one of two test connections shows a shutdown, with %s',
+  'keepUnsealed assumes a restart and unseals if one of its two probe connections to a sealed node gets %s',
   async code => {
     const stop = new AbortController();
     let requests = 0;

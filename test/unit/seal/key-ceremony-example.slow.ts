@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-it('the example 05-key-ceremony runs to completion on the fake and prints no secret', {
+it('the example 05-key-ceremony runs to completion on the fake server and prints no secret', {
   timeout: 240_000,
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ceremony-'));

@@ -34,7 +34,7 @@ it('compareKeyGenerations returns "unknown" for a damaged or missing key generat
   expect(keyGenerationOfRecords(new Map())).toBeUndefined();
 });
 
-it('keyGenerationOfRecords derives the same KeyMark from fixed storage entries, so that saved marks stay comparable', () => {
+it('keyGenerationOfRecords derives a fixed key generation ID from fixed storage entries, so that saved IDs stay comparable', () => {
   const records = new Map([
     ['core/seal-config', Buffer.from('{"type":"transit","secret_shares":1,"secret_threshold":1}')],
     ['core/recovery-config', Buffer.from('{"secret_shares":5,"secret_threshold":3}')],
@@ -54,20 +54,23 @@ it('compareKeyGenerations returns "unknown" if its second argument is undefined'
   expect(compareKeyGenerations(mark, undefined)).toBe('unknown');
 });
 
-it('parseMark keeps the fields pendingRekey, previousGeneration and cancelled of a KeyMark', () => {
+it('parseMark keeps the fields pendingRekey, previousGeneration and cancelled of a key generation record', () => {
   const unfinished = { ...mark, pendingRekey: 'ab', previousGeneration: '0-1', cancelled: true };
   expect(parseMark(unfinished)).toEqual(unfinished);
 });
 
-it.each([7, '', 'one\ntwo'])('parseMark drops optional fields with the value %j', value => {
-  const required = { seal: 'shamir', shares: 5, threshold: 3 };
-  const names = ['clusterId', 'sealKey', 'generation', 'pendingRekey', 'previousGeneration', 'cancelled'];
-  expect(parseMark({ ...required, ...Object.fromEntries(names.map(name => [name, value])) })).toEqual(
-    required,
-  );
-});
+it.each([7, '', 'one\ntwo'])(
+  'parseMark drops optional fields of a key generation record that have the invalid value %j',
+  value => {
+    const required = { seal: 'shamir', shares: 5, threshold: 3 };
+    const names = ['clusterId', 'sealKey', 'generation', 'pendingRekey', 'previousGeneration', 'cancelled'];
+    expect(parseMark({ ...required, ...Object.fromEntries(names.map(name => [name, value])) })).toEqual(
+      required,
+    );
+  },
+);
 
-it('parseMark returns undefined for a KeyMark without a threshold', () => {
+it('parseMark returns undefined for a key generation record without a threshold', () => {
   expect(parseMark({ ...mark, threshold: undefined })).toBeUndefined();
 });
 
@@ -75,10 +78,13 @@ it.each([
   ['shamir', '2a041a027631'],
   ['transit', '2a021801'],
   ['transit', '2801'],
-])('keyGenerationOfRecords finds no sealKey for a %s seal in the hex key blob %s', (type, blob) => {
-  const records = new Map([
-    ['core/seal-config', Buffer.from(JSON.stringify({ type }))],
-    ['core/hsm/barrier-unseal-keys', Buffer.from(blob, 'hex')],
-  ]);
-  expect(keyGenerationOfRecords(records)).toEqual({ seal: type, shares: 0, threshold: 0 });
-});
+])(
+  'keyGenerationOfRecords reports no KMS key ID for a %s seal whose stored keys are the protobuf bytes %s',
+  (type, blob) => {
+    const records = new Map([
+      ['core/seal-config', Buffer.from(JSON.stringify({ type }))],
+      ['core/hsm/barrier-unseal-keys', Buffer.from(blob, 'hex')],
+    ]);
+    expect(keyGenerationOfRecords(records)).toEqual({ seal: type, shares: 0, threshold: 0 });
+  },
+);

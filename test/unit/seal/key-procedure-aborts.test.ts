@@ -116,7 +116,7 @@ describe("the caller's AbortSignal is passed to every abortable request", () => 
   });
 });
 
-it('aborting readKeyAges aborts its request for the policy named in datePolicy', async () => {
+it('aborting readKeyAges aborts its read of the policy that records the share creation date', async () => {
   const { vault, probe } = probed(/key-shares$/);
   await failure(readKeyAges(vault, { datePolicy: 'key-shares', signal: probe.signal }));
   expect(probe.hasAbortedRequest).toBe(true);

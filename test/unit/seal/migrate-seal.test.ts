@@ -67,7 +67,7 @@ describe('migrateSeal restarts no node', () => {
   });
 
   it.each([
-    ['a member is not in the list', { node_id: 'node4' }, 'CLUSTER_MISMATCH'],
+    ['a raft member is not among the given nodes', { node_id: 'node4' }, 'CLUSTER_MISMATCH'],
     ['only two of three members are voters', { voter: false }, 'QUORUM_AT_RISK'],
   ])('if %s', async (_, fields, code) => {
     const { migrate, steps, edits } = site();
@@ -88,7 +88,7 @@ describe('migrateSeal restarts no node', () => {
     expect(steps).toEqual([]);
   });
 
-  it.each(['plan', 'options'])('if the unsupported "planOnly" is set in the %s', async where => {
+  it.each(['plan', 'options'])('if its %s argument has the unsupported flag "planOnly"', async where => {
     const { migrate, steps } = site();
     const dryRun = { planOnly: true } as never;
     await expect(where === 'plan' ? migrate(dryRun) : migrate({}, dryRun)).rejects.toThrow('planOnly');
@@ -191,7 +191,7 @@ describe('migrateSeal', () => {
     expect(steps).toEqual(['node1+', 'node1']);
   });
 
-  it('unseals OpenBao nodes that wait for shares between two auto-unseal types, also when it resumes an aborted run', async () => {
+  it('sends shares to OpenBao nodes when it resumes an aborted migration between two auto-unseal types', async () => {
     const { fake, migrate } = site('transit', 'awskms', 'openbao-2.7');
     const stop = new AbortController();
     const onProgress: MigrateSealOptions['onProgress'] = ({ step }) =>

@@ -70,7 +70,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
   });
 
   it.each([0, 1])(
-    'rolls back without the KMS if a node failed to start after %i restarts',
+    'rolls back to Shamir without configuring the KMS if a node failed to start after %i successful restarts',
     async restarts => {
       const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
       await stopAfter(restarts, 'shamir', 'transit', id => fake.kill(id));
@@ -111,7 +111,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     return cluster;
   }
 
-  it('on a rerun restarts a node that was down during the migration with the previous seal, and then without it', async () => {
+  it('on a rerun restarts a node that missed the migration, with the previous seal and then without it', async () => {
     const { migrate, expectSeal } = await migratedWithoutNode1();
     const configured: boolean[] = [];
     await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));

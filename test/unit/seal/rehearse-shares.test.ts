@@ -9,7 +9,7 @@ import { openCluster } from './open-cluster.ts';
 const holders = ['Alice', 'Bob', 'Carol', 'Dan', 'Eve'];
 const mistyped = (share = ''): string => `${share.startsWith('a') ? 'b' : 'a'}${share.slice(1)}`;
 
-it('rehearseShares lists a holder as wrong who entered only malformed text, but not one who then entered a valid share', async () => {
+it('rehearseShares reports a holder under "wrong" for malformed input, unless they then enter a valid share', async () => {
   const { vault, keys } = openCluster();
   async function* typed() {
     yield { holder: 'Alice', share: 'no share' };

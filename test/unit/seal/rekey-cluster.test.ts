@@ -36,7 +36,7 @@ it('rekeyCluster throws NOT_CONVERGED if a write-only key store already has shar
   });
 });
 
-it('rekeyCluster reports that its key store has the shares of another cluster, even if "shares" yields none', async () => {
+it('rekeyCluster reports that its key store has the shares of another cluster, even if no current share is entered', async () => {
   const { vault } = openCluster();
   const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
   const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
@@ -61,7 +61,7 @@ it('an aborted rekey throws ABORTED even if every node is sealed and cannot canc
   expect((await failure(rekeyCluster(vault, plan, { signal: stop.signal }))).code).toBe('ABORTED');
 });
 
-describe.each(['first', 'resumed'])('an abort of a %s rekey', run => {
+describe.each(['first', 'resumed'])('an abort of a rekey (%s run)', run => {
   it('keeps the old shares valid if it happens while the new shares are being stored', async () => {
     const { vault, keys } = openCluster();
     const stop = new AbortController();
@@ -73,7 +73,7 @@ describe.each(['first', 'resumed'])('an abort of a %s rekey', run => {
     expect(await areValid(vault, keys)).toBe(true);
   });
 
-  it('still reports the new shares as valid if the last response is lost', async () => {
+  it('does not stop it from reporting the new shares as valid if the last verification response is lost', async () => {
     const stop = new AbortController();
     let verified = 0;
     const { vault, keys } = openCluster(send => async request => {
@@ -109,7 +109,7 @@ it('a rerun of rekeyCluster finishes a pending rekey only once enough key stores
 describe('a key store that requires a fixed share count and threshold', () => {
   const store = { ...memoryStore(), name: 'envelopes', init: { ...scheme, secret_threshold: 2 } };
 
-  it('makes rekeyCluster reject other values before any request, even inside keyStores', async () => {
+  it('makes rekeyCluster reject other values before any request, even if keyStores() wraps the store', async () => {
     const { vault, keys } = openCluster(() => () => expect.unreachable());
     for (const keyStore of [keyStores([Promise.resolve(store)]), keyStores([memoryStore(), store]), store]) {
       const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore }));
@@ -182,7 +182,7 @@ it('rekeyCluster advises keeping the old and new shares if the last verification
   expect(error.message).toMatch(/the token expired.*keep both/);
 });
 
-it("rekeyCluster reports the new shares as valid, with a warning in nextSteps, if the store's saveMark() fails", async () => {
+it('rekeyCluster reports the new shares as valid, with a warning in nextSteps, if the store cannot record their key generation', async () => {
   const { vault, keys } = openCluster();
   const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
   const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });

@@ -83,7 +83,7 @@ it('rekeyCluster restarts the verification if the response to its first share is
   await expectValid(vault, keyStore.keys?.keys);
 });
 
-it('rekeyCluster reports the new shares as valid, with no "mark", if the seal status cannot be read afterwards', async () => {
+it('rekeyCluster reports the new shares as valid, but no key generation, if the seal status cannot be read afterwards', async () => {
   let sent = 0;
   const { vault, keys } = openCluster(send => async request => {
     if (request.method === 'POST' && request.path.endsWith('/verify')) sent++;
@@ -126,7 +126,7 @@ it('rekeyCluster rejects a function as "newShares" before it creates any shares'
   expect(plan.keyStore.keys).toBeUndefined();
 });
 
-it('rekeyCluster rejects PGP keys without "newShares"', async () => {
+it('rekeyCluster rejects pgp_keys without "newShares", the decrypted shares that it needs to verify', async () => {
   const { vault, keys } = openCluster();
   const pgp_keys = keys.map(() => pgp.keys['ed25519 with a cv25519 subkey'].key);
   await expect(rekeyCluster(vault, { ...scheme, shares: keys, pgp_keys, onKeys() {} })).rejects.toThrow(

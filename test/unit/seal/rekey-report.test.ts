@@ -154,7 +154,7 @@ describe('after a rekey, the key generation (KeyMark) that a key store records',
   });
 });
 
-describe('the wait of rekeyCluster with compromised: true, after it has rotated the keyring,', () => {
+describe('with compromised: true, the wait of rekeyCluster between the keyring rotation and the rekey', () => {
   it('is extended while a snapshot shows that an old encryption key can still decrypt a newer one', async () => {
     const cluster = interceptedCluster({ nodes: 1 });
     const { clock } = cluster.fake;
@@ -196,7 +196,7 @@ describe('the wait of rekeyCluster with compromised: true, after it has rotated 
 });
 
 it.each([{ planOnly: true }, { wrapTtl: '5m' }])(
-  'rekeyCluster rejects %j before it sends a request',
+  'rekeyCluster rejects the unsupported option %j before it sends a request',
   async option => {
     const cluster = interceptedCluster({ nodes: 1 });
     expect((await failure(rekey(cluster, option as object))).code).toBe('INVALID_INPUT');

@@ -11,7 +11,7 @@ it.each([
   ['no restart', 1, 'new', false],
   ['no restart', 2, 'resumed', false],
 ] as const)(
-  'RestartEvidence infers %s from a routine connection close, %i polls that a proxy failed, and a %s connection',
+  'RestartEvidence infers %s of a sealed node from an expected connection close, %i proxy errors, and then a %s connection',
   (_, failures, connection, isRestart) => {
     const evidence = new RestartEvidence();
     evidence.responded('same');

@@ -144,7 +144,7 @@ it('rekeyCluster reports valid: "old" if the old shares are passed as "newShares
 });
 
 describe('a rerun of rekeyCluster with a write-only key store without share checksums', () => {
-  it('throws NOT_CONVERGED if the store did not record that the rekey finished, and holders enter old, then new shares', async () => {
+  it('throws NOT_CONVERGED if the store did not record that the rekey finished, and holders enter their old shares and, when prompted again, their new ones', async () => {
     const { keys, rekey } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await rekey(store, {});
@@ -204,7 +204,7 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
     ['has the ID of the rekey', pgpStore, 'its shares are in memory'],
     ['has no rekey ID', legacyStore, 'Nothing shows'],
   ])(
-    'reports valid: "new" if the last verification response is lost, and the stored KeyMark %s',
+    'reports valid: "new" if the last verification response is lost, and the stored key generation record %s',
     async (_, newStore, text) => {
       let sent = 0;
       const { rekey, abandon } = site(send => async request => {
@@ -234,8 +234,8 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
   });
 
   it.each([
-    ['a KeyMark from release 0.4.0', legacyStore],
-    ['no KeyMark', bareStore],
+    ['a key generation record from release 0.4.0', legacyStore],
+    ['no key generation record', bareStore],
   ])(
     'finishes a pending rekey for a store with %s, and warns that the store may lack the new shares',
     async (_, newStore) => {
@@ -253,7 +253,7 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
 
 it.each([
   ['share checksums', ageStore],
-  ['KeyMarks', pgpStore],
+  ['key generation records', pgpStore],
 ])('a resumed rekey uses only the key stores whose %s match the new shares', async (_, newStore) => {
   for (const isPending of [true, false]) {
     const { rekey, abandon } = site();
@@ -308,9 +308,9 @@ describe('rekeyCluster with compromised: true, after an earlier rekey has finish
 
   it.each([
     ['has recorded its key generation ID', ageStore, undefined],
-    ['has no KeyMark', memoryStore, undefined],
+    ['has no key generation record', memoryStore, undefined],
     ['has no key generation ID because snapshots are denied', ageStore, withoutSnapshots],
-  ])("rejects that rekey's key store if it %s", async (_, newStore, wrap) => {
+  ])("refuses to reuse that rekey's key store if the store %s", async (_, newStore, wrap) => {
     const { rekey } = site(wrap);
     const store = newStore();
     await rekey(store, {});
@@ -318,7 +318,7 @@ describe('rekeyCluster with compromised: true, after an earlier rekey has finish
     await expect(rerun).rejects.toThrow('has the current shares');
   });
 
-  it("accepts that rekey's key store if the run was interrupted, and reports that it did not rotate the keyring", async () => {
+  it("accepts that rekey's key store if the store did not record the completion, and reports that the keyring was not rotated", async () => {
     const { rekey } = site();
     const store = unfinishedStore();
     await rekey(store, {});
@@ -428,7 +428,7 @@ describe('a rerun of rekeyCluster while a rekey into another store is pending', 
   it.each([
     ['can be read', memoryStore, 'another rekey is in progress (its new shares'],
     ['records the ID of a different rekey', pgpStore, 'did not create the shares in memory'],
-  ])('throws without takeOver: true if its own key store %s', async (_, newStore, message) => {
+  ])('needs takeOver: true to cancel that rekey if its own key store %s', async (_, newStore, message) => {
     const rerun = await withOtherPending(newStore());
     await expect(rerun(false)).rejects.toThrow(message);
     expect(await rerun(true)).toMatchObject({
@@ -455,7 +455,7 @@ it('a resumed rekey with PGP keys verifies "newShares", and not the encrypted sh
   expect((await rekey(store, { pgp_keys, newShares })).valid).toBe('new');
 });
 
-it('a resumed rekey returns the KeyMark of the old shares as previousMark if the last verification response is lost', async () => {
+it('a resumed rekey reports the key generation of the old shares (previousMark) if the last verification response is lost', async () => {
   let sent = 0;
   const { rekey, abandon } = site(send => async request => {
     const response = await send(request);
@@ -479,7 +479,7 @@ it('a resumed rekey advises keeping both share sets if the token expires', async
   await expect(rekey(store, { newShares: newShares() })).rejects.toThrow(/the token expired.*keep both/);
 });
 
-it.each(['first', 'resumed'])('a %s rekey closes the "newShares" iterator', async run => {
+it.each(['first', 'resumed'])('rekeyCluster closes the "newShares" iterator (%s run)', async run => {
   const { rekey, abandon } = site();
   const store = pgpStore();
   if (run === 'resumed') await abandon(store);
@@ -495,7 +495,7 @@ it.each(['first', 'resumed'])('a %s rekey closes the "newShares" iterator', asyn
   expect(isClosed).toBe(true);
 });
 
-it('a rerun of a cancelled rekey with secret_threshold: 2 needs only two "newShares" to report valid: "old"', async () => {
+it('a rerun of a cancelled rekey with secret_threshold: 2 needs only two "newShares" to report the old shares as valid', async () => {
   const { rekey } = site();
   const store = ageStore();
   await failure(rekey(store, { secret_threshold: 2, newShares: [] }));

@@ -162,7 +162,7 @@ it.each([
   ['to', 'shamir'],
   ['restart', undefined],
   ['shares', 'one text'],
-])('checkMigrationPlan rejects a plan whose "%s" is %j', (name, value) => {
+])('checkMigrationPlan rejects a seal migration plan whose "%s" has the invalid value %j', (name, value) => {
   const plan = { from: 'shamir', to: 'transit', shares, restart() {}, [name]: value };
   expect(() => checkMigrationPlan(plan)).toThrow(`${name}: must`);
 });

@@ -120,7 +120,7 @@ it.each([
   [3, 'all 5 shares belong together, but not to this cluster', 1],
   [4, 'the 5 shares belong together with a threshold of 4, and the node counts to 3', 10],
 ])(
-  'unsealNode throws and explains why if the shares are of another key with threshold %i',
+  'unsealNode throws and explains why if the shares belong to another cluster, whose threshold is %i',
   async (threshold, why, sets) => {
     const { vault, sharesSent } = sealedNode();
     const shares = split(new Uint8Array(32), { shares: 5, threshold }).map(one => formatShare(one, 'hex'));

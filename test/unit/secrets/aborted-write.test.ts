@@ -4,7 +4,7 @@ import { createFakeVault } from '../../../src/testing/index.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { abortDuringSleep } from '../seal/abort-during-sleep.ts';
 
-it("a KV write with a lost response throws NETWORK if it is aborted while it waits for the server's clock", async () => {
+it('a KV write with a lost response throws NETWORK, not ABORTED, if aborted while it checks whether it was applied', async () => {
   const fake = createFakeVault({ seed: 1 });
   fake.clock.freeze();
   let ticks = 0;

@@ -108,7 +108,7 @@ describe('a cached read with a fallback', () => {
 });
 
 describe('a cached read from a slow server, with a fallback option,', () => {
-  it.each([2000, 4900])('gets the secret at a latency of %i ms, also after its ttlMs', async delayMs => {
+  it.each([2000, 4900])('gets the secret at a latency of %i ms, also after a cache expiry', async delayMs => {
     const { clock, vault } = slowFake(delayMs);
     const cache = secretCache(vault, { ttlMs: 500 });
     for (const kv of [cache.kv('secret'), cache.kv('secret'), cache.kv1('old')]) {

@@ -48,8 +48,8 @@ async function setUp(kind: string, { policy = `${read}\n${revoke}`, options = {}
   return { clock, events, fake, leases, paths, session, users };
 }
 
-describe.each(['batch', 'given'])('closing a session that does not revoke its %s token', kind => {
-  it('revokes the current database user, and an old user whose revokeAfterMs has not passed yet', async () => {
+describe.each(['batch', 'given'])('closing a session with a batch or caller-owned token (%s)', kind => {
+  it('revokes the current database credentials, and rotated-out ones still in their grace period', async () => {
     const { clock, events, session, users } = await setUp(kind);
     await session.login();
     await expect.poll(() => users.size).toBe(2);
@@ -60,7 +60,7 @@ describe.each(['batch', 'given'])('closing a session that does not revoke its %s
     expect([users.size, events, clock.timers]).toEqual([0, ['revoked', 'revoked'], 0]);
   });
 
-  it("revokes the database user when the session's signal aborts", async () => {
+  it("revokes the leased database credentials when the session's signal aborts", async () => {
     const controller = new AbortController();
     const { session, users } = await setUp(kind, { options: { signal: controller.signal } });
     controller.abort();
@@ -76,7 +76,7 @@ describe.each(['batch', 'given'])('closing a session that does not revoke its %s
     expect(users.size).toBe(0);
   });
 
-  it('keeps the database user with revoke: false', async () => {
+  it('does not revoke the leased database credentials with revoke: false', async () => {
     const { events, session, users } = await setUp(kind);
     await session.close({ revoke: false });
     expect([users.size, events]).toEqual([1, []]);

@@ -72,7 +72,7 @@ it('loadConfig throws instead of using its fallback if a secret is missing or in
 it.each([
   ['n must be a number (fallback)', () => ({ n: 'hunter2' })],
   ['fallback: ', () => JSON.parse('hunter2')],
-])('loadConfig reports a bad fallback as "%s", without its values', async (message, fallback) => {
+])('loadConfig reports invalid fallback values as "%s", and omits them', async (message, fallback) => {
   const { vault, options, seal } = setUp();
   seal();
   expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');

@@ -71,7 +71,7 @@ describe.each(Object.entries(readers))('%s with a timeout signal', (_, read) => 
     expect(await outcome(clock, reading)).toEqual([fallback, 3000]);
   });
 
-  it('gets its fallback if the deadline has already passed during an earlier call', async () => {
+  it('gets its fallback if the signal has timed out before the call', async () => {
     const { clock, vault } = slowFake(silentMs);
     const signal = deadline(clock, 3000);
     await clock.advance(3000);
@@ -133,7 +133,7 @@ describe('a cache, after the signal of a read has timed out,', () => {
     expect([hasty.from, patient.from]).toEqual(['fallback', 'server']);
   });
 
-  it('prefers a stale secret to the fallback, if the reader accepts one', async () => {
+  it('prefers a stale secret to the fallback if the read sets stale: true', async () => {
     const { clock, vault } = slowFake(2000);
     const kv = secretCache(vault, { ttlMs: 500, maxAgeMs: 60_000 }).kv('secret');
     const signal = deadline(clock, 1000);

@@ -32,7 +32,7 @@ function scripted(lookupSteps: readonly Step[], requestSteps: readonly Step[], a
 }
 
 describe('the KV version lookup', () => {
-  it('is sent once for each mount, also by clients with another token', async () => {
+  it('is sent once for each mount, and shared with clients that have another token', async () => {
     const { vault, lookups } = scripted([v2], [done]);
     for (const client of [vault, vault.withToken('other')])
       for (const mount of ['one', 'two']) await client.kv(mount).delete('app');
@@ -84,7 +84,7 @@ describe('the KV version lookup', () => {
   );
 });
 
-describe('vault.secrets', () => {
+describe('vault.secrets, which detects the KV version of a mount,', () => {
   it('throws TIMEOUT and writes nothing while the KV version lookup keeps timing out', async () => {
     const { vault, paths } = scripted([timeout], [done]);
     const write = async () => (await failure(vault.secrets('kv').write('app', { a: 1 }))).code;

@@ -6,7 +6,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { networkError, type Step, scriptedTransport } from '../http/scripted-transport.ts';
 import { openCluster } from '../seal/open-cluster.ts';
 
-it('a lease that arrives after its set was closed is revoked', async () => {
+it('a lease that arrives after its LeaseSet was closed is revoked', async () => {
   const clock = new VirtualClock();
   const transport = scriptedTransport(
     () => {

@@ -39,8 +39,8 @@ function leaseSet(step: Step = { status: 204 }, onEvent?: (event: LeaseEvent) =>
   return { clock, leases, events, revocations: revoke.sent, sent: other.sent };
 }
 
-describe('a lease that is revoked', () => {
-  it('after LeaseSet.close({ revoke: false }) revokes both its current and its replaced credentials', async () => {
+describe('lease.revoke()', () => {
+  it('after LeaseSet.close({ revoke: false }) revokes both the current and the replaced credentials', async () => {
     const { clock, leases, revocations } = leaseSet();
     const lease = await leases.issue(credentials());
     lease.hold();
@@ -52,7 +52,7 @@ describe('a lease that is revoked', () => {
     expect(revocations.map(({ body }) => JSON.parse(String(body)).lease_id)).toEqual(['app/1', 'app/2']);
   });
 
-  it('during the lookup of ready({ verify }) is not reported as lost, or issued again', async () => {
+  it('during the lease lookup of ready({ verify: true }) causes no "lost" event and no reissue', async () => {
     const world = leaseSet(async () => {
       await sleep(clock, 500);
       return { status: 400, body: { errors: ['invalid lease'] } };
@@ -65,7 +65,7 @@ describe('a lease that is revoked', () => {
     expect([(await verified).code, world.events]).toEqual(['SESSION_CLOSED', ['issued', 'revoked']]);
   });
 
-  it('by a listener of its "lost" event is not issued again, and leaves no timer', async () => {
+  it('in a listener of the "lost" event prevents a reissue, and leaves no timer', async () => {
     const { clock, leases } = leaseSet(undefined, ({ type }) => void (type === 'lost' && revoke()));
     const source = credentials();
     const lease = await leases.issue(source);
@@ -125,7 +125,7 @@ async function scriptedSession() {
   return { clock, server, session: await openSession(server.client(), method) };
 }
 
-it('a lease is reissued despite a successful renewal if its token was replaced during a failed request for credentials', async () => {
+it('a lease is reissued, even after a successful renewal, if the session logged in again during a failed reissue', async () => {
   const { clock, server, session } = await scriptedSession();
   const source = credentials(undefined, 600);
   const onEvent = ({ type }: LeaseEvent): void => void (type === 'renewed' && source.issue.mockReset());
@@ -158,7 +158,7 @@ it('credentials whose token was revoked while they were in transit are not passe
   expect(listener.mock.calls).toEqual([[{ serial: 3 }]]);
 });
 
-describe('a lease whose token was replaced, while new credentials are denied,', () => {
+describe('a lease issued before the session logged in again, while requests for new credentials are denied,', () => {
   it('is reported as lost when the old token expires', async () => {
     const { clock, server, events } = await leasedUser({ tokenTtl: '30s' });
     server.denies = true;

@@ -13,7 +13,7 @@ describe('credentials that lease.ready() returns', () => {
     expect([...users]).toEqual(['user-2']);
   });
 
-  it('are revoked at once with revokeAfterMs: 0', async () => {
+  it('are revoked as soon as they are replaced if revokeAfterMs is 0', async () => {
     const { user, users, rotate } = await leasedUser({ revokeAfterMs: 0 });
     await user.ready();
     await rotate();
@@ -32,7 +32,7 @@ describe('credentials that lease.ready() returns', () => {
     ['the lease', { ttl: '1h' }],
     ['a lease that cannot be renewed', { ttl: '1h', maxTtl: '1h' }],
     ['the token', { ttl: '24h', tokenTtl: '1h' }],
-  ])('after the process was frozen for most of the TTL of %s', (_, ttls) => {
+  ])('after a process freeze that used up most or all of the TTL of %s', (_, ttls) => {
     it.each([0.7, 0.86, 0.99, 0.9999, 1, 1.5])(
       'stay valid for another 59 s if the freeze lasted %d times the TTL',
       async fraction => {
@@ -69,7 +69,7 @@ it('lease.ready() returns credentials that stay valid for 10 s after two process
   expect([...users]).toContain(name);
 });
 
-describe('lease.ready() during a slow replacement', () => {
+describe('lease.ready() during a slow credential rotation', () => {
   async function thawedWith(leftMs: number) {
     const world = await leasedUser();
     world.server.latencyMs = 20_000;

@@ -76,7 +76,7 @@ describe('a lease renewal', () => {
     expect(JSON.parse(String(renewals[0]?.body))).toEqual({ lease_id: leaseId, ...fields });
   });
 
-  it('is sent within a minute after a machine suspend, even without a session or a call to the lease', async () => {
+  it('is sent within a minute after a machine suspend, even without a session or any use of the lease', async () => {
     const long = issued(1, {}, 3600);
     const { clock, leases, renewals } = scripted({ issue: [long], renew: [long] });
     await leases.issue(path);
@@ -112,7 +112,7 @@ describe('a lease renewal', () => {
     expect(lease.usable).toBe(false);
   });
 
-  it('that fails does not replace an ApprovalPendingError in lease.problem', async () => {
+  it('that fails does not overwrite a pending control group approval in lease.problem', async () => {
     const wrap_info = { token: 'wrapping', accessor: 'accessor', ttl: 600, creation_path: path };
     const { clock, leases, events } = scripted({
       issue: [issued(1), { body: { wrap_info } }],
@@ -144,7 +144,7 @@ it.each([
   [400, 'unknown field', 1],
   [500, 'storage: lease not found', 1],
 ])(
-  'ready({ verify }) after the lookup error %i "%s" returns credentials no. %i (1: old, 2: reissued)',
+  'lease.ready({ verify: true }) reissues only if the lookup finds no lease (error: %i "%s", times issued: %i)',
   async (status, text, serial) => {
     const { leases } = scripted({ lookup: [{ status, body: { errors: [text] } }] });
     const lease = await leases.issue(path);
@@ -210,7 +210,7 @@ describe('lease.ready()', () => {
 });
 
 describe('new credentials for a lease', () => {
-  it('are accepted with equal data under a new lease ID', async () => {
+  it('are accepted if they equal the old ones but have a new lease ID', async () => {
     const { reissued } = scripted({ issue: [issued(1, {}), issued(2, {})] });
     expect((await reissued()).leaseId).toBe(`${path}/2`);
   });
@@ -275,7 +275,7 @@ describe('new credentials for a lease', () => {
     expect(listener.mock.calls).toEqual([[{ serial: 3 }]]);
   });
 
-  it('that cannot be issued cause no event with stale: true while the old credentials are valid', async () => {
+  it('that cannot be issued do not mark any event as stale while the old credentials are valid', async () => {
     const { clock, events, leases } = scripted({ issue: [issued(1), sealed], renew: [sealed] });
     await leases.issue(path);
     await clock.advance(99_000);
@@ -288,7 +288,7 @@ describe('new credentials for a lease', () => {
     expect((await failure(leases.issue(path))).code).toBe('PROTOCOL');
   });
 
-  it('are rejected, without a revocation, if a caching proxy replays an old lease that lease.hold() still holds', async () => {
+  it('are rejected, without a revocation, if a caching proxy replays an old lease that is still in use', async () => {
     const { clock, leases, revocations } = scripted({ issue: [issued(1), issued(2), issued(1)] });
     const lease = await leases.issue(path);
     lease.hold();

@@ -86,7 +86,7 @@ const readable: Record<string, Record<string, Edit>> = {
 };
 
 const damaged: Record<string, Edit> = {
-  'a share that lost its end': (text, { shares: [, share = ''] }) => text.replace(share, share.slice(0, -4)),
+  'a truncated share': (text, { shares: [, share = ''] }) => text.replace(share, share.slice(0, -4)),
   'a share that lost one character': (text, { shares: [, share = ''] }) =>
     text.replace(share, share.slice(1)),
   'a share with a foreign character': (text, { shares: [, share = ''] }) =>
@@ -131,7 +131,7 @@ const rejected: Record<string, Record<string, Edit>> = {
   },
 };
 
-describe.each(Object.entries(outputs))('parseClusterKeys: the init output %s', (name, output) => {
+describe.each(Object.entries(outputs))('parseClusterKeys: the "operator init" output %s', (name, output) => {
   const format = name.split('.').at(-1) as string;
   const listed = /_b64"?: ?\[?\n((?:(?: +"|- ).*\n)+)/.exec(output)?.[1]?.match(/[\w+/=]{44,}/g);
   const shares = [...(listed ?? output.match(/(?<=Key \d: )\S+/g) ?? [])];
@@ -144,12 +144,12 @@ describe.each(Object.entries(outputs))('parseClusterKeys: the init output %s', (
     };
   };
 
-  it.each(Object.entries({ ...anyFormat, ...readable[format] }))('is read completely with %s', (_, edit) => {
+  it.each(Object.entries({ ...anyFormat, ...readable[format] }))('is read in full (edit: %s)', (_, edit) => {
     expect(read(edit(output, { shares, token }))).toEqual({ shares, token });
     expect(warnings).toEqual([]);
   });
 
-  it.each(Object.entries({ ...damaged, ...rejected[format] }))('is rejected with %s', (_, edit) => {
+  it.each(Object.entries({ ...damaged, ...rejected[format] }))('is rejected if it has %s', (_, edit) => {
     let error: unknown;
     try {
       read(edit(output, { shares, token }));

@@ -39,8 +39,8 @@ it('parseClusterKeys rejoins a long token that is wrapped at any position, and i
 
 it.each(
   Object.entries({
-    'lost its end': long.slice(0, -3),
-    'is wrapped and lost its end': `${long.slice(0, 32)}\n${long.slice(32, 50)}`,
+    'is truncated': long.slice(0, -3),
+    'is wrapped and truncated': `${long.slice(0, 32)}\n${long.slice(32, 50)}`,
     'has a foreign character': `${long.slice(0, 40)}…${long.slice(41)}`,
   }),
 )('parseClusterKeys rejects a long token that %s', (_, value) => {
@@ -62,12 +62,15 @@ const notes = Object.entries({
   'another token': `admin token: hvs.${'Ab'.repeat(12)}`,
 });
 
-it.each(notes)('parseClusterKeys ignores added text with %s, even if a key line was removed', (_, note) => {
-  for (const removed of [/^$/g, /Initial Root.*\n/g, /Unseal Key 2.*\n/g]) {
-    const text = intact.replaceAll(removed, '');
-    for (const noted of [`${text}\n${note}\n`, `${note}\n${text}`]) expect(read(noted)).toEqual(read(text));
-  }
-});
+it.each(notes)(
+  'parseClusterKeys ignores a note with %s in a key file, even if a share or the root token was removed',
+  (_, note) => {
+    for (const removed of [/^$/g, /Initial Root.*\n/g, /Unseal Key 2.*\n/g]) {
+      const text = intact.replaceAll(removed, '');
+      for (const noted of [`${text}\n${note}\n`, `${note}\n${text}`]) expect(read(noted)).toEqual(read(text));
+    }
+  },
+);
 
 it.each(['old key before rekey', 'Unseal Key 1 (old)'])(
   'parseClusterKeys ignores an extra key labelled "%s" if no share is missing',
@@ -99,7 +102,7 @@ it.each([
   expect(read(text).root_token).toBe(expected);
 });
 
-it('joinPieces stops joining lines when they are longer than any key', () => {
+it('joinPieces stops rejoining a line-wrapped key once the result is longer than any valid key', () => {
   const isComplete = vi.fn(() => false);
   joinPieces(Array(5000).fill('A'.repeat(64)), isComplete);
   expect(isComplete.mock.calls.length).toBeLessThan(200);

@@ -147,7 +147,7 @@ it('keyStores throws instead of reporting no keys if too few stores respond', as
   expect(await keyStores([memory('a'), memory('b'), down('c')], { atLeast: 2 }).load()).toBeUndefined();
 });
 
-it('keyStores skips and reports a store that cannot be opened, and takes its own name from the other stores', async () => {
+it('keyStores skips and reports a store that cannot be opened, and names it by its index', async () => {
   const problems: KeyStoreProblem[] = [];
   const stores = [
     Promise.reject(new Error('/media/stick/keys.json cannot be written: ENOENT')),
@@ -193,7 +193,7 @@ it('keyStores sets keepsRootToken after a save if one of the stores that succeed
   expect(store.keepsRootToken).toBe(true);
 });
 
-it('keyStores has asksPeople: true if one of its stores does, even one that is passed as a promise', async () => {
+it('keyStores is interactive (asksPeople) if one of its stores is, even one that is passed as a promise', async () => {
   const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), asksPeople: true })]);
   await store.load();
   expect(store.asksPeople).toBe(true);
@@ -215,7 +215,7 @@ it('keyStores prepare() skips an interactive store that fails for a reason other
   await expect(keyStores([memory('a'), broken], { atLeast: 1 }).prepare()).resolves.toBeUndefined();
 });
 
-it('keyStores forwards excludeCluster(), loadChecks() and hasOtherHolders() to the stores that implement them', async () => {
+it('keyStores forwards the optional methods excludeCluster, loadChecks and hasOtherHolders to its stores', async () => {
   const excludeCluster = vi.fn(async () => {});
   const optional = { excludeCluster, loadChecks: async () => ['code'], hasOtherHolders: async () => true };
   const store = keyStores([memory('a'), Promise.resolve({ ...memory('b'), ...optional })]);
@@ -228,12 +228,15 @@ it.each([
   [true, [true, false]],
   [false, [false, false]],
   [undefined, [false, undefined]],
-])('findCopies returns %s if its per-store share check returns %j', async (expected, verdicts) => {
-  const store = keyStores([memory('0'), memory('1')], { onProblem() {} });
-  expect(await findCopies(store, async ({ name }) => verdicts[Number(name)])).toBe(expected);
-});
+])(
+  'findCopies (does any key store have the shares?) returns %s if the results per store are %j',
+  async (expected, verdicts) => {
+    const store = keyStores([memory('0'), memory('1')], { onProblem() {} });
+    expect(await findCopies(store, async ({ name }) => verdicts[Number(name)])).toBe(expected);
+  },
+);
 
-it('keyStores does not call onProblem for stores that lack saveMark(), loadMark() and loadChecks()', async () => {
+it('keyStores reports no problem for stores without the optional methods saveMark, loadMark and loadChecks', async () => {
   const onProblem = vi.fn();
   const store = keyStores([memory('a'), Promise.resolve(memory('b'))], { onProblem });
   await store.saveMark?.({ seal: 'shamir', shares: 2, threshold: 2 });
@@ -241,7 +244,7 @@ it('keyStores does not call onProblem for stores that lack saveMark(), loadMark(
   expect(onProblem).not.toHaveBeenCalled();
 });
 
-describe('the KeyMark that keyStores loads or saves', () => {
+describe('the key generation record that keyStores loads from or saves to its stores', () => {
   const mark = { seal: 'shamir', shares: 2, threshold: 2 };
   const [first, second] = ['1-0', '2-0'].map(generation => ({ ...mark, generation }));
   const [pending, otherPending] = ['x', 'y'].map(pendingRekey => ({ ...mark, pendingRekey }));
@@ -249,7 +252,7 @@ describe('the KeyMark that keyStores loads or saves', () => {
   it.each([
     ['has the key generation ID if only one store has it', [mark, first], first],
     ['is undefined if two stores have different key generation IDs', [mark, first, second], undefined],
-    ['has pendingRekey if only one store has it', [pending, mark], pending],
+    ['has the ID of a pending rekey if only one store has it', [pending, mark], pending],
     ['is undefined if the stores belong to different pending rekeys', [pending, otherPending], undefined],
   ])('%s', async (_, marks, expected) => {
     const stores = marks.map((one, at) => ({ ...memory(`s${at}`), loadMark: async () => one }));

@@ -36,12 +36,12 @@ it('parseClusterKeys ignores other fields of a JSON file, even if they look like
   expect(parseClusterKeys(JSON.stringify({ previous, ...keys }, undefined, 2), 'keys.json')).toEqual(keys);
 });
 
-it('parseClusterKeys reads JSON that was saved twice', () => {
+it('parseClusterKeys reads a file that contains the same JSON document twice', () => {
   expect(parseClusterKeys(`${text}\n${text}`, 'keys.json')).toEqual(keys);
 });
 
 it.each([{ keys: hex, keys_base64: base64 }, { root_token: 'canary-root' }])(
-  'checkClusterKeys returns an input with only shares, or only a root token, unchanged (%#)',
+  'checkClusterKeys returns an input with only shares, or only a root token, unchanged (case %#)',
   part => {
     expect(checkClusterKeys(part, 'keys.json')).toStrictEqual(part);
   },
@@ -85,7 +85,7 @@ it.each([
   [JSON.stringify({ ...keys, keys: hex.map(one => one.slice(2)) }), 'keys[0] and keys_base64[0] are not'],
   [`${text}\n${JSON.stringify({ keys: [share(4).toString('hex')] })}`, 'has keys twice'],
 ])(
-  'parseClusterKeys rejects a damaged file, and reports its name and problem, never its content (%#)',
+  'parseClusterKeys rejects a damaged file, and reports its name and problem, never its content (case %#)',
   (content, problem) => {
     let error: unknown;
     try {

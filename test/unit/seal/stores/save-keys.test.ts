@@ -96,7 +96,7 @@ it.each([
 });
 
 it.each([undefined, { ...keys, keys: ['aa'] }, { keys: keys.keys }])(
-  'saveKeys throws KeysExistError if a retry finds keys that exist but load as %j',
+  'saveKeys throws KeysExistError if a retry finds the store occupied, and load() returns %j instead of its keys',
   async stored => {
     const store = { ...flaky([reset], { applies: true }), load: async () => stored };
     expect((await failure(saveKeys(store, keys, { clock }))).name).toBe('KeysExistError');
@@ -125,7 +125,7 @@ it('keyStores clears keepsRootToken if only a store that drops the root token sa
   expect(both.keepsRootToken).toBe(false);
 });
 
-it("saveKeys retries only once, instead of hanging in its backoff, if the fake's clock is frozen", async () => {
+it("saveKeys retries only once, instead of hanging in its backoff, if the fake server's clock is frozen", async () => {
   const fake = createFakeVault();
   fake.clock.freeze();
   const store = flaky(Array(9).fill(reset));
@@ -173,7 +173,7 @@ it('saveKeys retries at once if it is aborted during its backoff, saves the keys
   await saved;
 });
 
-it('keyStores retries until enough stores have the keys, and then returns without a pause', async () => {
+it('keyStores retries until enough stores have the keys, and then returns without another backoff', async () => {
   const virtual = new VirtualClock();
   const stores = [flaky([reset, reset], { name: 'a' }), flaky(Array(9).fill(reset), { name: 'b' })];
   let isSaved = false;
@@ -195,7 +195,7 @@ it('keyStores save() throws if one of two required stores fails permanently, eve
 it.each([
   ['generates no keys if the disk is full', new InvalidInputError('flaky', 'no space left'), false],
   ['still initializes the cluster if the key file already exists', keysExist('flaky'), true],
-])('initCluster with an "onKeys" that reserves disk space %s', async (_, error, initialized) => {
+])('initCluster with a key store that reserves disk space in advance %s', async (_, error, initialized) => {
   const node = emptyNode();
   const store = asFunction({ ...flaky([]), prepare: () => Promise.reject(error) });
   await failureOf(initCluster(node, init, { onKeys: Object.assign(store, { [reservesSpace]: true }) }));

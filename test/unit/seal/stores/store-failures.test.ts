@@ -106,7 +106,7 @@ describe('a write of vaultKeyStore', () => {
     expect((await failure(store.prepare())).name).toBe('KeysExistError');
   });
 
-  it('in saveMark() does not replace keys that were written since it read the path', async () => {
+  it('that records the key generation does not overwrite keys that were stored concurrently', async () => {
     const { store, state, kv } = await setUp();
     await store.save(keys);
     const newer = { keys: ['bb'.repeat(33)] };
@@ -115,7 +115,7 @@ describe('a write of vaultKeyStore', () => {
     expect(await store.load()).toMatchObject(newer);
   });
 
-  it('in saveMark() is skipped while the path has no keys', async () => {
+  it('that records the key generation is skipped while the path has no keys', async () => {
     const { store, state } = await setUp();
     await store.saveMark?.(mark);
     expect([state.writes, await store.loadMark?.()]).toEqual([0, undefined]);
@@ -143,7 +143,7 @@ describe('keyStores', () => {
     expect(store.keepsRootToken).toBe(false);
   });
 
-  it('returns undefined from loadMark() if its stores have different KeyMarks', async () => {
+  it('loads no key generation record if the records of its stores differ', async () => {
     const stores = [2, 3].map(threshold => ({
       ...memoryStore(),
       name: `store ${threshold}`,
