@@ -20,7 +20,7 @@ describe.each([
     },
   ],
   ['asynchronously', async () => await Promise.reject(new Error('observer'))],
-])('an observer that fails %s', (_when, observer) => {
+])('an onEvent or onProgress callback that fails %s', (_when, observer) => {
   it('does not interrupt bootstrapCluster, which delivers the keys once', async () => {
     const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
     const vault = new VaultClient({ address: fake.url, transport: fake.transport });

@@ -88,7 +88,7 @@ describe('a bootstrap with a key store', () => {
     expect(store.log).toEqual(['load', 'prepare', 'save']);
   });
 
-  it('sends no init when the store cannot keep the keys', async () => {
+  it('sends no init request if prepare() of the key store fails', async () => {
     const cluster = servers(1);
     const keyStore = new MemoryStore();
     keyStore.prepare = () => Promise.reject(new Error('the disk is full'));
@@ -184,7 +184,7 @@ describe('the AppRole credentials that a bootstrap creates', () => {
 });
 
 describe('a bootstrap plan that is applied again', () => {
-  it('accepts its own KV mounts and roles, but fails if it changes a KV version or local_secret_ids', async () => {
+  it('accepts the KV mounts and AppRoles from its first run, but fails if their KV version or local_secret_ids would change', async () => {
     const cluster = servers(1);
     const plan: Partial<BootstrapPlan> = {
       keyStore: new MemoryStore(),
@@ -263,9 +263,12 @@ it.each([
   ['secret_shares', { ...init, secret_shares: 2 }],
   ['secret_threshold', { ...init, secret_threshold: 3 }],
   ['pgp_keys', { ...init, pgp_keys: ['a', 'b', 'c'] }],
-])('bootstrapCluster initializes nothing if the key store requires another %s', async (field, needed) => {
-  const cluster = servers(1);
-  const keyStore = Object.assign(new MemoryStore(), { init: needed });
-  expect((await failure(run(cluster, { keyStore }))).message).toContain(`init.${field}: `);
-  expect((await cluster.nodes[0]?.vault.sys.sealStatus())?.initialized).toBe(false);
-});
+])(
+  'bootstrapCluster initializes nothing if the plan differs from the key store in init.%s',
+  async (field, needed) => {
+    const cluster = servers(1);
+    const keyStore = Object.assign(new MemoryStore(), { init: needed });
+    expect((await failure(run(cluster, { keyStore }))).message).toContain(`init.${field}: `);
+    expect((await cluster.nodes[0]?.vault.sys.sealStatus())?.initialized).toBe(false);
+  },
+);

@@ -19,7 +19,7 @@ it.each([
   [{}, { dryRun: true }, 'is called "planOnly"'],
   [{}, { planOnly: 'true' }, 'must be true or false'],
 ])(
-  'bootstrapCluster rejects a plan with %j and the options %j before any request',
+  'bootstrapCluster rejects a misplaced, misnamed or non-boolean planOnly before any request (plan %j, options %j)',
   async (more, options, message) => {
     const vault = new VaultClient({
       address: 'https://vault.example',
@@ -49,7 +49,7 @@ describe('a dry run of bootstrapCluster whose plan changes the policy of its own
     };
   }
 
-  it('warns that the token may no longer write policies, even if a policy that the token lacks gains that permission', async () => {
+  it('warns that the token will lose the permission to write policies, even if the plan grants it to an unrelated policy', async () => {
     expect(await (await withLogin(writer)).dryRun()).toContain('may no longer write policies');
   });
 

@@ -152,7 +152,7 @@ describe('a later bootstrap run as the administrator', () => {
     expect((await run({ admin }, { token: '' })).nextSteps).toEqual([]);
   });
 
-  it('advises another token if the administrator lacks a permission', async () => {
+  it('fails with an error that blames "admin" if the administrator lacks a permission that the plan needs', async () => {
     const { run } = runningServers();
     const plan = administrator('sys/mounts/kv');
     await run(plan);
@@ -177,7 +177,7 @@ describe('the error of a bootstrap without a token on an initialized cluster wit
       "the store's key generation cannot be read",
       { keyStore: storeOf(undefined, { loadMark: () => Promise.reject(new Error('denied')) }) },
     ],
-  ])('does not suggest starting over if %s', async (_, plan) => {
+  ])('does not advise wiping the data directory if %s', async (_, plan) => {
     const { run } = runningServers({ seal: { type: 'transit' } });
     const error = await failure(run(plan, { token: '' }));
     expect(error.code).toBe('ALREADY_INITIALIZED');

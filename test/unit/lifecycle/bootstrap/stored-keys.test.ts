@@ -45,7 +45,7 @@ describe('the key shares for a bootstrap of an initialized cluster', () => {
   });
 });
 
-describe('a bootstrap whose key store has no recorded key generation', () => {
+describe('a bootstrap whose key store does not record which key generation (init or rekey) its shares belong to', () => {
   const loadMark = async (): Promise<undefined> => undefined;
   const other = (index: number): string => `${'ab'.repeat(31)}0${index}0${index}`;
 
@@ -54,7 +54,7 @@ describe('a bootstrap whose key store has no recorded key generation', () => {
     ['may be outdated', 'fewer shares than the threshold', shares => ({ keys: shares.slice(0, 1) }), {}],
     [
       'may be outdated',
-      'shares for openShares',
+      'encrypted shares that need openShares',
       () => ({ keys: [1, 2].map(other) }),
       { openShares: () => [] },
     ],
@@ -69,14 +69,14 @@ describe('a bootstrap whose key store has no recorded key generation', () => {
     expect(nextSteps).toEqual([expect.stringContaining(`the safe ${verdict}`)]);
   });
 
-  it('gives no warning if the store cannot record a generation and has too few shares to test', async () => {
+  it('does not warn of outdated shares if the store cannot record a generation and has fewer shares than the threshold', async () => {
     const { run, shares } = runningServers();
     expect((await run({ ...keepRoot, keyStore: storeOf({ keys: shares.slice(0, 1) }) })).nextSteps).toEqual(
       [],
     );
   });
 
-  it('gives no warning if the token may not take the snapshot that would test the stored shares', async () => {
+  it('does not warn of outdated shares if the token may not take the snapshot against which they are tested', async () => {
     const { fake, run, shares } = runningServers();
     fake.faults.on({ path: '/v1/sys/storage/raft/snapshot' }).respond(403);
     expect((await run({ ...keepRoot, keyStore: storeOf({ keys: shares }, { loadMark }) })).nextSteps).toEqual(

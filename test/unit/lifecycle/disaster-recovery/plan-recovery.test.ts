@@ -167,9 +167,12 @@ const situations: readonly [
 ];
 
 describe('planRecovery', () => {
-  it.each(situations)('chooses the action and its nodes when %s', (_what, situation, action, on) => {
-    expect(planRecovery(situation)).toMatchObject({ action, on });
-  });
+  it.each(situations)(
+    'chooses the recovery action, and the nodes to apply it to, when %s',
+    (_what, situation, action, on) => {
+      expect(planRecovery(situation)).toMatchObject({ action, on });
+    },
+  );
 
   it('generates a peers.json for the survivor of a lost quorum, and reports the data loss', () => {
     const plan = planRecovery({
@@ -192,7 +195,7 @@ describe('planRecovery', () => {
     ]);
   });
 
-  it('advises planning again with the state "lost" if two of three nodes are uninitialized or removed', () => {
+  it('advises declaring two uninitialized or removed nodes of three as "lost", and then plans a peers.json recovery', () => {
     const swapped = [node(2, 'uninitialized'), node(3, 'removed')];
     const { action, steps } = planRecovery({ nodes: [node(1, 'standby'), ...swapped] });
     expect(action).toBe('wait');
@@ -213,7 +216,7 @@ describe('planRecovery', () => {
       true,
     ],
   ])(
-    'points to the server log, and lists why there may be no leader, for %s',
+    'points to the server log, and lists possible causes, if there is no leader among %s',
     (_, nodes, network, unknownVoters) => {
       const advice = planRecovery({ nodes }).steps.join('\n');
       expect(advice).toMatch(/server log of node1.*audit device.*node_id/s);
@@ -222,7 +225,7 @@ describe('planRecovery', () => {
     },
   );
 
-  it('never restores, wipes or rewrites the members while a quorum still has its data', () => {
+  it('never advises a restore, a wipe or peers.json while a quorum of nodes still has its data', () => {
     const states: TroubledNode['state'][] = ['active', 'standby', 'sealed', 'unreachable'];
     for (const a of states) {
       for (const b of states.filter(state => state !== 'active')) {

@@ -21,7 +21,7 @@ describe('addNode', () => {
     expect(error.message).toBe('addNode: not reached within 2 s: node4 does not vote yet');
   });
 
-  it('times out if the node votes but has not applied what the leader had committed', async () => {
+  it('times out if the new node is a voter but its applied index stays behind the leader', async () => {
     const { vault, nodeOf, join, edit } = clusterWithSpare();
     const node = nodeOf('node3');
     edit('sys/leader', (body, { origin }) => {
@@ -60,7 +60,7 @@ describe('addNode with a node that becomes a member while the change is planned'
     });
   });
 
-  it('rejects an empty server if the new member is another server with its ID', async () => {
+  it('rejects an empty server if it was another server that joined under the same ID', async () => {
     const cluster = clusterWithSpare();
     const { vault, node, join, writes } = cluster;
     hideFromFirstRead(cluster, 'node3');

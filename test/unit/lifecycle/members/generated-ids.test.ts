@@ -150,7 +150,7 @@ describe('a membership change with generated node IDs', () => {
     expect(await ids()).toContain(uuid(2));
   });
 
-  it('plans an emptied pod as a new voter, not as the member that it replaces', async () => {
+  it('lists a wiped pod under its name, not its old ID, among the voters in a dry run of replaceNode', async () => {
     const { fake, pod, initialize } = pods(3);
     const { vault, shares } = initialize();
     fake.wipe('node3');
@@ -266,13 +266,16 @@ describe('a node that is mistaken for a raft member because of its host name', (
   });
 
   it.each([
-    ['the same leader', {}],
+    ['the existing leader', {}],
     ['a new leader', { last_contact: '1s', last_term: 0 }],
-  ])('makes joinNode fail if it runs under another ID than that member, with %s', async (_, fields) => {
-    const { pod, vault, shares } = withChangedId(fields);
-    const error = await failure(joinNode(pod(2), { member: vault, shares }));
-    expect(error.message).toContain(`no heartbeat from ${uuid(2)}`);
-  });
+  ])(
+    'makes joinNode fail if its ID has changed, so that %s gets no heartbeat from that member',
+    async (_, fields) => {
+      const { pod, vault, shares } = withChangedId(fields);
+      const error = await failure(joinNode(pod(2), { member: vault, shares }));
+      expect(error.message).toContain(`no heartbeat from ${uuid(2)}`);
+    },
+  );
 });
 
 describe('findMember', () => {
@@ -292,7 +295,7 @@ describe('findMember', () => {
     ['10', 'localhost', '10.0.0.1', false],
     ['one', '127.0.0.1', '127.0.0.1', false],
   ])(
-    'for the node "%s" at %s and a raft member with a generated ID at %s, matches them: %s',
+    'decides by host name whether the node "%s" at %s is the raft member with a generated ID at %s (%s)',
     (id, host, raftHost, isFound) => {
       expect(findMember(node(id, host), [member(raftHost)]) !== undefined).toBe(isFound);
     },

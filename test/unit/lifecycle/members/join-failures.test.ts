@@ -168,7 +168,7 @@ describe('joinNode, while it waits for the node to unseal after the last share,'
     return cluster;
   }
 
-  it('succeeds if a read of the raft configuration briefly fails because the cluster node is sealed', async () => {
+  it('succeeds if a read of the raft configuration briefly fails with 503 "Vault is sealed"', async () => {
     expect(await joinSpare(withFailingRead(503, 'Vault is sealed'))).toMatchObject({ node_id: 'node2' });
   });
 

@@ -76,7 +76,7 @@ function scriptedJoin() {
 }
 
 describe('joinNode with nonVoter', () => {
-  it('starts one background join, however long the node takes to reach the leader', async () => {
+  it('sends only one raft join request while the node keeps trying to reach the leader in the background', async () => {
     const { joinedAt, join } = scriptedJoin();
     const failed = join({ nonVoter: true });
     await vi.advanceTimersByTimeAsync(11_000);
@@ -84,7 +84,7 @@ describe('joinNode with nonVoter', () => {
     expect(joinedAt).toEqual(['http://10.0.0.1:8200']);
   });
 
-  it('starts another background join when the leader changes', async () => {
+  it('sends another raft join request, with the new leader address, if the leader changes during the join', async () => {
     const { script, joinedAt, join } = scriptedJoin();
     const failed = join({ nonVoter: true });
     await vi.advanceTimersByTimeAsync(2000);
@@ -94,7 +94,7 @@ describe('joinNode with nonVoter', () => {
     expect(joinedAt).toEqual(['http://10.0.0.1:8200', 'http://10.0.0.2:8200']);
   });
 
-  it('starts another background join if the node lost its challenge in a restart', async () => {
+  it('sends another raft join request if the node lost its join challenge in a restart', async () => {
     const { script, joinedAt, join } = scriptedJoin();
     const failed = join({ nonVoter: true });
     for (const initialized of [false, true, false]) {

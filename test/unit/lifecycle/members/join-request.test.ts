@@ -107,7 +107,7 @@ describe('joinNode, when its join request fails,', () => {
       { ...overTls, tls: { leader_ca_cert: '-----BEGIN CERTIFICATE-----' } },
     ],
     ['a minute without TLS', 60_000, overHttp],
-  ])('survives a network outage of %s', async (_, failingMs, plan) => {
+  ])('still joins the node after a network outage of %s', async (_, failingMs, plan) => {
     expect(await withFailingJoin(failingMs).join(plan)).toMatchObject({ node_id: 'node2' });
   });
 });

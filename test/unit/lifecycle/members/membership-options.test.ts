@@ -9,10 +9,16 @@ import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts
 type Call = (cluster: ClusterWithSpare, extra: object) => Promise<unknown>;
 
 it.each<[string, Call]>([
-  ['the node of addNode', ({ vault, node, join }, extra) => addNode(vault, { ...node, ...extra }, join)],
-  ['the join of addNode', ({ vault, node, join }, extra) => addNode(vault, node, { ...join, ...extra })],
   [
-    'the change of replaceNode',
+    'the "node" argument of addNode',
+    ({ vault, node, join }, extra) => addNode(vault, { ...node, ...extra }, join),
+  ],
+  [
+    'the "join" argument of addNode',
+    ({ vault, node, join }, extra) => addNode(vault, node, { ...join, ...extra }),
+  ],
+  [
+    'the "change" argument of replaceNode',
     ({ vault, node, join }, extra) => replaceNode(vault, { oldId: 'node3', node, join, ...extra }),
   ],
   [

@@ -383,7 +383,7 @@ describe('a membership change', () => {
     expect(new Set(fake.requests.match({}).map(({ method }) => method))).toEqual(new Set(['GET']));
   });
 
-  it('rejects nonVoter if it is passed in the options', async () => {
+  it('rejects nonVoter in the options of addNode, since it belongs in the "join" argument', async () => {
     const { root, node, join } = withSpare();
     await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toThrow('options.nonVoter');
   });

@@ -40,7 +40,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the node_id of a joining n
     expect((await newcomer.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it("is not mistaken for a member's ID when another server has requested a join under that ID", async () => {
+  it("is accepted although another server has a pending join challenge under a member's ID", async () => {
     const { vault, newcomer, shares } = withNewcomer(flavor);
     await requestChallenge(vault, 'node2');
     const joined = await joinNode({ id: 'node4', vault: newcomer }, { member: vault, shares });

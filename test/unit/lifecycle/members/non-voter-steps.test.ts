@@ -36,14 +36,14 @@ it('addNode with nonVoter does not warn if the node joins as a permanent non-vot
   expect(warn).not.toHaveBeenCalled();
 });
 
-it('addNode with nonVoter warns if the node has already joined and awaits its promotion', async () => {
+it('addNode with nonVoter advises demoteNode if the node has already joined and awaits its promotion to voter', async () => {
   const { vault, node, join, joinAsVoter, warn } = setup();
   expect((await joinAsVoter()).voter).toBe(false);
   await addNode(vault, node, join);
   expect(warn.mock.calls).toEqual([[advice]]);
 });
 
-it('addNode with nonVoter warns about a voter until demoteNode has demoted it', async () => {
+it('addNode with nonVoter warns that the node is already a voter, until demoteNode has demoted it', async () => {
   const { vault, node, join, warn } = setup();
   await addNode(vault, node, { shares: join.shares });
   await addNode(vault, node, join);
@@ -58,7 +58,7 @@ it('replaceNode with nonVoter advises a demotion in nextSteps if the new node ha
   expect((await replaceNode(vault, { oldId: 'node3', node, join })).nextSteps).toContainEqual(advice);
 });
 
-it('joinNode with nonVoter waits for autopilot to list the node before it decides whether to warn', async () => {
+it('joinNode with nonVoter waits for autopilot to list the node, and then warns that it is not a permanent non-voter', async () => {
   const { vault, node, join, joinAsVoter, states, warn } = setup();
   await joinAsVoter();
   states.push(Response.json({ data: { ...(await vault.raft.autopilot.state()), servers: {} } }));
@@ -75,7 +75,7 @@ it('joinNode with nonVoter succeeds if the token may not read the autopilot stat
   expect(warn).not.toHaveBeenCalled();
 });
 
-it('a rerun of a finished replaceNode with nonVoter advises addNode with nonVoter, not a wait for a voter', async () => {
+it('a rerun of a finished replaceNode with nonVoter fails, and advises addNode with nonVoter to wait for the new node to catch up', async () => {
   const { vault, node, join } = setup();
   await replaceNode(vault, { oldId: 'node3', node, join });
   const { message } = await failure(replaceNode(vault, { oldId: 'node3', node, join }));

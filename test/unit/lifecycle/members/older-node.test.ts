@@ -102,7 +102,7 @@ describe('an OpenBao 2.6 node that joins a leader on 2.7', () => {
     expect([...added.plan.refusals, ...replaced.plan.refusals]).toEqual([]);
   });
 
-  it('is rejected if it is empty and has the ID of a member', async () => {
+  it('is rejected for its version even if it is empty and reuses the ID of a member', async () => {
     const setup = withNewNode('openbao-2.7', 'openbao-2.6');
     const error = await failure(calls.joinNode({ ...setup, node: { ...setup.node, id: 'node3' } }));
     expect(error.message).toContain('never become the active node');

@@ -106,9 +106,12 @@ describe('planMembership', () => {
     ['remove', 'z', 'id: there is no member z; there are a, b, c'],
     ['add', 'a', 'id: a is a member already (a, b, c)'],
     ['promote', 'a', 'id: a is a voter already'],
-  ] as const)('throws for the impossible change "%s %s"', (kind, id, message) => {
-    expect(() => planMembership(three, { kind, id })).toThrow(message);
-  });
+  ] as const)(
+    'throws if asked to %s node "%s", which is unknown or already has that role',
+    (kind, id, message) => {
+      expect(() => planMembership(three, { kind, id })).toThrow(message);
+    },
+  );
 
   it('never allows a change that leaves fewer healthy voters than the quorum, for any cluster', () => {
     const member = fc.record({ voter: fc.boolean(), healthy: fc.boolean() });

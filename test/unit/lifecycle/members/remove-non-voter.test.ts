@@ -61,10 +61,10 @@ function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, gateway
 
 describe('removeNode for a non-voter that autopilot may still promote', () => {
   it.each<[string, Scenario]>([
-    ['while its state is stale', { staleReads: 5, promotedAtRead: 3 }],
+    ['while the autopilot state is stale', { staleReads: 5, promotedAtRead: 3 }],
     ['between the reads of the configuration and the state', { staleReads: 0, promotedAtRead: 1 }],
     ['behind a gateway that changes headers', { staleReads: 5, promotedAtRead: 3, gateway: true }],
-    ['for the second time', { staleReads: 5, promotedAtRead: 3, voter: true }],
+    ['although it was already a voter before the removal', { staleReads: 5, promotedAtRead: 3, voter: true }],
   ])('retries the removal if autopilot promotes the node %s', async (_, scenario) => {
     const { vault, node4, count } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');
@@ -92,7 +92,7 @@ describe('removeNode for a non-voter that autopilot may still promote', () => {
   it.each<[string, Scenario]>([
     ['if autopilot has already promoted the node', { staleReads: 0, voter: true }],
     ['if the autopilot state is unavailable', { staleReads: 0, noState: true }],
-  ])('checks the removal only once %s', async (_, scenario) => {
+  ])('confirms the removal without repeated polling %s', async (_, scenario) => {
     const { vault, requests } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');
     expect(requests).toEqual(['remove-peer', 'configuration', 'state']);

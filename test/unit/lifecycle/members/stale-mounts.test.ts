@@ -40,9 +40,9 @@ const old = (): Response => Response.json({ data: { 'old/': { accessor: 'old_1' 
 const denied = (): Response => Response.json({ errors: ['permission denied'] }, { status: 403 });
 const restart = expect.stringContaining('restart and unseal node4');
 
-describe('the check of a new node for stale mounts', () => {
+describe('the check of addNode for stale mount tables on the new node', () => {
   it.each(['mounts', 'auth'])(
-    'advises a restart if sys/%s differs from the leader, even if the other mount table is denied',
+    'advises a restart if sys/%s differs from the leader, even if reading the other mount table gets a 403',
     async list => {
       const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
         if (!pathname.endsWith(list)) return denied();

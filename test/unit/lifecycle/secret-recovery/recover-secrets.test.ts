@@ -29,7 +29,7 @@ async function backedUp(before?: (vault: VaultClient) => Promise<unknown>) {
 }
 
 it.each([1, 2, 3, 4])(
-  'recoverSecrets completes an earlier run that lost the response to its write number %i',
+  'recoverSecrets finishes the recovery on a rerun if the first run lost the response to write request %i',
   async last => {
     const settings = { delete_version_after: '1h0m0s', custom_metadata: { a: 'b' } };
     const { fake, vault, kv, through, backup } = await backedUp(vault =>
@@ -134,7 +134,7 @@ it('recoverSecrets between KV v1 and v2 skips a secret whose numbers would be ro
   ]);
 });
 
-it('recoverSecrets fails a dry run for a secret name that the client cannot send, but recovers it under another name', async () => {
+it('recoverSecrets fails a dry run for a secret name with an invisible character, but recovers the secret under another name', async () => {
   const { fake, vault, shares } = await fakeWithSecrets();
   const [path, headers] = ['app/a\u3164b', { 'X-Vault-Token': fake.keys.root }];
   await fake.fetch(`${fake.url}/v1/one/${encodeURI(path)}`, { method: 'POST', headers, body: '{"a":1}' });

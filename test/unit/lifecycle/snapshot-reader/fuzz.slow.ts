@@ -123,7 +123,7 @@ it('a snapshot with any one record mutated is either read or rejected with a Vau
   );
 });
 
-it('a mount table is not unpacked beyond 64 MiB', () => {
+it('parseMounts rejects a mount table that decompresses to more than 64 MiB', () => {
   expect(() => parseMounts('core/mounts', packed(Buffer.alloc(65 << 20)))).toThrow(
     'unpacks to more than 64 MiB',
   );

@@ -152,7 +152,7 @@ describe('openSnapshot', () => {
     }
   });
 
-  it('exposes only KV secrets and policies, and its handle shows no key', async () => {
+  it('exposes only KV secrets and policies, and inspecting the returned object reveals no key', async () => {
     const backup = await openSnapshot(file, { shares });
     for (const mount of ['sys', 'cubbyhole', 'identity', 'auth/token', ''])
       expect(await errorOf(backup.secrets(mount).list())).toMatch(/not KV|no secrets engine/);
@@ -222,7 +222,7 @@ describe('a damaged or malformed record in a snapshot', () => {
     expect(await errorOf(readAll())).toMatch(expected);
   });
 
-  it('is listed by prove() with the reason that it cannot be read', async () => {
+  it('is listed as unreadable, with the reason, by the integrity check prove()', async () => {
     const changed = await edited(editor => {
       damage(/sys\/policy\/default/)(editor);
       editor.records.set('core/new', Buffer.from('{}'));
@@ -236,7 +236,7 @@ describe('a damaged or malformed record in a snapshot', () => {
     });
   });
 
-  it('does not stop the recovery of a disabled engine if the record belongs to another mount', async () => {
+  it('does not stop recoverSecrets from recovering a disabled secrets engine if the record is unrelated to that engine', async () => {
     const backup = await openSnapshot(await edited(damage(/^core\/auth\//)), { shares });
     const { vault } = await fakeWithSecrets();
     await vault.sys.mounts.disable('one');
@@ -244,7 +244,7 @@ describe('a damaged or malformed record in a snapshot', () => {
   });
 
   it.each(['versions', 'metadata'])(
-    'fails the recovery of only its own secret if it is below %s/',
+    'fails the recovery of only the affected secret if the record is in the KV v2 storage folder %s/',
     async folder => {
       const backup = await openSnapshot(await edited(damage(new RegExp(`^logical.*/${folder}/`))), {
         shares,
@@ -263,7 +263,7 @@ describe('a damaged or malformed record in a snapshot', () => {
   );
 });
 
-it('openSnapshot rejects a snapshot from an earlier release of the fake, but opens a new snapshot of the restored data', async () => {
+it('openSnapshot rejects a snapshot in the old format of the fake server, but opens one taken after restoring it', async () => {
   const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
   const cluster = createFakeCluster({ seed: 1 });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });

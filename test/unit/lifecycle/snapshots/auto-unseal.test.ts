@@ -52,7 +52,7 @@ it('restoreSnapshot works with a token that may not read snapshots, and reports 
   expect(nextSteps[0]).toContain('rehearseShares');
 });
 
-it("restoreDrill with auto-unseal restarts the server, and passes only with the snapshot's recovery shares", async () => {
+it("restoreDrill with auto-unseal restarts the server, accepts the snapshot's recovery shares or none, and rejects other shares", async () => {
   const { source, token, shares } = await backedUp(1);
   const drill = (given: typeof shares) => {
     const { fake, vault } = server(3);

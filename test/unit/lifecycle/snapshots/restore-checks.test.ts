@@ -23,7 +23,7 @@ async function verdictOn(cluster: ScriptedCluster, records: Records, options = {
   return verdict;
 }
 
-describe('the check of restoreSnapshot for a keyring that would seal the cluster', () => {
+describe('the check of restoreSnapshot for a snapshot whose keyring would make the nodes seal themselves', () => {
   /** A record that is encrypted with the key of this term. */
   const encrypted = (term: number): string => `\0\0\0${String.fromCharCode(term)} ciphertext`;
   /** The keyring has reached `term`, and `leader` was elected at `electedAt`. */
@@ -40,7 +40,7 @@ describe('the check of restoreSnapshot for a keyring that would seal the cluster
     ['a second before the snapshot', 3, -1000, 'may seal every node'],
     ['after the snapshot', 3, 5000, 'uploaded'],
   ])(
-    'for a snapshot at key term 2 and a cluster key installed %s (term %i, %i ms), gives the verdict "%s"',
+    'for a snapshot at key term 2 and a cluster whose encryption key was installed %s (term %i, offset %i ms), has the result "%s"',
     async (_, term, ms, verdict) => {
       const cluster = clusterWith(new Uint8Array(), 'leader');
       const data = { term, install_time: new Date(takenAtMs + ms).toISOString() };
@@ -50,7 +50,11 @@ describe('the check of restoreSnapshot for a keyring that would seal the cluster
   );
 
   it.each([
-    ["rejects a snapshot if another leader created the cluster's key", keyring(2, 'b', 1), seals],
+    [
+      "rejects a snapshot if the cluster's key of the same term was created under another leader",
+      keyring(2, 'b', 1),
+      seals,
+    ],
     [
       "rejects a snapshot if the cluster's key was created after a restore",
       { ...keyring(2, 'a', 1), ...keyring(2, 'b', 1) },
@@ -67,12 +71,12 @@ describe('the check of restoreSnapshot for a keyring that would seal the cluster
       'uploaded',
     ],
     [
-      'allows the upload if the key predates the current leader, who has rotated it',
+      'allows the upload if the current leader took over at the key term of the snapshot, and rotated the key later',
       keyring(3, 'b', 2),
       'uploaded',
     ],
     [
-      "allows the upload if the leader's storage entry is too short to have a key term",
+      'allows the upload if the core/leader/ storage entry is too short to have a key term',
       { ...keyring(2, 'b', 1), 'core/leader/b': '' },
       'uploaded',
     ],
@@ -118,17 +122,35 @@ describe('restoreSnapshot compares the server versions of snapshot and cluster',
   });
 });
 
-describe('restoreSnapshot rejects a snapshot with a different keyring for a namespace', () => {
+describe('restoreSnapshot rejects a snapshot with a different keyring for a namespace that may be unsealed', () => {
   const withKeyring = (keyring: string): Records => ({
     'core/namespaces/4f2a': 'its name',
     'namespaces/4f2a/core/keyring': keyring,
   });
 
   it.each([
-    ['at the top level', 'team/', 'sys/namespaces/team', false, /namespace team\/ .*retry the restore$/],
-    ['below others', 'eu/org/team/', 'eu/org/sys/namespaces/team', false, /retry the restore$/],
-    ['whose seal status is no boolean', 'team/', 'sys/namespaces/team', 'false', /set "force"/],
-    ['that is not listed', undefined, 'sys/namespaces/undefined', true, /with the UUID 4f2a .*set "force"/],
+    [
+      'if that namespace is at the top level',
+      'team/',
+      'sys/namespaces/team',
+      false,
+      /namespace team\/ .*retry the restore$/,
+    ],
+    [
+      'if that namespace is nested',
+      'eu/org/team/',
+      'eu/org/sys/namespaces/team',
+      false,
+      /retry the restore$/,
+    ],
+    ['if its seal status is not a boolean', 'team/', 'sys/namespaces/team', 'false', /set "force"/],
+    [
+      'if that namespace is not listed',
+      undefined,
+      'sys/namespaces/undefined',
+      true,
+      /with the UUID 4f2a .*set "force"/,
+    ],
   ])('%s, although another namespace is sealed', async (_, path, route, sealed, message) => {
     const cluster = clusterWith(await smallSnapshot(withKeyring('rotated')), 'leader');
     const key_info = {
@@ -150,7 +172,7 @@ describe('restoreSnapshot rejects a snapshot with a different keyring for a name
   });
 });
 
-describe('checkKeyChange without the option "force"', () => {
+describe('checkKeyChange, which compares the unseal keys of snapshot and cluster before a restore without "force",', () => {
   const shamir: KeyMark = { seal: 'shamir', shares: 3, threshold: 2, generation: 'aaaa-0000' };
   const transit: KeyMark = { ...shamir, seal: 'transit', sealKey: 'v2', generation: 'aaaa-bbbb' };
   const unread: KeyMark = { ...shamir, generation: undefined };

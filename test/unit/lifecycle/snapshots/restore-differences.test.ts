@@ -49,7 +49,7 @@ describe('a snapshot of OpenBao 2.7.2', () => {
   });
 });
 
-it('a snapshot of Vault 1.x restores into OpenBao with force, and the report warns of it', async () => {
+it('a snapshot of Vault 1.x restores into OpenBao with force, and the report warns that the products differ', async () => {
   const cluster = new ScriptedCluster('leader');
   cluster.responses.set('sys/health', { initialized: true, sealed: false, standby: false, version: '2.7.2' });
   const { bytes } = fixture('vault-1.21');
@@ -60,7 +60,7 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
   expect(nextSteps.at(-1)).toContain('written by the other product');
 });
 
-it('undefinedIfRejected returns undefined for a denial; undefinedIfRejected and optionalRequest rethrow InvalidInputError', async () => {
+it('undefinedIfRejected turns PERMISSION_DENIED into undefined, but neither it nor optionalRequest swallows an InvalidInputError', async () => {
   const invalidInput = new InvalidInputError('query', 'is wrong');
   expect(undefinedIfRejected(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
   expect(() => undefinedIfRejected(invalidInput)).toThrow(invalidInput);

@@ -124,7 +124,7 @@ describe('restoreDrill', () => {
     expect(message).toContain('does not respond after its restart; it needs the seal "transit"');
   });
 
-  it('fails after a quarter of timeoutMs if the canary check keeps returning false', async () => {
+  it('fails after a quarter of timeoutMs if the "canary" callback, which checks the restored data, keeps returning false', async () => {
     const { drill } = sandboxFor({ ...shamirPlan, canary: async () => false });
     const { message } = await failure(drill({ timeoutMs: 20_000 }));
     expect(message).toMatch(/"canary" failed: .*within 5 s: the canary is not on/);

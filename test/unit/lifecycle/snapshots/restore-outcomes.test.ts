@@ -119,12 +119,12 @@ describe('restoreSnapshot does not report the snapshot as applied', () => {
     expect(error.message).toContain('applied on no node');
   });
 
-  it('merely because a standby is unresponsive, if it could not write its marker to the cubbyhole', async () => {
+  it('merely because a standby is unresponsive, if the cubbyhole marker that detects a restore could not be written', async () => {
     const error = await failure(restore({ before: ['leader', 'standby', 'dead'], intercept: denyMarker }));
     expect(error.message).toContain('It is unknown whether the snapshot was applied');
   });
 
-  it('if the "probe" callback returns false and it could not write its marker to the cubbyhole', async () => {
+  it('if the "probe" callback returns false and the cubbyhole marker that detects a restore could not be written', async () => {
     const probe = async (): Promise<boolean> => false;
     const error = await failure(restore({ before: ['leader'], intercept: denyMarker }, { probe }));
     expect(error.message).toContain('20 s: the probe did not succeed');
@@ -147,11 +147,11 @@ describe('restoreSnapshot, if it cannot write the cubbyhole marker that detects 
     });
   }
 
-  it('reports the snapshot as applied if the leader responds over a second slower than before the upload', async () => {
+  it('takes a rise in leader latency of over a second as the sign that the snapshot was applied', async () => {
     expect((await restoreWithLatency(400, 1401)).state).toBe('applied');
   });
 
-  it('times out if the leader responds at most a second slower than before the upload', async () => {
+  it('times out if leader latency rises by at most a second, too little to show that the snapshot was applied', async () => {
     expect((await failure(restoreWithLatency(400, 1400))).code).toBe('NOT_CONVERGED');
   });
 
@@ -169,7 +169,7 @@ it('restoreSnapshot restores a cluster whose leader responds to sys/seal-status 
   expect([report.shares?.valid, ...states(report)]).toEqual(['unknown', 'applied', 'applied', 'applied']);
 });
 
-it('restoreSnapshot does not advise unsealing with recovery shares if the nodes seal themselves', async () => {
+it('restoreSnapshot says that nodes with auto-unseal will unseal themselves if the restore sealed them', async () => {
   const ofTransit = await smallSnapshot({ 'core/seal-config': '{"type":"transit"}' });
   const cluster = clusterWith(ofTransit, 'leader');
   cluster.node(0).restore = () => {
@@ -204,16 +204,16 @@ it('restoreSnapshot adds no next steps to the error of a restore that was not ap
 });
 
 it.each([
-  ['a bug', new TypeError('greeting is undefined')],
-  ['invalid input', new InvalidInputError('path', 'is empty')],
-  ['an abort', new VaultError('ABORTED', 'aborted')],
-])('restoreSnapshot rethrows, without a retry, if "probe" fails with %s', async (_, error) => {
+  ['a TypeError', new TypeError('greeting is undefined')],
+  ['an InvalidInputError', new InvalidInputError('path', 'is empty')],
+  ['an ABORTED error', new VaultError('ABORTED', 'aborted')],
+])('restoreSnapshot rethrows at once if the "probe" callback throws %s', async (_, error) => {
   const probe = (): Promise<boolean> => Promise.reject(error);
   await expect(restore({ before: ['leader'], appliedAt: 0 }, { probe })).rejects.toBe(error);
 });
 
 describe('a failed upload of restoreSnapshot', () => {
-  it('is reported as aborted if the source fails because of the same signal', async () => {
+  it('is reported as ABORTED if the snapshot source throws because the caller aborted', async () => {
     const control = new AbortController();
     let opened = 0;
     async function* source(): AsyncGenerator<Uint8Array, void, undefined> {

@@ -55,7 +55,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   );
 
   it.each(['dead', 'sealed'] as const)(
-    'advises restarting the others and then replacing a node that was %s',
+    'advises replacing a node that was %s, after restarting the other nodes',
     async state => {
       const cluster = new ScriptedCluster('leader', 'standby', state);
       const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
@@ -90,7 +90,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
     ['the same shares', {}, /^unseal http:..10.0.0.1:8200, http:..10.0.0.2:8200 with/],
     ['other shares', { 'core/shamir-kek': 'other' }, /^restart every node \(http:..10.0.0.1:8200, [^,]*\)/],
   ])(
-    'advises replacing a node that was down, if the other nodes seal themselves under %s',
+    'advises replacing a node that was down, if a snapshot with %s seals the other nodes',
     async (_, more, step) => {
       const cluster = new ScriptedCluster('leader', 'standby', 'dead');
       cluster.node(0).restore = () => {
@@ -143,7 +143,7 @@ it.each([
   ['stays, as after an earlier restore', Number.POSITIVE_INFINITY, [restartsAll, checksAll]],
   ['is deleted in a moment, as after an election', 1, []],
 ])(
-  "restoreSnapshot advises a restart only if a former leader's storage entry persists: the entry %s",
+  "restoreSnapshot advises a restart only if a former leader's core/leader/ entry shows an earlier restore: the entry %s",
   async (_, reads, nextSteps) => {
     const cluster = new ScriptedCluster('leader');
     const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });

@@ -54,7 +54,7 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
   });
 
-  it('confirms the restore only with "probe" if it cannot write its cubbyhole marker and the leader never pauses', async ({
+  it('needs the "probe" callback to confirm the restore if neither a cubbyhole marker nor leader downtime reveals it', async ({
     expect,
   }) => {
     const cluster = three();

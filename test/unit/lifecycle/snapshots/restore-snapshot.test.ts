@@ -234,7 +234,7 @@ describe('the upload of restoreSnapshot', () => {
   });
   const writtenAndDeleted = { requests: ['POST', 'DELETE'], left: 0 };
 
-  it('is aborted before completion if the source returns different bytes the second time', async () => {
+  it('is aborted before completion if the source returns other bytes than during the verification', async () => {
     const cluster = new ScriptedCluster('leader');
     let opened = 0;
     const changing = async function* () {
@@ -250,7 +250,7 @@ describe('the upload of restoreSnapshot', () => {
     expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 
-  it('is rejected with a hint about "force" for a snapshot of another cluster, and the cubbyhole marker is deleted', async () => {
+  it('is rejected with a hint about "force" for a snapshot of another cluster, and the cubbyhole marker that detects a restore is deleted', async () => {
     const cluster = new ScriptedCluster('leader');
     const words =
       'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check';
@@ -446,7 +446,7 @@ describe('a restore whose leader fails right after the upload', () => {
     );
   });
 
-  it('is confirmed only by the "probe" callback if the cubbyhole marker cannot be written', async () => {
+  it('needs the "probe" callback for confirmation if the cubbyhole marker that detects a restore cannot be written', async () => {
     const denyingMarker =
       (cluster: ScriptedCluster): Transport =>
       async request => {

@@ -93,7 +93,7 @@ describe('restoreSnapshot does not report OpenBao standbys with stale caches as 
   });
 });
 
-describe('restoreSnapshot with "shares" does not seal and unseal the standbys', () => {
+describe('restoreSnapshot with "shares" does not seal and unseal the standbys to clear their caches', () => {
   it('if the shares are wrong, in which case it restores nothing either', async () => {
     const { vault, snapshot, count } = await backedUp();
     const { shares } = await backedUp({ seed: 4 });
@@ -205,7 +205,7 @@ describe('restoreSnapshot with "shares" does not seal and unseal the standbys', 
   });
 });
 
-describe('the reload of standbys (seal, then unseal) after a restore', () => {
+describe('the reload of standbys (seal, then unseal) that clears their stale caches after a restore', () => {
   it('is skipped for standbys that forward reads to the leader instead of serving them from a cache', async () => {
     const { connect, snapshot, urls } = await backedUp();
     const vault = connect(({ path, headers }) =>
@@ -293,7 +293,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
     ['the first share', [1]],
     ['the last share', [2]],
     ['several attempts', [1, 2, 4]],
-  ])('retries the unseal when a gateway fails for %s', async (_, failing) => {
+  ])('retries the unseal if a gateway returns 502 for %s', async (_, failing) => {
     const { connect, snapshot, shares, count } = await backedUp();
     const vault = connect(({ path }) =>
       path === '/v1/sys/unseal' && failing.includes(count('sys/unseal')) ? response(502) : undefined,
@@ -369,7 +369,7 @@ describe('the reload of standbys (seal, then unseal) after a restore', () => {
   );
 });
 
-describe('restoring a snapshot from after a keyring rotation that an earlier restore rolled back', () => {
+describe('restoring a snapshot that contains a keyring rotation which the cluster lost by restoring an older snapshot', () => {
   async function rolledBack(options: FakeClusterOptions, afterRotation: string) {
     const setup = await backedUp(options);
     await setup.vault.request('POST /sys/rotate');
@@ -435,7 +435,7 @@ it('restoreSnapshot needs no force if the keyring was rotated just after the sna
   expect((await restoreSnapshot(rounded, snapshot)).state).toBe('applied');
 });
 
-it('after a restore, a standby of the fake serves stale data until a policy is rewritten or it becomes the leader', async () => {
+it('after a restore, a standby of the fake cluster serves a stale policy until it is rewritten, and stale mounts until the standby is elected', async () => {
   const { cluster, vault, snapshot, urls } = await backedUp();
   const node2 = vault.withNode(urls[1] as string);
   await vault.sys.mounts.enable('later', { type: 'kv' });
@@ -482,7 +482,7 @@ describe('restoreSnapshot names every stale or sealed standby', () => {
   });
 });
 
-it('restoreSnapshot seals no standby for a reload if another voter falls behind during the safety checks', async () => {
+it('restoreSnapshot seals no standby to clear its cache if another voter falls behind during the safety checks', async () => {
   const { cluster, connect, snapshot, shares, count } = await backedUp();
   const vault = connect(({ path }) => {
     if (path.endsWith('ha-status')) cluster.lag('node3', Number.POSITIVE_INFINITY);
@@ -496,9 +496,9 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
   'restoreSnapshot advises restarting a node of %s that was down',
   flavor => {
     it.each([
-      ['lacks the key', false, /no decryption key/],
-      ['has another key for the term', true, /message authentication failed/],
-    ])('and until then the node cannot read the data if it %s', async (_, rotatesAgain, problem) => {
+      ['lacks the encryption key', false, /no decryption key/],
+      ['has another key for the same key term', true, /message authentication failed/],
+    ])('which until then cannot decrypt the restored data if it %s', async (_, rotatesAgain, problem) => {
       const { cluster, shares, urls, vault, save, snapshot } = await backedUp({ flavor });
       await rotateKeyring(vault);
       cluster.clock.advance('3m');

@@ -99,7 +99,7 @@ it.each([
   ['standbys that the client has no address for', ['restart the other standbys'], true],
   ['no standbys', [], false],
 ])(
-  'the advice to restart all nodes warns of stale permissions only if there are standbys: %s',
+  'after a restore, the advice to restart all nodes mentions stale permissions only if there are standbys (cluster with %s)',
   (_, unlisted, warns) => {
     const [restart] = runningClusterSteps(result(['applied'], { replaced: otherTlsKey }), unlisted);
     expect(restart?.includes('they can grant permissions')).toBe(warns);

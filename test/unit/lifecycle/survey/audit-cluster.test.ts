@@ -97,7 +97,7 @@ it.each([
   expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
 });
 
-it('auditCluster in 2099 advises a key rotation (KEY-4), and rates its list of known defects unknown (VER-2)', () => {
+it('for a survey dated 2099, auditCluster advises a key rotation (KEY-4), and rates the freshness of its list of known defects as unknown (VER-2)', () => {
   const findings = auditCluster({ ...survey, at: '2099-01-01T00:00:00.000Z' });
   expect(finding(findings, 'KEY-4').fix).toBe('bao operator rotate');
   expect(finding(findings, 'VER-2').result).toBe('unknown');
@@ -119,7 +119,7 @@ it.each([
   ['path "auth/token/create" { capabilities = ["update"] }', 'pass'],
   ['path "auth/token/create" { capabilities = ["update", "sudo"] }', 'fail'],
   ['path "', 'unknown'],
-])('the admin check (POL-1) rates the policy %s as "%s", and exempts adminPolicies', (value, result) => {
+])('the check for admin policies (POL-1) rates %s as "%s", and exempts adminPolicies', (value, result) => {
   const policies = [{ path: 'sys/policies/acl/ops', value }];
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
   expect(finding(auditCluster(changed), 'POL-1').result).toBe(result);

@@ -60,13 +60,13 @@ it('auditCluster rates issued tokens and secret IDs as unknown if the survey lac
   expect(results(complete, ['BKP-1'], withoutGeneration)).toEqual(['unknown']);
 });
 
-it("auditCluster passes the check of AppRole tokens if no lease exists, but rates the token store's tokens as unknown", async () => {
+it("without token lookups, auditCluster passes AppRole tokens (APR-4) if no lease exists, but rates the token store's tokens as unknown", async () => {
   const { vault } = await withRole();
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
   expect(results(survey, ['APR-4', 'AUT-2', 'TOK-4'])).toEqual(['pass', 'unknown', 'unknown']);
 });
 
-it('surveyCluster looks up at most 1000 secret IDs across all roles, and reports the rest in "unseen"', {
+it('surveyCluster looks up at most 1000 secret IDs across all roles, and lists the rest as not read, in "unseen"', {
   timeout: 120_000,
 }, async () => {
   const { cluster, vault } = await withRole();

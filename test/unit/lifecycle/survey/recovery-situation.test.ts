@@ -34,7 +34,7 @@ it('planRecovery advises unsealing a sealed cluster, although its members cannot
   expect(planRecovery(survey, { sharesAtHand: false }).action).toBe('find-shares');
 });
 
-it('planRecovery builds peers.json from the survey passed as "earlier", and throws without one', async () => {
+it('after a loss of quorum, planRecovery builds peers.json from an older survey passed as "earlier", and throws without one', async () => {
   const { survey, earlier } = await after(cluster => {
     cluster.kill('node1');
     cluster.kill('node2');

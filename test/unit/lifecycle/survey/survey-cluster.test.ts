@@ -50,7 +50,7 @@ it.each([
   [60_000, [], 'pass'],
   [1000, ['RATE_LIMITED'], 'unknown'],
 ])(
-  'under a rate limit, surveyCluster with timeoutMs %d reports %j as the first error code of the data it could not read',
+  'under a rate limit, surveyCluster reads everything only if timeoutMs allows it (timeoutMs %d, errors %j)',
   async (timeoutMs, codes, result) => {
     vi.useFakeTimers();
     const { cluster, vault } = onFake(1);
@@ -70,7 +70,7 @@ it.each([
   [404, 'route entry found, but backend is nil.'],
   [500, 'plugin is shut down'],
 ])(
-  'auditCluster fails the mount check (MNT-2) for an auth mount that returns %d %s',
+  'auditCluster fails the mount check (MNT-2) for an auth mount that returns %d "%s"',
   async (status, error) => {
     const { cluster, vault } = onFake(1);
     await vault.write('sys/auth/ci', { type: 'approle' });
@@ -91,7 +91,7 @@ it('surveyCluster can be aborted, even with a transport that ignores signals', a
   });
 });
 
-it('surveyCluster records a malformed response in "unseen", and does not throw', async () => {
+it('surveyCluster records a malformed response as a PROTOCOL error in the survey, and does not throw', async () => {
   const { cluster, vault } = onFake();
   cluster.faults.on({ path: 'sys/storage/*' }).respond(200, { data: {} });
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
@@ -147,7 +147,7 @@ it.each([
 it.each([
   [true, 'fail'],
   [false, 'pass'],
-])('surveyCluster detects sys/raw on an inmem server (enabled: %s)', async (rawStorage, result) => {
+])('surveyCluster detects whether sys/raw is on with inmem storage (%s)', async (rawStorage, result) => {
   await using fake = createFakeVault({ rootToken: 'root', storage: 'inmem', diagnostics: { rawStorage } });
   const survey = await surveyCluster(
     new VaultClient({ address: fake.url, token: 'root', transport: fake.transport }),

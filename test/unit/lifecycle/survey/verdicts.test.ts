@@ -87,7 +87,7 @@ it.each([[['Admin']], [[]]])(
   },
 );
 
-it('auditCluster comments out suggested commands that would limit the secret IDs of a break-glass role that also has "default"', async () => {
+it('auditCluster comments out suggested commands that would limit the secret IDs of a break-glass role that also has the default policy', async () => {
   const [name, policy] = Object.entries(emergencyPlan.policies ?? {})[0] ?? [];
   const of = await auditAfter({
     [`sys/policies/acl/${name}`]: { policy },
@@ -112,7 +112,7 @@ it.each([
   ['web/secret-id', [], 'pass'],
   ['web/secret-id', ['app'], 'fail'],
 ])(
-  "auditCluster's check for creating an admin's secret ID rates access to role/%s, with extra adminPolicies %j, as '%s'",
+  "auditCluster checks whether a policy can create an admin role's secret ID (path role/%s, extra adminPolicies %j: %s)",
   async (path, more, result) => {
     const of = await auditAfter(
       {

@@ -182,7 +182,7 @@ describe('upgradeCluster with planOnly', () => {
     expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
   });
 
-  it('reports a node that is sealed in a partly upgraded cluster, and with takeOver advises stopping no other node', async () => {
+  it('fails if a node of a partly upgraded cluster is sealed, and with takeOver warns against stopping another node', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     fake.restart('node2', { flavor: 'openbao-2.7' });
     await unsealNode(root.withNode(root.nodes[1] as string), keys);

@@ -147,7 +147,7 @@ it("upgradeCluster, resumed at the last node, still lists the new version's brea
   );
 });
 
-it('upgradeCluster takes a new backup before it stops a node if the first backup is lost and the new version already leads', async () => {
+it('upgradeCluster takes a new backup before it stops a node if the first backup is lost and the leader already runs the new version', async () => {
   const { fake, store, upgrade, plan } = await oldFake();
   const restart: typeof plan.restart = (node, options) =>
     node.id === 'node1' ? Promise.reject(new Error('no route')) : plan.restart(node, options);
@@ -206,7 +206,7 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', '2.6.2', '2.6.2']);
   });
 
-  it('continues with takeOver on a single node that was left sealed', async () => {
+  it('fails on a single-node cluster that was left sealed, unless takeOver is set', async () => {
     const { fake, upgrade, states } = await oldFake({ nodes: 1 });
     const plan = { ...rolling, allowDowntime: true, restart: () => fake.restart('node1') };
     plan.restart();
@@ -308,7 +308,7 @@ describe('a rolling restart', () => {
           text => text.replaceAll(/("api_address":"http:..)127.0.0.1/g, '$1internal'),
         ),
     ],
-  ])('trusts the "restart" callback, and lists the restart as unchecked, if %s', async (_, transport) => {
+  ])('trusts the "restart" callback, and reports the restart as unverified, if %s', async (_, transport) => {
     const old = await oldFake();
     const addresses = Object.fromEntries(old.fake.nodes.map(({ id, url }) => [id, url]));
     const plan: Partial<UpgradePlan> = { ...rolling, addresses, restart: ({ id }) => old.fake.restart(id) };
@@ -323,7 +323,7 @@ describe('a rolling restart', () => {
     expect(await states()).toEqual(['2.6.2', 'sealed', '2.6.2']);
   });
 
-  it('lists a restart as unchecked if a node with auto-unseal was never seen down', async () => {
+  it('reports a restart as unverified if a node with auto-unseal was never seen down', async () => {
     const { upgrade } = await oldFake({ seal: 'transit' });
     expect((await upgrade({ ...rolling, restart() {} })).unchecked[0]).toContain('whether node2 restarted');
   });

@@ -46,7 +46,7 @@ it('upgradeCluster rules out an in-place rollback if the leader runs the new ver
   await expect(old.upgrade(plan, {}, stale)).rejects.toThrow(hasLed);
 });
 
-it('upgradeCluster sees in the version history that the new version was briefly the leader, and takes no second backup', async () => {
+it('upgradeCluster rules out an in-place rollback, and takes no second backup, if the version history shows that the new version was briefly the leader', async () => {
   const old = await oldFake({ product: 'vault' });
   const plan = failingAt(old, 'node3', () => ['node2', 'node1'].map(id => old.fake.elect(id)));
   await expect(old.upgrade(plan)).rejects.toThrow(hasLed);

@@ -118,7 +118,7 @@ describe('upgradeCluster restarts no node', () => {
     expect([...store.files.keys()]).toEqual([]);
   });
 
-  it('if the client has only a root token, and a version along the way stops allowing root generation without a token', async () => {
+  it('if the client has only a root token, and the upgrade crosses a release that disables root generation without a token', async () => {
     const { fake, connect, rootToken, upgrade } = await oldFake();
     const older = connect(rewriting(fake.transport, text => text.replace('"2.6.2"', '"2.5.0"')));
     await expect(upgrade({ admin: undefined }, {}, older.withToken(rootToken))).rejects.toThrow(
@@ -167,7 +167,7 @@ describe('upgradeCluster stops before the second node', () => {
     expect(restarted).toEqual(['node2']);
   });
 
-  it('if the first node, restarted because of takeOver, dies during the pause between nodes', async () => {
+  it('if the first node, which was down and was restarted by takeOver, dies again during the pause between nodes', async () => {
     const { fake, connect, upgrade, restarted } = await oldFake();
     fake.kill('node3');
     let probes = 0;
@@ -347,7 +347,7 @@ describe('after an interrupted upgrade', () => {
     expect(await states()).toEqual(['2.7.2', '2.7.2']);
   });
 
-  it('the preflight checks use the oldest running version', async () => {
+  it('the check for breaking changes starts from the oldest version that a node still runs', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     await root.sys.auth.enable('staff', { type: 'ldap' });
     fake.elect('node2');
@@ -387,7 +387,7 @@ describe('a dry run of upgradeCluster reports', () => {
 
   it.each([
     [
-      'an external plugin, even of a removed built-in type',
+      'an external plugin as unverified, even if its type is that of a removed built-in plugin',
       { running_sha256: 'ab', type: 'ldap' },
       'external plugin',
     ],
