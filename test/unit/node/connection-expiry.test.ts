@@ -70,7 +70,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     expect(after).toContain(await send());
   });
 
-  test('after a timeout, no connection is reused', async () => {
+  test('after a request times out, the next request uses none of the pooled connections', async () => {
     const { send, three } = await connect();
     const before = await three();
     await expect(send(0, '', 100)).rejects.toMatchObject({ code: 'TRANSPORT_TIMEOUT' });
@@ -80,7 +80,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   test.each([
     ['no response', false],
     ['another response', true],
-  ])('an aborted request, with %s meanwhile, leaves the pool reusable: %s', async (_, isAlive) => {
+  ])('if %s arrives before a request is aborted, connections are reused: %s', async (_, isAlive) => {
     const { send, three, arrived } = await connect();
     const before = await three();
     const caller = new AbortController();

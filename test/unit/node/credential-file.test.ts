@@ -29,7 +29,7 @@ async function read(source: ReturnType<typeof secretIdFile>): Promise<string> {
   return reveal((await source.read(context)) as string | Secret);
 }
 
-describe('a credential file', () => {
+describe('a login credential file (secretIdFile, tokenFile)', () => {
   it('is reread each time, without the trailing newline', async () => {
     const source = secretIdFile(path);
     await put('one\n');
@@ -97,7 +97,7 @@ describe('a credential file', () => {
     expect(await read(source)).toBe('two');
   });
 
-  it('is not deleted after the login if it was replaced meanwhile', async () => {
+  it('with removeAfterLogin is not deleted if its content changed during the login', async () => {
     await put('one');
     const source = secretIdFile(path, { removeAfterLogin: true });
     await read(source);
@@ -147,7 +147,7 @@ describe('a credential file', () => {
     vi.unstubAllEnvs();
   });
 
-  it('rejects an empty path', () => {
+  it('with an empty path is rejected', () => {
     expect(() => secretIdFile('')).toThrow('path: must name the file with the secret_id');
   });
 });

@@ -35,8 +35,8 @@ function sealedCache(): { kv: CachedKv2; events: CacheEvent[]; server: ScriptedS
   return { kv, events, server };
 }
 
-describe('a fallback file', () => {
-  it('is reread for each KV read while Vault is sealed, which returns from: "fallback" and emits a "fallback" event', async () => {
+describe('the fallbackFile that secretCache reads when Vault is unavailable', () => {
+  it('is reread for each KV read, which returns from: "fallback" and emits a "fallback" event', async () => {
     const { kv, events } = sealedCache();
     const fallback = fallbackFile<{ password: string; port: bigint }>(path);
     await put('{ "password": "one", "port": 9007199254740993 }');
@@ -73,7 +73,7 @@ describe('a fallback file', () => {
     ['holds a list', () => put('["canary"]'), 'must hold one JSON object, the data of the secret'],
     ['is far too large', () => put(' '.repeat(2 ** 20 + 1)), 'is larger than 1 MB; is this the right file?'],
   ])(
-    'that %s emits fallback-failed, and the read throws the original error',
+    'causes a fallback-failed event if it %s, and the KV read throws SEALED',
     async (_what, prepare, words) => {
       await prepare();
       const fallback = fallbackFile(path);
@@ -95,19 +95,19 @@ describe('a fallback file', () => {
     expect(await fallbackFile(path)()).toEqual({ password: 'Grüße' });
   });
 
-  it('in a legacy code page is rejected rather than misread', async () => {
+  it('is rejected rather than misread if it is in a legacy code page', async () => {
     await putSettled(path, Buffer.from('{ "password": "Grüße" }', 'latin1'));
     await expect(fallbackFile(path)()).rejects.toThrow(
       `${path}: is not UTF-8 (perhaps "ANSI"); save it as UTF-8`,
     );
   });
 
-  it("whose path is mistakenly the secret's JSON throws an error that does not show the secret", async () => {
+  it("throws an error that does not show the secret if the secret's JSON is passed as its path", async () => {
     const error = await failure(fallbackFile('{ "password": "CANARY" }')());
     expect(shown(error)).not.toContain('CANARY');
   });
 
-  it('that is still being written is read once it is complete', async () => {
+  it('is read once it is complete if it is still being written', async () => {
     await writeFile(path, '{ "password": ');
     const reading = fallbackFile(path)();
     await new Promise(resolve => setTimeout(resolve, 30));

@@ -89,7 +89,7 @@ describe('concurrent requests', () => {
     expect((await connected()).sockets.length).toBeLessThanOrEqual(8);
   });
 
-  test('complete under fake timers', async () => {
+  test('complete while Vitest fake timers are installed', async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     expect((await connected()).methods).toHaveLength(161);

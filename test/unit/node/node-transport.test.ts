@@ -116,7 +116,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(sockets).toHaveLength(4);
     });
 
-    test('are all reused with maxSockets: 300, and a maxSockets below 1 is rejected', async () => {
+    test('are all reused by a second burst of 300 requests with maxSockets: 300, and a maxSockets below 1 is rejected', async () => {
       const { origin, sockets } = await loopback((_request, response) => {
         waiting.push(response);
         if (waiting.length === 300) for (const one of waiting.splice(0)) one.end('ok');
@@ -258,7 +258,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(await whileTimePasses(first)).toMatchObject({ unsent: false });
     });
 
-    test('or an abort dequeues a request without affecting the in-flight request', async () => {
+    test('or an abort of a request that waits for a connection does not affect the in-flight request', async () => {
       const { origin, nextResponse } = await heldBack();
       const transport = nodeTransport({ maxSockets: 1 });
       const first = transport({ ...get, origin });

@@ -15,7 +15,7 @@ test('the scheme of the address selects HTTPS_PROXY or HTTP_PROXY', () => {
 });
 
 test.each(['http://localhost:8200', 'https://127.0.0.1:8200', 'https://127.8.8.8', 'http://[::1]:8200'])(
-  'loopback (%s) bypasses the general proxy, but not a Vault-specific proxy',
+  'loopback (%s) bypasses HTTP_PROXY and HTTPS_PROXY, but not VAULT_HTTP_PROXY or BAO_PROXY_ADDR',
   address => {
     expect(proxyOf(address, {})).toBeUndefined();
     expect(proxyOf(address, { VAULT_HTTP_PROXY: 'http://own:4', NO_PROXY: '*' })).toBe('http://own:4');

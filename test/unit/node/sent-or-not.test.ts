@@ -9,7 +9,7 @@ import { loopback } from './loopback.ts';
 import { transports } from './transports.ts';
 
 test.each(transports)(
-  'a write that gets a plaintext response on a TLS connection fails with unsent: false, over %s',
+  'a write that gets a plaintext response on a TLS connection fails as possibly applied (unsent: false), over %s',
   async (_variant, options) => {
     const authority = createCertificateAuthority();
     const { certificatePem: cert, keyPem: key } = authority.issue();

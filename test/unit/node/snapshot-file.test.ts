@@ -197,7 +197,7 @@ describe('fileSink', () => {
     expect(readdirSync(folder)).toEqual(['other', 'raft.snap']);
   });
 
-  it('works on a file system without hard links or directory fsync', async () => {
+  it('saves the snapshot on a file system without hard links or directory fsync', async () => {
     withoutLinks('EPERM');
     const path = join(folder, 'raft.snap');
     const handle = await open(join(folder, 'other'), 'w');
@@ -303,7 +303,7 @@ describe('fileSink', () => {
 type Writev = (this: unknown, buffers: readonly Uint8Array[]) => Promise<{ bytesWritten: number }>;
 
 describe('fileSource', () => {
-  it('reopens the file for each read of a restore', async () => {
+  it('supplies the complete snapshot file to restoreSnapshot', async () => {
     const path = join(folder, 'raft.snap');
     writeFileSync(path, archive);
     const cluster = new ScriptedCluster('leader');
@@ -330,7 +330,7 @@ describe('fileSource', () => {
   });
 });
 
-describe('spool', () => {
+describe('spool, which buffers a snapshot stream on disk,', () => {
   it('lets a stream be read several times, from a temporary file that is already unlinked', async () => {
     const stream = new Blob([archive as Uint8Array<ArrayBuffer>]).stream();
     await using spooled = await spool(stream, { folder });
@@ -367,7 +367,7 @@ describe('spool', () => {
     );
   });
 
-  it('can be aborted', async () => {
+  it('throws ABORTED if its signal aborts between two chunks', async () => {
     const control = new AbortController();
     const stopping = async function* () {
       yield archive;
@@ -377,7 +377,7 @@ describe('spool', () => {
     expect((await failure(spool(stopping(), { folder, signal: control.signal }))).code).toBe('ABORTED');
   });
 
-  it('can be aborted while the stream is stalled', async () => {
+  it('throws ABORTED if its signal aborts while the stream is stalled', async () => {
     const control = new AbortController();
     const stalled = async function* () {
       yield archive;

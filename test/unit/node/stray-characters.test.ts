@@ -51,7 +51,7 @@ describe.each<[string, Spoil]>([
   ['quotes', value => `'${value}'`],
   ['color codes', withColors],
   ['an invisible character', value => `\u200b${value}`],
-])('a setting with %s (%#) causes an error that says so', (cause, spoil) => {
+])('an environment variable with %s (%#) causes an error that says so', (cause, spoil) => {
   test.each(
     Object.entries({
       VAULT_ADDR,
@@ -169,7 +169,7 @@ test.each([
 test.each([
   [{ VAULT_TOKEN_PATH: `${file('CANARY')}\r` }, /^VAULT_TOKEN_PATH contains a carriage return.*has no token/],
   [{ HTTPS_PROXY: 'proxy.example:3128', NO_PROXY: '"a.example, b.example"' }, /^NO_PROXY is in quotes/],
-])('fromEnv warns if a carriage return or quotes make a variable ineffective (%#)', (env, warning) => {
+])('fromEnv warns of a carriage return in VAULT_TOKEN_PATH or quotes in NO_PROXY (%#)', (env, warning) => {
   const warnings = silenceWarnings();
   expect(fromEnv({ VAULT_ADDR, ...env }).token).toBeUndefined();
   expect(warnings.mock.calls).toEqual([[expect.stringMatching(warning)]]);

@@ -78,12 +78,12 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       }
     });
 
-    test('is not required with insecureSkipVerify', async () => {
+    test('need not be passed as tls.ca with insecureSkipVerify', async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       expect(await read(origin, { insecureSkipVerify: true })).toBe('ok');
     });
 
-    test('is required even with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
+    test('must be passed as tls.ca even with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
       try {
@@ -225,7 +225,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     });
   });
 
-  describe('a CA', () => {
+  describe('a CA certificate in tls.ca', () => {
     test.each([
       ['with \\n for its line ends', caPem.trim().replaceAll('\n', '\\n')],
       ['on one line', caPem.replaceAll('\n', ' ')],

@@ -64,7 +64,7 @@ describe('a session with a token file', () => {
     ['half a token', async () => put((await newToken()).slice(0, 9))],
     ['nothing', () => put('')],
   ])(
-    'recovers from a revoked token once the file is complete, if the file first holds %s',
+    'recovers from a revoked token when the file is rewritten, even if it holds %s before the new token is complete',
     async (_what, spoil) => {
       await put(await newToken());
       const session = await open();

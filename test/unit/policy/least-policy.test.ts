@@ -18,7 +18,7 @@ it('leastPolicy generates the policy shown in the manual', async () => {
   expect(leastPolicy(fake.requests.needs())).toBe(/```hcl\n(.*?)```/s.exec(manual)?.[1]);
 });
 
-it("the fake's requests.needs() lists no capability for fake.seed(), unauthenticated paths or denied requests", async () => {
+it("the fake Vault's list of required capabilities (requests.needs()) omits seeded test data, unauthenticated paths and denied requests", async () => {
   const { fake, root } = setUp();
   const client = await clientWith(root, policyOf('secret/data/a read'));
   fake.requests.clear();
@@ -29,7 +29,7 @@ it("the fake's requests.needs() lists no capability for fake.seed(), unauthentic
   await root.sys.policies.write('nothing', leastPolicy([]));
 });
 
-it("the fake's requests.needs() lists paths relative to the token's namespace, and sudo only where it was needed", async () => {
+it("the fake Vault's list of required capabilities (requests.needs()) has paths relative to the token's namespace, and sudo only where it was needed", async () => {
   const { fake, root } = setUp();
   await root.send({ route: 'POST /sys/namespaces/team' });
   fake.requests.clear();

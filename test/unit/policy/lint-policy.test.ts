@@ -88,7 +88,7 @@ it.each([
   ['a scan; b subscribe', undefined, ['error', 'error']],
   ['a/* list; * deny', undefined, ['warning']],
   ['a/* list; * deny', 'vault', ['error']],
-] as const)('lintPolicy rates the policy "%s" for product %s as %j', (blocks, product, severities) => {
+] as const)('lintPolicy rates the rules "%s" on %s with severities %j', (blocks, product, severities) => {
   expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
 });
 

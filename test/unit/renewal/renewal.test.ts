@@ -325,7 +325,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(1, { type: 'wanted' }, { waiting: true }))).toEqual(['refuseCallers']);
   });
 
-  it('schedules no login after fixed credentials are rejected, until login() is called', () => {
+  it('schedules no login after the rejection of credentials that cannot change, until login() is called', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     run.at(0, { type: 'loginFailed', work: 1, failure: { kind: 'hopeless', code: 'CREDENTIALS_REJECTED' } });
@@ -386,7 +386,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each(['transient', 'rejected', 'denied', 'hopeless'] as const)(
-    'keeps renewing a valid token after an explicit login() has a failure of kind "%s"',
+    'keeps renewing a valid token after a call of login() fails (failure class: %s)',
     kind => {
       const run = new Run();
       run.open({});
@@ -461,10 +461,10 @@ describe('the renewal state machine', () => {
   });
 
   it.each([
-    ['a token that was replaced in time', { renewable: false }],
+    ['a token that lasted until its scheduled replacement', { renewable: false }],
     ['a token that was renewed', {}],
     ['a token that expired', { renewable: false }],
-  ])('logs in without backoff after a second revocation if the first was followed by %s', (what, grant) => {
+  ])('skips the backoff at a second revocation if the login after the first gave %s', (what, grant) => {
     const run = new Run();
     const ttlMs = 20_000;
     run.open({ ttlMs, ...grant });
@@ -543,7 +543,7 @@ describe('the renewal state machine', () => {
     expect(run.at(3, { type: 'close' })).toEqual([]);
   });
 
-  it('keeps an externally issued token until it expires, and only then reads its source again', () => {
+  it('keeps an externally issued token until it expires, and only then logs in to fetch a new one', () => {
     const run = new Run();
     run.open({ replaceable: false, renewable: false });
     expect(run.state.wakeMs).toBe(hour);
@@ -584,7 +584,7 @@ describe('the renewal state machine', () => {
     ['lost', { type: 'lost', serial: 1 }, {}],
     ['refused', { type: 'refused', serial: 1 }, {}],
     ['spent', { type: 'spent', serial: 1, uses: 0 }, { uses: 50 }],
-  ])('ignores the event "%s" for a token that has been replaced', (_, event, grant) => {
+  ])('ignores a revocation, 403 or use of an already replaced token (event "%s")', (_, event, grant) => {
     const run = new Run();
     run.open(grant);
     run.at(1, { type: 'ask' });
@@ -615,7 +615,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(hour);
   });
 
-  it('retries the login with a changed external token when the renewal of the old token is rejected', () => {
+  it('retries a failed switch to a new externally issued token as soon as the renewal of the old token is rejected', () => {
     const run = new Run();
     run.open({ replaceable: false });
     run.at(0.7 * hour, { type: 'changed' });
@@ -652,7 +652,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(1, { type: 'changed' }))).toEqual(effects);
   });
 
-  it('counts a suspend during a login against the lifetime of its token', () => {
+  it('subtracts a system suspend during a login from the lifetime of the new token', () => {
     const run = new Run();
     run.at(0, { type: 'open' });
     run.at(1, { type: 'jumped', byMs: 200_000 });
@@ -684,8 +684,8 @@ describe('the renewal state machine', () => {
   });
 
   it.each<[string, readonly Event[], number | undefined, number]>([
-    ['ignores the TTL from a token lookup that a 403 triggered', [denial], hour / 2, hour],
-    ['ignores the TTL from a token lookup that two 403s triggered', [denial, denial], hour / 2, hour],
+    ['keeps the token expiry if a lookup after a 403 has less TTL', [denial], hour / 2, hour],
+    ['keeps the expiry if a lookup after two 403s has less TTL', [denial, denial], hour / 2, hour],
     ['uses the TTL from a token lookup after a 403 and a clock jump', [denial, jump], hour / 2, hour / 2],
     ['keeps the expiry if the lookup after a clock jump has no TTL', [jump], undefined, hour - 600_000],
   ])('%s', (_, events, ttlMs, expiresMs) => {
@@ -705,7 +705,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBeCloseTo(40_000);
   });
 
-  it('reports a token as invalid to waiting requests if it expires during its lookup', () => {
+  it('reports a token as invalid to requests that got a 403 if it expires while its lookup is pending', () => {
     const run = new Run();
     run.open({ ttlMs: 5000, renewable: false, replaceable: false });
     run.at(1, denial);
@@ -723,7 +723,7 @@ describe('the renewal state machine', () => {
     expect(run.state.lastFailure).toBe(failure);
   });
 
-  it('delays the login for new credentials until Retry-After, even if a renewal has succeeded since', () => {
+  it('delays a login with new credentials until the Retry-After of a failed renewal has passed, even if a later renewal succeeded', () => {
     const run = new Run();
     run.open({ replaceable: false });
     const at = run.state.wakeMs;
@@ -735,7 +735,7 @@ describe('the renewal state machine', () => {
     expect(kinds(run.at(at + 120_000, { type: 'tick' }))).toContain('login');
   });
 
-  it('times out a login after loginMs, and a renewal after operationMs', () => {
+  it('applies separate timeouts to a login (loginMs) and to a renewal (operationMs)', () => {
     const run = new Run({ loginMs: 120_000 });
     run.at(0, { type: 'open' });
     expect(run.state.wakeMs).toBe(120_000);
@@ -745,7 +745,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(at + 10_000);
   });
 
-  it('backoffMs doubles its upper bound, up to the maximum', () => {
+  it('doubles the upper bound of its jittered backoff with each failure, up to the maximum', () => {
     expect([1, 2, 3, 4, 5].map(failures => backoffMs(failures, 100, 1000, 0.999))).toEqual([
       99.9, 199.8, 399.6, 799.2, 999,
     ]);

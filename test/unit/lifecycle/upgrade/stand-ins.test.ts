@@ -40,7 +40,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
     expect(old.restarted).toEqual([]);
   });
 
-  it('upgrades when automated upgrades are off, and notes the order for replicated clusters', async () => {
+  it('upgrades when automated upgrades are off, and lists replication secondaries as unchecked in its report', async () => {
     const old = await oldFake({ product: 'vault' });
     const { unchecked } = await old.upgrade({}, {}, enterprise(old, both));
     expect(unchecked).toEqual([expect.stringContaining('replication secondaries')]);
@@ -85,7 +85,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
   });
 
   it.each(both)(
-    'sends no share to a node that restarts as another edition (only version %s is Enterprise)',
+    'does not unseal a node that restarts as another edition (of the old and new version, only %s is Enterprise)',
     async version => {
       const old = await oldFake({ product: 'vault' });
       const vault = enterprise(old, [version]);
@@ -110,7 +110,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
   });
 });
 
-describe('OpenBao 2.3 with auto-unseal', () => {
+describe('upgradeCluster on OpenBao 2.3, which reports its auto-unseal type as "shamir",', () => {
   const asOld = (old: OldFake, asNew = (text: string): string => text): VaultClient =>
     old.connect(
       rewriting(old.fake.transport, text =>
@@ -120,7 +120,7 @@ describe('OpenBao 2.3 with auto-unseal', () => {
       ),
     );
 
-  it('is upgraded in one run, which reports the seal as unchecked', async () => {
+  it('upgrades all nodes in one run, and reports the seal type as unchecked', async () => {
     const old = await oldFake({ seal: 'transit' });
     const { unchecked } = await old.upgrade({}, {}, asOld(old));
     expect(unchecked.join()).toMatch(/2.3.2 does not report its type.*awskms/);

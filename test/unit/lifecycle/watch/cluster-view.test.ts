@@ -74,7 +74,7 @@ function eventsOf(...polls: readonly ClusterView[]): ClusterEvent[][] {
 }
 
 describe('compareViews', () => {
-  it('reports the initial leader, and nothing while nothing changes', () => {
+  it('reports the initial leader, and no event while the cluster is unchanged', () => {
     expect(eventsOf(view(), view(), view())).toEqual([
       [{ type: 'leader-changed', from: undefined, to: 'a' }],
       [],
@@ -105,7 +105,7 @@ describe('compareViews', () => {
     ]);
   });
 
-  it('reports voter-lost and quorum-at-risk once, even across polls that skip autopilot', () => {
+  it('reports voter-lost and quorum-at-risk once, even if a poll in between does not read the autopilot state', () => {
     const polls = [
       view(),
       view({ autopilot: autopilot(['n3']) }),
@@ -127,14 +127,14 @@ describe('compareViews', () => {
     ]);
   });
 
-  it('reports a lagging member with 64-bit indexes, but not one that has not reported yet', () => {
+  it('reports raft lag for 64-bit indexes, but not for a member whose index is still 0', () => {
     const lag = autopilot([], { n1: 9007199254740993n, n2: 9007199254740000n, n3: 0 });
     expect(eventsOf(view(), view({ autopilot: lag }))[1]).toEqual([
       { type: 'lag', id: 'n2', entries: expect.any(Number) },
     ]);
   });
 
-  it('reports version skew, clock skew and mixed clusters', () => {
+  it('reports version skew, clock skew and nodes with different cluster IDs', () => {
     const odd = view({
       nodes: [
         node('a'),

@@ -171,7 +171,7 @@ describe('watchCluster', () => {
     expect(polls).toBe(3);
   });
 
-  it('uses the default for a limit that is explicitly undefined', async () => {
+  it('uses the default clock skew limit if limits.clockSkewSeconds is explicitly undefined', async () => {
     const clock = instantClock();
     const ahead = { ...clock, nowMs: () => clock.nowMs() + 60_000 };
     const { transport, addresses } = cluster(1, ahead, { requests: 0 });

@@ -82,7 +82,7 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
   };
 }
 
-describe('watchCluster with the option format: 1', () => {
+describe('watchCluster with begin and end events for problems (format: 1)', () => {
   it.each([
     [['no-leader'], { a: {} }],
     [['several-leaders'], { b: { standby: false } }],
@@ -152,7 +152,7 @@ describe('watchCluster with the option format: 1', () => {
     expect(statuses.at(-1)?.autopilot).toBeUndefined();
   });
 
-  it('reports a backup that is too old, and a store that fails', async () => {
+  it('reports a backup that is too old, and a backup store whose snapshot age cannot be read', async () => {
     const snapshotAgeMs = vi.fn<() => Promise<number>>().mockResolvedValue(2000);
     const { play } = watch({}, { snapshotAgeMs, limits: { snapshotAgeMs: 1000 } });
     expect(await play({})).toContain('begin snapshot-too-old');

@@ -94,7 +94,7 @@ describe('formatPrometheus', () => {
     expect(() => formatPrometheus(full, { labels: { [name]: 'x' } })).toThrow(`labels["${name}"]: the name`);
   });
 
-  it('has every metric that the manual names, and promtool accepts its alerts', context => {
+  it('writes exactly the metrics in docs/watch.md, and promtool accepts the alert rules on that page', context => {
     const manual = readFileSync(new URL('../../../../docs/watch.md', import.meta.url), 'utf8');
     const names = (text: string): Set<string> => new Set(text.match(/vault_watch_\w+/g));
     expect(names(manual)).toEqual(names(formatPrometheus(full)));

@@ -64,7 +64,7 @@ describe('backupBucket options', () => {
     ['https://s3.eu-west-1.amazonaws.com/a.b', { bucket: 'a.b', region: 'eu-west-1' }],
     ['http://s3.invalid:9000/abc', { environment: { AWS_ENDPOINT_URL_S3: 'http://s3.invalid:9000/' } }],
     ['https://abc.s3.invalid', { endpoint: 'https://s3.invalid', region: 'auto', pathStyle: false }],
-  ])('resolves the bucket address to %s', (expected, options) => {
+  ])('determine the bucket URL %s', (expected, options) => {
     const { origin, root } = bucketAddress({ bucket: 'abc', environment: {}, ...options });
     expect(origin + root).toBe(expected);
   });
@@ -76,7 +76,7 @@ describe("backupBucket's check of the S3 server's features", () => {
     ['conditions of uploads', 'ignores If-None-Match'],
     ['locks', 'ignores Object Lock'],
     ['encryption', 'ignores "encryption"'],
-  ] as const)('rejects every write if the server ignores %s', async (ignores, words) => {
+  ] as const)('rejects every write if the server ignores %s (error: "%s")', async (ignores, words) => {
     const options = new S3StandIn({ ignores }).createBucket({ objectLock: true });
     const store = backupBucket({ ...options, lock, encryption: { type: 'AES256' } });
     for (const name of ['a', 'b'])
@@ -112,7 +112,7 @@ describe("backupBucket's check of the S3 server's features", () => {
   });
 });
 
-describe('bucket credentials', () => {
+describe('the S3 credentials of backupBucket', () => {
   it('come from the AWS credential chain and are refreshed after a minute', async () => {
     const { options, pass, keys } = newBucket();
     const issued = { AccessKeyId: keys.accessKeyId, SecretAccessKey: keys.secretAccessKey, Token: 'session' };
@@ -158,7 +158,7 @@ it.each([
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
   ['have s3:ListBucket', errorResponse(403, 'AccessDenied')],
   ['try again later', { status: 502 }],
-])('backupBucket list() throws "%s" for a bad response, instead of returning []', async (words, response) => {
+])('backupBucket list() throws an error containing "%s" for a bad response', async (words, response) => {
   await expect(storeBehind(newBucket().options, async () => responseOf(response)).list()).rejects.toThrow(
     words,
   );
@@ -239,7 +239,7 @@ describe('aborting a bucket operation', () => {
   it.each([
     ['ABORTED', []],
     ['SNAPSHOT_NOT_TAKEN', ['a']],
-  ] as const)('by discard(%s) after commit() leaves the bucket with the objects %j', async (code, left) => {
+  ] as const)('by discard(%s) after object "a" was committed leaves the objects %j', async (code, left) => {
     const store = backupBucket(newBucket().options);
     const writing = await begin(store, 'a', small);
     await writing.commit(facts);

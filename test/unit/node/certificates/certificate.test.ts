@@ -132,7 +132,7 @@ it('certificate(session.vault) closes with the session, and certificate() throws
   await expect(open()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
 });
 
-it('the fake throws UNSUPPORTED_BY_FAKE for PKI and SSH routes and settings that it lacks', async () => {
+it('the fake Vault throws UNSUPPORTED_BY_FAKE for PKI and SSH routes and settings that it lacks', async () => {
   const { root, open } = await onFake();
   await root.sys.mounts.enable('ssh', { type: 'ssh' });
   await pki(root).writeRole('web', { allowed_domains_template: true });
@@ -162,7 +162,7 @@ it('certificate.ready() returns a new certificate after a system suspend, or tim
   ]);
 });
 
-it("certificate() retries a failing onChange listener, and reports not ready once the listener's certificate has expired", async () => {
+it('certificate() retries a failing onChange listener, and reports not ready once the last certificate that the listener accepted has expired', async () => {
   const { open, clock } = await onFake();
   const tls = await open();
   const onError = vi.fn();
@@ -213,7 +213,7 @@ it('certificate renewal does not flood the server while the CA expires, and reco
 });
 
 it.each(['transport', 'fetch', 'port'])(
-  'the fake sets the Date header from its own clock (%s adapter)',
+  'the fake Vault sets the Date header from its own clock (%s adapter)',
   async adapter => {
     await using fake = createFakeVault();
     fake.clock.freeze();
@@ -249,7 +249,7 @@ describe('certificate.ready() after the process was suspended', () => {
     expect(await ready()).toEqual(expected);
   });
 
-  it('returns the old, still valid certificate after timeoutMs or 5 s of a slow renewal, and at once on later calls', async () => {
+  it('waits for a slow renewal for timeoutMs or 5 s in total, then returns the old, still valid certificate without waiting again', async () => {
     const ready = await thawedWith(30_000, 20_000);
     expect([await ready(300), await ready(), await ready()]).toEqual([
       ['old', 300],

@@ -45,7 +45,7 @@ it('certificateFiles calls onError and retries when a file write or the "reload"
   expect(readFileSync(files.certPath, 'utf8')).toBe(cert);
 });
 
-it('certificateFiles rejects a mismatched key, and does not overwrite a folder named "current" that it did not create', async () => {
+it('certificateFiles rejects a key that does not match the certificate, and does not overwrite a folder named "current" that it did not create', async () => {
   const tls = await (await onFake()).open();
   const { folder } = workshop();
   const first = tls.current;

@@ -63,7 +63,7 @@ it('serveCertificate installs each new certificate in an existing server until t
   expect((await visit({ port: await listen(server), ca })).serial).toBe(serialNumber);
 });
 
-it('httpsServer rejects a promise of a certificate, and serveCertificate rejects a server with its own "ca"', async () => {
+it('httpsServer rejects a certificate() call that was not awaited, and serveCertificate rejects a server created with the "ca" option', async () => {
   const opening = (await onFake()).open();
   expect(() => httpsServer(opening as never)).toThrow('await certificate');
   const tls = await opening;

@@ -31,7 +31,7 @@ const beyondNode: Readonly<Record<string, RegExp>> = {
   'an empty coding in the list': /transfer-encoding: *\r/i,
 };
 
-test(`the HTTP/1 parser matches node:http on ${count} random responses, except for listed differences (seed ${seed})`, async () => {
+test(`the HTTP/1 parser matches node:http on ${count} random responses, except for known differences in strictness (seed ${seed})`, async () => {
   const below = seededRandom(seed).int;
   const rejected = new Set<string>();
   let accepted = 0;
@@ -110,15 +110,15 @@ test('a body without Content-Length ends when the connection closes', async () =
 });
 
 test.each([
-  ['two different lengths', `${head}Content-Length: 1\r\nContent-Length: 10\r\n\r\n1`],
+  ['two different Content-Length values', `${head}Content-Length: 1\r\nContent-Length: 10\r\n\r\n1`],
   [
     'both Content-Length and chunked encoding',
     `${head}Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n`,
   ],
   ['a chunk that is longer than its size', `${chunked}1\r\n12\r\n0\r\n\r\n`],
   ['a chunk size that overflows', `${chunked}${'f'.repeat(300)}\r\n`],
-  ['a line feed in an extension', `${chunked}1;a="\n"\r\n1\r\n0\r\n\r\n`],
-  ['an endless extension', `${chunked}1;${'a'.repeat(20_000)}`],
+  ['a line feed in a chunk extension', `${chunked}1;a="\n"\r\n1\r\n0\r\n\r\n`],
+  ['an endless chunk extension', `${chunked}1;${'a'.repeat(20_000)}`],
   ['endless trailers', `${chunked}0\r\n${'A: b\r\n'.repeat(4000)}`],
 ])('a response with %s is rejected with INVALID_HTTP', async (_what, text) => {
   expect(await readByOurs([Buffer.from(text)], 'GET')).toMatchObject({ code: 'INVALID_HTTP' });

@@ -48,7 +48,7 @@ function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = 
 }
 
 describe('absent share holders', () => {
-  it('are prompted only once by rehearseShares if the others meet the threshold', async () => {
+  it('are prompted only once by rehearseShares if the shares of the present holders meet the threshold', async () => {
     const { vault, prompt, prompted } = ceremony({ present: three });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: three, wrong: [] });
     expect(prompted).toEqual(current(...holderNames));
@@ -88,7 +88,7 @@ describe('a share holder who was skipped at the prompt', () => {
     return askShares({ threshold: 3, holders, ask });
   }
 
-  it('is prompted again if another generator wraps askShares', async () => {
+  it('is prompted again for their new share in a rekey, even if the caller wraps askShares in a generator', async () => {
     const { vault, keys: shares } = openCluster();
     const keyStore = envelopeStore();
     async function* wrapped() {
@@ -98,7 +98,7 @@ describe('a share holder who was skipped at the prompt', () => {
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
-  it('does not prevent the prompts for later holders if another generator wraps promptShares', async () => {
+  it('does not prevent the prompts for later holders if the caller wraps promptShares in a generator', async () => {
     const { vault, keys } = openCluster();
     const { input, output } = keyboard(
       ...[...keys.slice(0, 3), '', keys[3]].map(line => `${line}\r`),
@@ -112,7 +112,7 @@ describe('a share holder who was skipped at the prompt', () => {
   });
 
   it.each([false, true])(
-    "is prompted again if the others' shares are rejected (through withReusableShares: %s)",
+    "is prompted again if the other holders' shares are rejected (entered shares are cached: %s)",
     async isCached => {
       const { vault, keys } = openCluster();
       const entries = keys.with(0, mistyped(keys[0] ?? ''));
@@ -136,7 +136,7 @@ describe('a share holder who was skipped at the prompt', () => {
 describe('after a well-formed but mistyped share', () => {
   const typos = current('Bob');
 
-  it('rehearseShares prompts only its holder again if the other shares show which share is wrong', async () => {
+  it('rehearseShares prompts only the holder who mistyped again if the other shares show which share is wrong', async () => {
     const { vault, prompt, prompted } = ceremony({ typos });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: holderNames, wrong: [] });
     expect(prompted).toEqual(current(...holderNames, 'Bob'));
@@ -161,7 +161,7 @@ describe('after a well-formed but mistyped share', () => {
   it.each([
     ['share checksums', envelopeStore],
     ['the other shares', memoryStore],
-  ])('rekeyCluster has only its holder retype a new share if %s identify it', async (_, store) => {
+  ])('rekeyCluster prompts again only for the mistyped new share if %s identify it', async (_, store) => {
     const { rekey, prompted } = ceremony({ typos: ['Bob new'] }, store());
     expect((await rekey()).valid).toBe('new');
     expect(prompted.slice(3)).toEqual([...holderNames, 'Bob'].map(name => `${name} new`));
@@ -193,7 +193,7 @@ describe('after a well-formed but mistyped share', () => {
     },
   );
 
-  it('askShares does not prompt again once its callback has returned undefined', async () => {
+  it('askShares does not prompt again once its "ask" callback has ended the input by returning undefined', async () => {
     const { vault, keys } = openCluster();
     const inputs = [mistyped(keys[0] ?? ''), ...keys.slice(1, 3)];
     let prompts = 0;
@@ -202,7 +202,7 @@ describe('after a well-formed but mistyped share', () => {
     expect(prompts).toBe(4);
   });
 
-  it('unsealNode does not prompt again if an earlier node has accepted the same shares', async () => {
+  it('unsealNode throws SHARES_REJECTED without prompting again if another node has accepted the same shares', async () => {
     const { vault, fake, prompt, prompted } = ceremony({ present: three });
     const other = openCluster();
     const plan = { secret_shares: 5, secret_threshold: 3, shares: other.keys, keyStore: memoryStore() };

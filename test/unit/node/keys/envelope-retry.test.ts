@@ -47,7 +47,7 @@ it('holderFiles does not damage the files of a failed save() when the retry find
   expect(readdirSync(parent)).toEqual(['envelopes']);
 });
 
-it('holderFiles load() gives the temporary folder of a killed process its final name if all files are complete', async () => {
+it('holderFiles load() finishes the save of a killed process by renaming its temporary folder if all files are complete', async () => {
   const createStore = () => holderFiles(folder, holders, { threshold: 2, rootTokenTo: 'nobody' });
   await createStore().save(keys);
   renameSync(folder, `${folder}.killed.partial`);

@@ -101,7 +101,7 @@ it('holderFiles writes each holder a share that only they can decrypt, and a let
   await expect(readHolderList(join(folder, 'holders.json'))).rejects.toThrow('is not a list of holders');
 });
 
-it("the command in a holder's letter decrypts their share", async context => {
+it("the command in a holder's instruction letter decrypts their share", async context => {
   needsProgram(context, 'age', 'age-keygen');
   const people = [new AgeKey(), new AgeKey()];
   try {
@@ -116,7 +116,7 @@ it("the command in a holder's letter decrypts their share", async context => {
   }
 });
 
-it('holderFiles encrypts the root token to rootTokenTo, and rejects an unknown name', async () => {
+it('holderFiles encrypts the root token to the recipient in rootTokenTo, and rejects a name that is not a holder', async () => {
   await holderFiles(folder, holders, { ...options, rootTokenTo: 'Alice' }).save(keys);
   expect(openWith(0, read('root-token-Alice.age'))).toBe('canary-root\n');
   expect(read('root-token-Alice.txt')).toContain('Root token of the Vault cluster prod');
@@ -206,7 +206,7 @@ it('holderFiles writes nothing if the number of shares differs from that of the 
   expect(readdirSync(parent)).toEqual([]);
 });
 
-it('holderFiles ignores the temporary folder of another store whose name begins with its own', async () => {
+it('holderFiles for the folder "x" ignores the temporary folder of a store for "x.prod"', async () => {
   await holderFiles(folder, holders, options).save(keys);
   const partial = `${folder}.prod.killed.partial`;
   renameSync(folder, partial);
@@ -222,7 +222,7 @@ it('holderFiles save() is idempotent across runs, and rejects different keys', a
   await expect(holderFiles(folder, holders, options).save(others)).rejects.toThrow('cannot be created');
 });
 
-it("holderFiles saveMark() adds the key generation ID to holders.json and the holders' letters, which until then identify only the share set", async () => {
+it("holderFiles saveMark() records the cluster ID, the seal type and, once known, the key generation ID in holders.json and the holders' instruction letters", async () => {
   const store = holderFiles(folder, holders, options);
   await store.save(keys);
   const early = { clusterId: 'c1', seal: 'shamir', shares: 3, threshold: 2 };
@@ -254,7 +254,7 @@ it("holderFiles hasOtherHolders() returns true if a holder's name or public key 
 const named = (...given: string[]): AgeHolder[] =>
   holders.map((holder, at) => ({ ...holder, name: given[at] ?? holder.name }));
 
-it('holderFiles treats two names as distinct if a vowel sign differs, but not if only their Unicode normalization does', async () => {
+it('holderFiles treats two holder names as distinct if a vowel sign differs, but not if only their Unicode normalization does', async () => {
   await holderFiles(folder, named('मीना', 'मोना', 'علی\u200cرضا'), options).save(keys);
   expect(openWith(1, read('key-share-मोना.age'))).toBe(`${share(1)}\n`);
   expect(() => holderFiles(folder, named('Zo\u00eb', 'Zoe\u0308'), options)).toThrow('has the same name');

@@ -37,7 +37,7 @@ it('keyFile keeps the keys if the process is killed at any point while saveMark 
   expect(statSync(store.name).mode & 0o777).toBe(0o600);
 });
 
-it('keyFile saveMark writes through a symlink without replacing it', async () => {
+it('keyFile writes key metadata (saveMark) through a symlink without replacing the link', async () => {
   const store = await saved('keys');
   const link = join(folder, 'link');
   symlinkSync(store.name, link);
@@ -45,7 +45,7 @@ it('keyFile saveMark writes through a symlink without replacing it', async () =>
   expect([lstatSync(link).isSymbolicLink(), await store.loadMark?.()]).toEqual([true, mark]);
 });
 
-it('keyStores saveMark writes no key metadata to a store whose keys differ from the other stores', async () => {
+it('a keyStores group writes metadata about the keys only to the stores that hold them, not to a store with different keys', async () => {
   const outdated = await saved('c', '11');
   const all = keyStores([await saved('a'), await saved('b'), outdated], { atLeast: 2 });
   await all.saveMark?.(mark);

@@ -80,11 +80,11 @@ it("keyFile's error for a damaged file gives the path and the problem, but never
   }
 });
 
-it('keyFile fails early if its folder does not exist', async () => {
+it('keyFile throws on opening if its folder does not exist', async () => {
   await expect(keyFile(join(folder, 'none', 'keys.json'))).rejects.toThrow('cannot be written: ENOENT');
 });
 
-it('keyFile fails early if the path is a dangling symlink or not a file', async () => {
+it('keyFile throws on opening if the path is a dangling symlink or not a file', async () => {
   const path = join(folder, 'keys.json');
   symlinkSync(join(folder, 'stick', 'keys.json'), path);
   await expect(keyFile(path)).rejects.toThrow('is a link whose target does not exist; is its disk mounted?');
@@ -118,7 +118,7 @@ it('keyFile throws if its temporary file reads back differently, keeps that file
   expect(readdirSync(folder)).toEqual([expect.stringMatching(/\.partial$/)]);
 });
 
-it('keyFile works without hard links, and still does not overwrite other keys', async () => {
+it('keyFile saves keys on a file system without hard links, and still does not overwrite different keys', async () => {
   withoutLinks('EPERM');
   const path = join(folder, 'keys.json');
   const [first, second] = [await keyFile(path), await keyFile(path)];
@@ -179,7 +179,7 @@ it('keyFile saves the keys even if another process deleted the temporary file th
   expect(readdirSync(folder)).toEqual(['keys.json']);
 });
 
-it('keyFile ignores the temporary file of another store whose name begins with its own', async () => {
+it('keyFile for the path "keys" ignores the temporary file of a store for "keys.prod"', async () => {
   const partial = join(folder, 'keys.prod.7-abc.partial');
   writeFileSync(partial, JSON.stringify(keys));
   expect(await (await keyFile(join(folder, 'keys'))).load()).toBeUndefined();

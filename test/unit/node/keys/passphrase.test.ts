@@ -48,7 +48,7 @@ it.each([
   ['begins or ends with white space', [`${good} \r`]],
   ['is not UTF-8', [Buffer.from(`${good}ä\r`, 'latin1')]],
   ['The two passphrases differ', [`${good}!\r`, `${good}?\r`]],
-])('the passphrase prompt reports "%s" and prompts again', async (problem, typed) => {
+])('the passphrase prompt rejects invalid input with "%s" and prompts again', async (problem, typed) => {
   const { passphrase, shown } = await enter(...typed, `${good}\r`, `${good}\r`);
   expect(passphrase).toBe(good);
   expect(shown).toContain(problem);
@@ -130,7 +130,7 @@ it.each([
   expect(error.message).not.toContain('canary');
 });
 
-it('keyStores does not time out a passphrase prompt, and its prepare() throws ABORTED on Ctrl-C', async () => {
+it('a keyStores group does not time out while one of its stores prompts for a passphrase, and its prepare() throws ABORTED on Ctrl-C', async () => {
   const [clock, terminal] = [new VirtualClock(), keyboard()];
   const stores = keyStores([keyStores([storeWith(terminal)], { clock }), memoryStore()], {
     atLeast: 1,
@@ -143,7 +143,7 @@ it('keyStores does not time out a passphrase prompt, and its prepare() throws AB
   expect((await prepared).code).toBe('ABORTED');
 });
 
-it('keyStores does not prompt for a passphrase if another store already has keys', async () => {
+it('a keyStores group throws KeysExistError before any passphrase prompt if one of its stores already has keys', async () => {
   const terminal = keyboard();
   const used = Object.assign(memoryStore(), { keys: {} });
   expect((await failure(keyStores([storeWith(terminal), used]).prepare())).name).toBe('KeysExistError');

@@ -39,7 +39,7 @@ function site() {
   };
 }
 
-it('rekeyCluster throws SHARES_REJECTED if a later rekey has replaced both the given and the stored shares', async () => {
+it('rekeyCluster throws SHARES_REJECTED if a later rekey has invalidated both the "shares" option and the shares in the key store', async () => {
   const { file, rekey } = site();
   const plan = { secret_shares: 5, secret_threshold: 3 };
   const { created } = await rekey(await file('a'), plan);
@@ -48,7 +48,7 @@ it('rekeyCluster throws SHARES_REJECTED if a later rekey has replaced both the g
   expect((await rekey(await file('a'), { ...plan, shares: last.created })).valid).toBe('old');
 });
 
-it('rekeyCluster throws if "newShares" are valid but its holderFiles store is left over from a cancelled rekey', async () => {
+it('rekeyCluster throws if "newShares" are the current shares of the cluster but the holderFiles store has those of a cancelled rekey', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { onKeys: () => Promise.reject(new Error('no printer')) }));
   const { created: newShares } = await rekey(envelopes('valid'));
@@ -59,7 +59,7 @@ it('rekeyCluster throws if "newShares" are valid but its holderFiles store is le
   expect((await rekey(envelopes('valid'), { newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster throws NOT_CONVERGED for holderFiles without share checksums whose key generation ID is outdated', async () => {
+it('rekeyCluster throws NOT_CONVERGED if a holderFiles store has no share checksums and its key generation ID is from an earlier rekey', async () => {
   const { envelopes, rekey } = site();
   const { created } = await rekey(envelopes('a'));
   const { created: newShares } = await rekey(envelopes('b'), { shares: created });
@@ -69,7 +69,7 @@ it('rekeyCluster throws NOT_CONVERGED for holderFiles without share checksums wh
   expect((await rekey(finished, { newShares })).valid).toBe('new');
 });
 
-it('rekeyCluster writes no key generation ID to holderFiles that it cannot match to the valid shares', async () => {
+it('rekeyCluster writes no key generation ID to a holderFiles store of a cancelled rekey that has no share checksums to compare', async () => {
   const { envelopes, rekey } = site();
   await failure(rekey(envelopes('cancelled'), { newShares: [] }));
   const { created: newShares } = await rekey(envelopes('valid'));
@@ -78,7 +78,7 @@ it('rekeyCluster writes no key generation ID to holderFiles that it cannot match
   expect((await envelopes('cancelled').loadMark?.())?.generation).toBeUndefined();
 });
 
-it('rekeyCluster does not write the current key generation ID to outdated holderFiles combined with a current keyFile', async () => {
+it('rekeyCluster does not write the current key generation ID to outdated holderFiles stores that are grouped with a keyFile that has the current shares', async () => {
   const { file, envelopes, rekey } = site();
   const { created: shares, mark } = await rekey(envelopes('old'));
   await failure(rekey(envelopes('cancelled'), { shares, newShares: [] }));

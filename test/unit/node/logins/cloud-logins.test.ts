@@ -204,7 +204,7 @@ describe('the AWS login', () => {
 });
 
 describe('the GCP login', () => {
-  it('signs a JWT for its role with a key file', async () => {
+  it('signs a JWT for the Vault role with a service account key file', async () => {
     const key = { private_key: privatePem, private_key_id: 'key-1', client_email: 'app@example.com' };
     const environment = {
       GOOGLE_APPLICATION_CREDENTIALS: temporaryFile(Buffer.from(`\uFEFF${JSON.stringify(key)}`, 'utf16le')),
@@ -260,7 +260,7 @@ describe('the Azure login', () => {
   it.each([
     ['', { vm_name: 'vm' }],
     ['set', { vmss_name: 'set' }],
-  ])('identifies a VM whose scale set name is "%s" by %j', async (vmScaleSetName, name) => {
+  ])('of a VM whose scale set name is "%s" sends Vault the field %j', async (vmScaleSetName, name) => {
     const machine = { subscriptionId: 's', resourceGroupName: 'g', name: 'vm', vmScaleSetName };
     const { at, requests } = await cloud({
       '/metadata/identity/oauth2/token': token,
@@ -304,7 +304,7 @@ describe('the Azure login', () => {
     });
   });
 
-  it('signs an assertion with a certificate', async () => {
+  it('authenticates to Entra ID with a client assertion that it signs with the key in certificateFile', async () => {
     const pem = certificateOf(publicPem);
     const { at, address, form } = await cloud({ [tokenPath]: token });
     await sentBy(azure({ ...at, ...application, certificateFile: temporaryFile(`${pem}\n${privatePem}`) }));

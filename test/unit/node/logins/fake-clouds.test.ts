@@ -14,14 +14,14 @@ describeCloudLogins(() => ({ vault, root, fake }));
 it.each([
   ['azure', 'bound_locations'],
   ['gcp', 'bound_regions'],
-])('the fake rejects a %s login if the role sets %s, which it does not support', async (type, bound) => {
+])('the fake Vault rejects a login with %s if the role sets the unsupported %s', async (type, bound) => {
   const mount = await mountLogin(root, type, { 'role/app': { type: 'gce', [bound]: 'north' } });
   await expect(root.write(`auth/${mount}/login`, { role: 'app', jwt: 'a.b.c' })).rejects.toThrow(
     `${bound}: the fake does not support`,
   );
 });
 
-it('oidcRedirect rejects a URL that is not an auth_url', () => {
+it('the oidcRedirect test helper rejects a URL that is not the auth_url of an OIDC login', () => {
   for (const link of ['', 'https://provider.example'])
     expect(() => oidcRedirect(link, {})).toThrow('must be the auth_url');
 });

@@ -53,7 +53,7 @@ const transientFailures = [
 ] as const;
 
 test.each(transientFailures)(
-  'a login error is classified as transient if the cloud service %s fails with %s %s',
+  'a login error is classified as transient if the %s credential endpoint fails (%s) %s',
   async (name, status, body) => {
     const { vault, methods } = await failingOnce(status, body);
     expect(classifyLogin(await failure(methods[name].login(loginContext(vault)))).kind).toBe('transient');
@@ -61,7 +61,7 @@ test.each(transientFailures)(
 );
 
 test.each(transientFailures)(
-  'firstOf tries the next auth method if the cloud service %s fails with %s %s',
+  'firstOf tries the next auth method if the %s credential endpoint fails (%s) %s',
   async (name, status, body) => {
     const { vault, methods } = await failingOnce(status, body);
     const token = { client_token: 'next', lease_duration: 0, renewable: false };

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { crc32 } from '../../../../src/raft/archive/crc32.ts';
 
-it('crc32 returns the published check value', () => {
+it('crc32 of "123456789" is the standard check value 0xcbf43926', () => {
   expect(crc32(new TextEncoder().encode('123456789'))).toBe(0xcbf43926);
 });
 

@@ -274,7 +274,7 @@ describe('an archive with invalid tar members', () => {
     expect(problems).toMatchObject([{ code: 'tar-header', detail }]);
   });
 
-  it('reports a bounded number of problems', async () => {
+  it('is reported with fewer than 32 problems even if it has 500 extra members', async () => {
     const many = Array.from({ length: 500 }, (_, at) => ({ name: `extra-${at}`, data: new Uint8Array(0) }));
     expect((await problemsOf(archiveOf([...many, ...files]))).length).toBeLessThan(32);
   });
@@ -346,7 +346,7 @@ describe('SHA256SUMS.sealed', () => {
     }
   });
 
-  it('is rejected with the unseal key for a bit flip in any byte of the ciphertext', async () => {
+  it('is rejected for a bit flip in any byte of the ciphertext if unsealKey is given', async () => {
     const data = sealed.data.slice();
     for (let at = 3; at < data.length - 2; at++) {
       data[at] = (data[at] as number) ^ (1 << (at & 7));
@@ -361,11 +361,11 @@ describe('SHA256SUMS.sealed', () => {
 
   it.each([
     ['garbage', Buffer.from('garbage')],
-    ['a message without the field', Uint8Array.of(0x2a, 0)],
-    ['a field longer than the message', Uint8Array.of(0x0a, 0xff, 1)],
+    ['a protobuf message without the ciphertext field', Uint8Array.of(0x2a, 0)],
+    ['a protobuf field longer than its message', Uint8Array.of(0x0a, 0xff, 1)],
     ['too few bytes', Uint8Array.of(0x0a, 2, 1, 2)],
-    ['an endless number', new Uint8Array(40).fill(0xff)],
-  ])('is rejected with the unseal key when it contains %s', async (_, data) => {
+    ['an endless varint', new Uint8Array(40).fill(0xff)],
+  ])('is rejected as malformed if it contains %s and unsealKey is given', async (_, data) => {
     const { problems } = await verifySnapshot(withSealed(data), { unsealKey });
     expect(problems).toMatchObject([{ code: 'sealed-sums-malformed' }]);
   });
@@ -437,7 +437,7 @@ describe('meta.json', () => {
   });
 });
 
-describe('size limits', () => {
+describe('the size limits of verifySnapshot', () => {
   it.each(['meta.json', 'SHA256SUMS', 'SHA256SUMS.sealed'])(
     'reject an oversized %s without reading it',
     async name => {

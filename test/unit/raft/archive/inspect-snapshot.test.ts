@@ -45,7 +45,7 @@ describe.each(fixtures)(
       expect(inspection.hasKeyring).toBe(true);
     });
 
-    it('has the same inspection however the input is chunked', async () => {
+    it('gives the same inspectSnapshot result however the input is chunked', async () => {
       const expected = await inspectSnapshot(bytes, { depth: 0 });
       expect(expected.prefixes).toHaveLength(expected.total.count);
       for (const length of [1, 3, 1000]) {

@@ -62,7 +62,7 @@ describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, 
     expect(verdict.sealedSums).toBe('refused');
   });
 
-  it('has the same verdict however the input is chunked', async () => {
+  it('gives the same verifySnapshot result however the input is chunked', async () => {
     const expectedVerdict = await verifySnapshot(bytes);
     for (const length of [1, 7, 511, 512, 513, 4096, 65_537]) {
       expect(await verifySnapshot(inPieces(bytes, length))).toEqual(expectedVerdict);
@@ -240,7 +240,7 @@ describe('verifySnapshot options', () => {
     });
   });
 
-  it('a custom hasher produces the same verdict', async () => {
+  it('a custom SHA-256 hasher gives the same result as the default hasher', async () => {
     const hasher = () => createHash('sha256');
     const other = await verifySnapshot(vault.bytes, { hasher, unsealKey: vault.unsealKey });
     expect(other).toEqual(await verifySnapshot(vault.bytes, { unsealKey: vault.unsealKey }));
@@ -309,7 +309,7 @@ describe('snapshotVerifier', () => {
     expect(found).toEqual(entries);
   });
 
-  it('exposes the first problem during writing, and ignores further input', () => {
+  it('reports corrupt data in "problem" before finish() is called, and ignores further input', () => {
     const verifier = snapshotVerifier();
     verifier.write(openbao.bytes.subarray(0, 20_000));
     expect(verifier.problem).toBeUndefined();
@@ -328,7 +328,7 @@ describe('snapshotVerifier', () => {
     expect(() => verifier.write(new Uint8Array(1))).toThrow('write: the verifier was finished already');
   });
 
-  it('returns a verdict that survives structuredClone', async () => {
+  it('returns a verification result that survives structuredClone', async () => {
     const verdict = await verifySnapshot(openbao.bytes);
     expect(structuredClone(verdict)).toEqual(verdict);
   });

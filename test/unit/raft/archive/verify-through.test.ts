@@ -43,7 +43,7 @@ function streamOf(pieces: Iterable<Uint8Array>, failure?: Error): ReadableStream
   });
 }
 
-describe('verifyThrough', () => {
+describe('the verifyThrough transform stream', () => {
   it('passes a valid archive through unchanged, and closes the sink', async () => {
     const through = verifyThrough({ unsealKey });
     const to = sink();
@@ -123,7 +123,7 @@ describe('verifyThrough', () => {
   });
 });
 
-it('the JSON of SnapshotInvalidError has the problems but not the rest of the verdict', async () => {
+it('the JSON of SnapshotInvalidError has the list of problems but not the rest of the verification result', async () => {
   const through = verifyThrough();
   const writer = through.writable.getWriter();
   writer.closed.catch(() => {});

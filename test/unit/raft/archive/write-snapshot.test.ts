@@ -146,7 +146,7 @@ describe('snapshotEntries', () => {
     expect(all.find(({ key }) => key === 'core/hsm/barrier-unseal-keys')).toEqual(some[0]);
   });
 
-  it('returns the verdict when it is done', async () => {
+  it('returns the verification result of the archive when the iteration is done', async () => {
     const walk = snapshotEntries(fixture('openbao-2.6').bytes, { prefix: 'none' });
     expect(await walk.next()).toMatchObject({ done: true, value: { ok: true } });
   });
