@@ -31,7 +31,7 @@ describe('a client with fetchTransport', () => {
     expect(await vault.sys.health()).toMatchObject({ state: 'active', status: 200 });
   });
 
-  it('throws the same errors as the default transport', async () => {
+  it('throws NOT_FOUND, PERMISSION_DENIED, ABORTED, and a retryable error for an unreachable node', async () => {
     const nothing = await responseError('NOT_FOUND', vault.kv(mount).read('nothing'));
     expect(nothing.message).toMatch(messageLike('GET /{+kv2}/data/{+path}: 404 no such secret or version'));
     await responseError(

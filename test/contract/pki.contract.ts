@@ -122,7 +122,7 @@ it('pki replaces, lists and deletes roles', async () => {
   await responseError('NOT_FOUND', engine.readRole('web'));
 });
 
-it('certificate() gets a new private key on renew(), and throws at once if the server refuses to issue the initial certificate', async () => {
+it('certificate() gets a new private key on renew(), and throws at once if the server rejects the request for the first certificate', async () => {
   const { mount, engine } = await setUp();
   const session = await logIn(mount);
   const tls = await certificate(session, { mount, role: 'web', request });

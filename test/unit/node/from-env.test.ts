@@ -174,7 +174,7 @@ test.each([
   [{ VAULT_CLIENT_TIMEOUT: '-5s' }, 'VAULT_CLIENT_TIMEOUT: must not be negative'],
   [{ BAO_MAX_RETRIES: '-1' }, 'BAO_MAX_RETRIES: must be a whole number'],
   [{ BAO_MAX_RETRIES: '1.5' }, 'BAO_MAX_RETRIES: must be a whole number'],
-])('fromEnv rejects %j, and names the variable but not its value', async (change, message) => {
+])('fromEnv rejects %o, and names the variable but not its value', async (change, message) => {
   const error = await failure((async () => fromEnv({ ...address, ...change }))());
   expect(error.message).toContain(message);
   expect(inspect(error)).not.toContain('CANARY');

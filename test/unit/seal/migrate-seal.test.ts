@@ -252,6 +252,7 @@ describe('migrateSeal', () => {
     });
     const restart = () => Promise.reject(new Error('the first restart'));
     await expect(migrate({ restart }, { takeOver: true })).rejects.toThrow('the first restart');
+    expect(await nodes[0]?.vault.request('GET /sys/rekey/init')).toMatchObject({ started: false });
   });
 });
 

@@ -181,6 +181,7 @@ describe('with compromised: true, the wait of rekeyCluster between the keyring r
     const startMs = cluster.fake.clock.now();
     expect((await rekey(cluster, { compromised: true })).valid).toBe('new');
     expect(cluster.fake.clock.now() - startMs).toBeGreaterThan(120_000);
+    expect(cluster.fake.clock.now() - startMs).toBeLessThan(180_000);
   });
 
   it('reports remainingMs to onProgress, and on an abort throws ABORTED before any new share is stored', async () => {

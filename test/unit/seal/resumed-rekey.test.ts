@@ -310,7 +310,7 @@ describe('rekeyCluster with compromised: true, after an earlier rekey has finish
     ['has recorded its key generation ID', ageStore, undefined],
     ['has no key generation record', memoryStore, undefined],
     ['has no key generation ID because snapshots are denied', ageStore, withoutSnapshots],
-  ])("refuses to reuse that rekey's key store if the store %s", async (_, newStore, wrap) => {
+  ])("rejects reusing that rekey's key store if the store %s", async (_, newStore, wrap) => {
     const { rekey } = site(wrap);
     const store = newStore();
     await rekey(store, {});

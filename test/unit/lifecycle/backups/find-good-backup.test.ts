@@ -75,9 +75,11 @@ it('findGoodBackup skips a backup dated in the future, and reports it in nextSte
 });
 
 it('findGoodBackup skips a newer snapshot that a server upgrade saved for rollback, and lists it in passedOver', async () => {
-  const { store } = await twoBackups();
+  const { store, newer } = await twoBackups();
   for (const year of [2025, 2027]) store.files.set(`before-2.7.2.vault-${year}0101T000000Z.snap`, archive);
-  expect((await findGoodBackup(store)).passedOver).toEqual([
+  const { manifest, passedOver } = await findGoodBackup(store);
+  expect(manifest.snapshot).toBe(newer.snapshot);
+  expect(passedOver).toEqual([
     { snapshot: 'before-2.7.2.vault-20270101T000000Z.snap', problem: 'an upgrade keeps it for a rollback' },
   ]);
 });

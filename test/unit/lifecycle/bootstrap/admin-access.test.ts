@@ -111,6 +111,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
     const onKeys = Object.assign(() => {}, { prepare, save, load });
     const error = await failure(server().run({ ...administrator()('path "*" {'), onKeys }));
     expect(error.code).toBe('INVALID_REQUEST');
+    expect(error).not.toHaveProperty('takeKeys');
   });
 
   it.each([undefined, false])(

@@ -15,7 +15,7 @@ describe('the delivery of AppRole credentials by bootstrapCluster', () => {
   const appRoles = { approle: { app: {} } };
 
   it.each(['before', 'after-commit'] as const)(
-    'hands over one valid secret_id even if the request that registers it is reset (reset phase: %s)',
+    'creates and delivers exactly one secret_id even if the request that registers it is reset (reset phase: %s)',
     async phase => {
       const { fake, run, root } = runningServers();
       fake.faults.on(register).reset(phase).times(1);
@@ -23,6 +23,7 @@ describe('the delivery of AppRole credentials by bootstrapCluster', () => {
       await run({ appRoles, deliver: credentials => void delivered.push(credentials) });
       expect(delivered).toHaveLength(1);
       expect(await root.auth.approle().lookupSecretId('app', delivered[0]?.secret_id ?? '')).toBeDefined();
+      expect(await root.auth.approle().listSecretIdAccessors('app')).toHaveLength(1);
     },
   );
 

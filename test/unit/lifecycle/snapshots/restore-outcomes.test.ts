@@ -208,8 +208,13 @@ it.each([
   ['an InvalidInputError', new InvalidInputError('path', 'is empty')],
   ['an ABORTED error', new VaultError('ABORTED', 'aborted')],
 ])('restoreSnapshot rethrows at once if the "probe" callback throws %s', async (_, error) => {
-  const probe = (): Promise<boolean> => Promise.reject(error);
+  let calls = 0;
+  const probe = async (): Promise<boolean> => {
+    calls++;
+    throw error;
+  };
   await expect(restore({ before: ['leader'], appliedAt: 0 }, { probe })).rejects.toBe(error);
+  expect(calls).toBe(1);
 });
 
 describe('a failed upload of restoreSnapshot', () => {

@@ -102,6 +102,7 @@ describe(`a signature in DER (seed ${seed})`, () => {
   });
 
   it('throws only KeyFailure if it is malformed', () => {
+    expect(() => fromAsn1(Uint8Array.of(0x30))).toThrow(KeyFailure);
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), bytes => {
         try {
