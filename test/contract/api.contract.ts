@@ -128,7 +128,7 @@ it('a KV v2 write throws INVALID_INPUT instead of overwriting if cas is at a nes
   await root.write(`${mount}/data/guarded`, { data: { n: 2 }, options: { cas: 1 } });
 });
 
-it('api() accepts a mount path in place of its options object, and throws if the options contain wrapTtl', async () => {
+it('api() accepts a mount path in place of its options object, and rejects wrapTtl as an unsupported option', async () => {
   expect((await api(root, 'kv2', mount).read('config')).data).toHaveProperty('max_versions');
   const options = { mount, wrapTtl: '1m' };
   expect(() => api(root, 'kv2', options)).toThrow('options.wrapTtl');

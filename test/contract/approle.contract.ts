@@ -355,7 +355,7 @@ describe('rotateSecretId', () => {
     expect(await approle.listSecretIdAccessors(role)).toEqual([rotated.accessor]);
   });
 
-  it('rejects a plain string as the "old" option, and keeps that secret ID out of the error', async () => {
+  it('rejects the old secret ID as a plain string instead of { secretId }, and keeps it out of the error', async () => {
     const error = await failure(
       rotateSecretId(root, { role: 'any', mount, old: 'canary-old' as never, store() {} }),
     );

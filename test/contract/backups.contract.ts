@@ -108,7 +108,7 @@ describe('on a three-node cluster', () => {
     expect(restoring.code).toBe('NO_ACTIVE_NODE');
   });
 
-  it('backupSchedule with the "lease" option takes five backups in a row when its first node is a standby', async () => {
+  it('backupSchedule acquires and releases its KV lock for consecutive backups when the first node of the client is a standby', async () => {
     const mount = unique('lease');
     const leader = await findLeader(subject.root);
     await leader.sys.mounts.enable(mount, { type: 'kv', options: { version: '2' } });

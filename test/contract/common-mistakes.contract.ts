@@ -407,7 +407,7 @@ it.each(
   expect(await program()).toEqual(result);
 });
 
-it('a token, role ID or secret ID that was created with enclosing quotes is sent unchanged and accepted', async () => {
+it('a custom token, role ID or secret ID whose real value begins and ends with a quote is sent unchanged and accepted', async () => {
   const subject = await sharedNode();
   const id = `"${unique('canary-token')}"`;
   await subject.root.auth.token.create({ id });

@@ -60,9 +60,13 @@ it.each([
     '',
     `${undecodable} decoding base64'd token: illegal base64 data at input byte 6\n`,
   ],
-])('operator generate-root %s exits with %i', { timeout: 120_000 }, async (flags, ...outcome) => {
-  expect(await command(flags)).toEqual(outcome);
-});
+])(
+  'the CLI, decoding a root token with operator generate-root %s, exits with %i',
+  { timeout: 120_000 },
+  async (flags, ...outcome) => {
+    expect(await command(flags)).toEqual(outcome);
+  },
+);
 
 it('operator generate-root -decode is denied without a token, except on Vault 1.x', {
   timeout: 120_000,

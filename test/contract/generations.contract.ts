@@ -97,7 +97,7 @@ describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', 
     expect((await listBackups(backups)).backups[0]?.mark).toEqual(await first.loadMark?.());
   });
 
-  it('bootstrapCluster reports that its plan has a different share count and threshold than the cluster', async () => {
+  it('bootstrapCluster reports the mismatch if its plan has 3 of 5 key shares and the cluster has 2 of 3', async () => {
     expect(await bootstrap(first, { init: { secret_shares: 5, secret_threshold: 3 } })).toContain(
       'the plan asks for 3 of 5 key shares, but the cluster has 2 of 3 key shares',
     );

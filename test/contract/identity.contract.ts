@@ -101,7 +101,7 @@ it.each([
   },
 );
 
-it("groupAliases.update replaces a group's alias, whereas write does so only if the old alias's auth method is disabled", async () => {
+it("groupAliases.write throws instead of replacing a group's alias in an enabled auth method, whereas update replaces it", async () => {
   const { root, groups, groupAliases, alias } = await setUp();
   const { alias: second } = await setUp();
   const ops = await groups.write(unique('ops'), { type: 'external' });

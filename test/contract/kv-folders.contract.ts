@@ -81,7 +81,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect([await contentOf(mount), await contentOf(target)]).toEqual([siblings, tree('b')]);
   });
 
-  it('is moved onto a target secret with different data only with overwrite: true', async () => {
+  it('replaces a conflicting secret in the target folder only if it is moved with overwrite: true', async () => {
     const clash = { 'a/x': { n: 1 }, 'b/x': { n: 2 } };
     const mount = await kvWith(version, { ...clash, 'a/y': { n: 3 } });
     expect(await leftBy(moveFolder(root, aToB(mount)))).toEqual({ 'a/x': 'conflict' });
@@ -143,7 +143,7 @@ describe('moveFolder in KV version 2', () => {
   it.each([
     ['/delete/a/x', 'a/x', 'changed'],
     ['/data/b/x', 'b/x', 'conflict'],
-  ])('keeps a concurrent write made just before its own POST %s', async (request, written, reason) => {
+  ])('keeps a concurrent write just before the move sends POST %s', async (request, written, reason) => {
     const mount = await kvWith(2, { 'a/x': { n: 1 } });
     const vault = await clientWithHook(
       ({ method, path }) =>
@@ -181,7 +181,7 @@ describe('moveFolder in KV version 2', () => {
 
 describe('moveFolder', () => {
   it.each([1, 2] as const)(
-    'throws if the source is a secret, not a folder, or if neither folder holds a secret, in KV v%i',
+    'throws if the source is a single secret, or the source and target folders are both empty, in KV v%i',
     async version => {
       const mount = await kvWith(version, { a: { n: 1 }, 'full/c': { n: 2 } });
       const move = (from: string, to: string) =>
@@ -197,7 +197,7 @@ describe('moveFolder', () => {
     },
   );
 
-  it('does not apply delete_version_after to a version that had no expiry, and lists each changed expiry in nextSteps', async () => {
+  it('keeps a non-expiring secret from expiring, and lists in nextSteps each copy that expires at a different time than its original', async () => {
     const mount = await kvWith(2, { 'a/lasting': { n: 1 } });
     const kv = root.withReads('leader').kv(mount);
     await kv.writeMetadata('a/guest', { delete_version_after: '1h' });

@@ -9,7 +9,7 @@ const schema = z.object({ mail: z.object({ host: z.string(), port: z.number() })
 const mail = { host: 'common', port: 25 };
 
 it.each([true, false])(
-  'loadConfig with watch: %s merges KV v1 and v2 secrets, and keeps the last valid configuration',
+  'loadConfig with watch: %s merges KV v1 and v2 secrets, and keeps the last valid configuration if a reload fails',
   async watch => {
     const { root } = await sharedNode();
     const common = await kvWith(2, { a: { mail } });

@@ -23,7 +23,7 @@ const good = [
 ];
 
 describe('an init with PGP keys', () => {
-  it('accepts every key type that checkPgpKey accepts, and encrypts to the expected subkey', async () => {
+  it('accepts RSA, Curve25519, NIST and Brainpool keys, and encrypts each share to the encryption key of its holder', async () => {
     const subject = await start({ storage: 'inmem' });
     try {
       for (const { key } of good) checkPgpKey(key, 'key');

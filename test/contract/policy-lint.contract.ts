@@ -75,7 +75,7 @@ describe('lintPolicy reports a policy that denies a request that it seems to all
       'LIST /auth/token/accessors',
     ],
     ['missing-sudo', 'sys/leases/lookup list', 'sys/leases/lookup list sudo', 'LIST /sys/leases/lookup'],
-  ])('under the lint rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
+  ])('under the lint rule "%s", for the paths and capabilities "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], false]);
     expect(await verdicts(right, route)).toEqual([[], true]);
   });
@@ -86,7 +86,7 @@ it.each([
   ['OLD/* list; * deny', 'OLD', 'OLD'],
   ['OLD/+/* list; * deny', 'OLD/+', 'OLD/app'],
   ['OLD/app/db/* list; OLD/app/* read', 'OLD/app/db', 'OLD/app/db'],
-])('lintPolicy reports that the policy "%s" blocks LIST on Vault only', async (blocks, fix, folder) => {
+])('lintPolicy reports that the ACL rules "%s" block LIST on Vault only', async (blocks, fix, folder) => {
   expect(await verdicts(blocks, `LIST /${folder}`)).toEqual(
     product === 'vault' ? [['hidden-list'], false] : [[], true],
   );
@@ -123,13 +123,13 @@ describe('lintPolicy reports a policy that allows more than it seems to', () => 
       read,
     ],
     ['deny-overridden', 'KV/data/a* read; KV/data/+/db deny', 'KV/+/a* read; KV/data/+/db deny', read],
-  ])('under the lint rule "%s", for the policy "%s"', async (rule, wrong, right, route) => {
+  ])('under the lint rule "%s", for the paths and capabilities "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], true]);
     expect(await verdicts(right, route)).toEqual([[], false]);
   });
 });
 
-describe('lintPolicy reports whether a policy allows privilege escalation', () => {
+describe('lintPolicy agrees with the server on whether a policy allows privilege escalation', () => {
   const name = unique('granted');
 
   it.each([
@@ -137,7 +137,7 @@ describe('lintPolicy reports whether a policy allows privilege escalation', () =
     ['auth/token/roles/* create update', `auth/token/roles/${name}`, { allowed_policies: ['admin'] }],
     ['identity/entity/* update', `identity/entity/name/${name}`, { policies: ['admin'] }],
     ['identity/group/name/+ update', `identity/group/name/${name}`, { policies: ['admin'] }],
-  ])('by granting "%s"', async (blocks, path, body) => {
+  ])('by granting the path and capabilities "%s"', async (blocks, path, body) => {
     expect(await verdicts(blocks, `POST /${path}`, body)).toEqual([['escalation'], true]);
     expect((await root.send({ route: `GET /${path}` })).body).toMatchObject({ data: body });
     await root.send({ route: `DELETE /${path}` });
@@ -171,7 +171,7 @@ describe('lintPolicy reports whether a policy lets its holder create an AppRole 
     ['allowed_parameters = { token_policies = ["team-a"], "*" = [] }', true],
     ['denied_parameters = { token_policies = [] }', true],
     ['denied_parameters = { token_policies = [], policies = [] }', false],
-  ])('given the parameter constraints %j (escalates: %s)', async (limit, escalates) => {
+  ])('by granting create with the parameter constraints %j (escalates: %s)', async (limit, escalates) => {
     const path = `auth/${mount}/role/${unique('role')}`;
     const policy = `path "${path}" { capabilities = ["create"]\n${limit} }`;
     expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(escalates ? ['escalation'] : []);

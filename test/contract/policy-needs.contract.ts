@@ -44,7 +44,7 @@ describe('leastPolicy, given the requests that a program sent to createFakeVault
     needs = readNeeds(fake.requests.needs());
   });
 
-  it('returns a policy under which the logged program can run twice, and which denies other paths', async () => {
+  it('returns a policy that allows a first run and a rerun of that program, and denies other paths', async () => {
     const policy = leastPolicy(needs);
     const client = await clientWith(root, policy);
     await program(client);
@@ -106,7 +106,7 @@ describe('assertCapabilities', () => {
     'app/db list',
     '* list; ~app/* deny',
     '* read; ~app/* list',
-  ])('agrees with the server on whether LIST is allowed by the policy "%s"', async blocks => {
+  ])('agrees with the server on whether the ACL rules "%s" allow LIST of the KV folder app', async blocks => {
     const client = await holder(`~${blocks}`.replaceAll('~', `${kv}/metadata/`));
     const [checked] = await Promise.allSettled([
       assertCapabilities(client, { [`${kv}/metadata/app`]: ['list'] }),

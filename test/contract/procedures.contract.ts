@@ -105,14 +105,14 @@ describe('unsealNode', () => {
   });
 });
 
-describe('on a node that was never initialized', () => {
+describe('on two new nodes', () => {
   let subject: Subject;
   beforeAll(async () => {
     subject = await start({ nodes: 2 });
   });
   afterAll(async () => await subject.stop());
 
-  it('unsealNode throws NOT_INITIALIZED, and joinNode throws CLUSTER_MISMATCH once the node is initialized as a separate cluster', async () => {
+  it('unsealNode throws NOT_INITIALIZED before init, and joinNode throws CLUSTER_MISMATCH after each node is initialized separately', async () => {
     const [first, second] = subject.nodes as [SubjectNode, SubjectNode];
     const error = await failureOf(unsealNode(subject.vault.withNode(first.address), ['00'.repeat(33)]));
     expect(error.code).toBe('NOT_INITIALIZED');

@@ -20,7 +20,7 @@ import type { SubjectNode } from './target.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
 
-describe('the effects of a rekey', () => {
+describe('on a cluster with Shamir key shares', () => {
   let subject: ReadySubject;
   let root: VaultClient;
   /** The shares that are valid now. */
@@ -68,7 +68,7 @@ describe('the effects of a rekey', () => {
     expect(nextSteps?.at(-1)).toContain('The keyring was not rotated');
   });
 
-  it('rekeyCluster omits the ID of the new share set (generation) if its token cannot take the snapshot that contains it', async () => {
+  it('rekeyCluster reports no key generation ID if its token cannot take a snapshot, from which that ID is read', async () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
     expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
     expect(compareKeyGenerations(mark, previousMark)).toBe('unknown');
@@ -93,7 +93,7 @@ describe('the effects of a rekey', () => {
     expect((await root.sys.policies.read('date')).policy).toContain(undated.mark?.generation);
   });
 
-  it('rekeyCluster does not write the rekey date to the policy named by datePolicy if that policy has rules', async () => {
+  it('rekeyCluster does not overwrite existing ACL rules in the policy chosen to record the rekey date (datePolicy)', async () => {
     const rules = 'path "a" { capabilities = ["read"] }';
     await root.sys.policies.write('in-use', rules);
     expect((await rekey({ datePolicy: 'in-use' })).nextSteps?.at(-1)).toContain('has other content');
@@ -110,7 +110,7 @@ describe('the effects of a rekey', () => {
     expect(await inside().load()).toBeUndefined();
   });
 
-  it('vaultKeyStore.prepare fails without the update capability, and loadMark returns the key generation that saveMark stored', async () => {
+  it('vaultKeyStore needs the update capability on its KV path, and loads the shares and key generation that it saved', async () => {
     const weak = await allowed(['safe/*'], ['create', 'read']);
     const path = unique('keys');
     expect((await failure(vaultKeyStore(weak, 'safe', path).prepare())).code).toBe('PERMISSION_DENIED');
@@ -132,7 +132,7 @@ describe('the effects of a rekey', () => {
   });
 
   it.each(['rehearsal', 'root token', 'old shares', 'new shares'])(
-    'a token revoked during share entry gives an error that says to log in again, except on Vault 1.x, which needs no token (step: %s)',
+    'a token revoked while holders enter shares (at the "%s" prompt) causes an error that says to log in again, except on Vault 1.x, which needs no token',
     async moment => {
       const vault = await operator();
       const keyStore = memoryStore();
@@ -199,7 +199,7 @@ it('rekeyCluster lists a node that was down in missedNodes, and that node then u
 });
 
 it.each([3, 4])(
-  'bootstrapCluster unseals every node except one that was down during a rekey to a threshold of %i',
+  'bootstrapCluster unseals the other nodes, and reports that a node that missed a rekey needs the old shares (new threshold: %i)',
   { timeout: 180_000 },
   async secret_threshold => {
     const subject = await startReady({ nodes: 3, shares: 5, threshold: 4 });

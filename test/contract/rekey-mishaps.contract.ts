@@ -33,7 +33,7 @@ describe('rekeyCluster', () => {
   const through = (transport: Transport): VaultClient =>
     subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
 
-  it('rejects a rerun with a different share count, because the key store already holds the current shares', async () => {
+  it('rejects a second rekey, to another share count, that would overwrite the current shares in the key store', async () => {
     const store = memoryStore();
     const old = shares;
     const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };
@@ -44,7 +44,7 @@ describe('rekeyCluster', () => {
     expect(await proven()).toBe(7);
   });
 
-  it('rejects a key store that already holds the current shares, even if the plan lowers the threshold', async () => {
+  it('rejects a rekey to a lower threshold that would overwrite the current shares in the key store', async () => {
     const store = Object.assign(memoryStore(), { keys: { keys: shares } });
     const plan = { shares: [...shares].reverse(), secret_shares: 3, secret_threshold: 2, keyStore: store };
     const error = await failure(rekeyCluster(root, plan));
@@ -70,7 +70,7 @@ describe('rekeyCluster', () => {
     expect(report.valid).toBe('new');
   });
 
-  it('in rehearsal (rehearseShares) reports no share as wrong if a proxy loses the response to the last share', async () => {
+  it('has a rehearsal, rehearseShares, that reports no valid share as wrong if a proxy loses the response to the last share', async () => {
     let updates = 0;
     const transport: Transport = async request => {
       const response = await subject.transport(request);

@@ -53,7 +53,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('leaves the old threshold cached on running standbys, so unsealNode on a standby sealed afterwards says to restart it', async () => {
+  it('raises the threshold, after which unsealNode advises restarting a sealed standby that still expects the old threshold', async () => {
     const node = (await subject.standbys())[0] as SubjectNode;
     const { t: counted } = await subject.at(node).sys.sealStatus();
     const store = memoryStore();
@@ -77,7 +77,7 @@ describe('rekeyCluster', () => {
     expect((await unsealNode(at, shares)).sealed).toBe(false);
   });
 
-  it('records the rekey date in the policy named by datePolicy, and a rerun reports the new shares as valid', async () => {
+  it('records the rekey date for readKeyAges, and reports the new shares as valid on a rerun', async () => {
     const store = memoryStore();
     const plan = { ...scheme, shares, keyStore: store, datePolicy: 'key-shares' };
     expect((await readKeyAges(root, plan)).shares.madeAt).toBeUndefined();
@@ -94,7 +94,7 @@ describe('rekeyCluster', () => {
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
 
-  it('rerun with a key store of encrypted shares uses their plaintext in newShares to report whether the old or new shares are valid', async () => {
+  it('reports on a rerun whether the encrypted shares in the key store are valid, given their plaintext in newShares', async () => {
     const store = envelopeStore();
     const old = shares;
     const plan = { ...scheme, keyStore: store };
@@ -151,7 +151,7 @@ describe('rekeyCluster', () => {
     expect(await proven()).toBe(5);
   });
 
-  it('fails and keeps the old shares valid if only four of the five new shares are read back through newShares', async () => {
+  it('fails and keeps the old shares valid unless the holders enter every new share for verification', async () => {
     const created: string[] = [];
     const onKeys = ({ keys = [] }: { readonly keys?: readonly string[] }): void => void created.push(...keys);
     // Both iterators may prompt at the same terminal, so they must not overlap.
@@ -190,7 +190,7 @@ describe('rekeyCluster', () => {
     expect(await messageFor({ keyStore: store, pgp_keys: ['AAAA'] })).toMatch(/^pgp_keys/);
   });
 
-  it('rotateKeyring rotates the encryption key and keeps the shares valid', async () => {
+  it('is not needed after rotateKeyring, which rotates the encryption key and keeps the shares valid', async () => {
     const before = await root.sys.keyStatus();
     expect((await rotateKeyring(root)).term).toBe(before.term + 1);
     expect(await proven()).toBe(5);

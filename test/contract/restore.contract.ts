@@ -98,7 +98,7 @@ it('restoreSnapshot reports standbys that still serve pre-restore policies and m
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('restoreSnapshot reports a node that was down, which on OpenBao comes back with pre-restore mounts until it is restarted again', async () => {
+it('restoreSnapshot advises an extra restart for a node that was down, because on OpenBao it rejoins with pre-restore mounts', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);
   const [down] = (await subject.standbys()) as [SubjectNode];
@@ -134,7 +134,7 @@ it('standbys with disable_standby_reads serve the restored data after restoreSna
   expect(await served()).toEqual([restored, restored, restored]);
 });
 
-it('restoreSnapshot needs force: true if a conflicting keyring would seal every node, and the existing shares then unseal the nodes', async () => {
+it('restoreSnapshot needs force: true if snapshot and cluster have different encryption keys for the same key term, and the same shares unseal the nodes afterwards', async () => {
   const vault = await startThree({ timing: 'restore' });
   const older = await snapshotOf(vault);
   await vault.request('POST /sys/rotate');
@@ -173,7 +173,7 @@ async function startRotated(): Promise<{ vault: VaultClient; first: Uint8Array; 
   return { vault, first, second: await snapshotOf(vault) };
 }
 
-it("restoreSnapshot needs force: true if the keyring lost the snapshot's encryption key in an earlier restore and was then rotated twice", async () => {
+it("restoreSnapshot needs force: true if an earlier restore discarded the snapshot's encryption key, even though the cluster has since rotated to a higher key term", async () => {
   const { vault, first, second } = await startRotated();
   await whileTimePasses(restoreSnapshot(vault, first));
   await vault.request('POST /sys/rotate');

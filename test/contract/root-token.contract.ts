@@ -153,7 +153,7 @@ describe('root tokens from generateRootToken', () => {
     expect((await api.status()).started).toBe(false);
   });
 
-  it('are revoked by revokeRootToken only if the "successor" client has an orphan admin service token without a use limit', async () => {
+  it('are revoked by revokeRootToken only if the admin token that replaces them is an orphan service token without a use limit', async () => {
     const old = root.withToken(await generateRootToken(operator, subject.unsealKeys));
     const as = async (policy: string, orphan: boolean): Promise<VaultClient> => {
       const name = unique('successor');

@@ -113,7 +113,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll()).toEqual([[9], 9]);
   });
 
-  it('report a secret rolled back by a snapshot restore, after a one-minute delay if standbys serve reads', async () => {
+  it('report a secret rolled back by a snapshot restore, after waiting a minute to rule out a stale read if standbys serve reads', async () => {
     const subject = await startReady({ timing: 'restore' });
     onTestFinished(() => subject.stop());
     const { root, mount, write, copy, poll, passMinute } = await behindBalancer(2, subject);
@@ -141,7 +141,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll(beforeRestore)).toEqual([[], 1]);
   });
 
-  it('report a deletion (after a minute if standbys serve reads), and ignore a stale standby that still has the secret', async () => {
+  it('report a deletion once it cannot be a stale read, and ignore a stale standby that still has the secret', async () => {
     const { root, mount, poll, passMinute, first } = await behindBalancer(2);
     await root.kv(mount).delete('a');
     if (standbysServeReads) {

@@ -102,7 +102,7 @@ describe('auditCluster after a role or mount was tightened', () => {
     expect((await audit(surveyor))('APR-2').result).toBe('pass');
   });
 
-  it('without lookUpTokens, reports the AppRole token lifetime check (APR-4) as "pass" before any login, and "unknown" after a login', async () => {
+  it('reports the AppRole token lifetime check (APR-4) as "unknown" if tokens were issued and the survey did not look them up', async () => {
     const surveyBy = async (policy: string) => {
       await root.sys.policies.write('brief', policy);
       const { client_token } = await root.auth.token.create({ policies: ['brief'], ttl: '10m' });
@@ -275,7 +275,7 @@ it('auditCluster fails its backup check (BKP-1) after a rekey until a new backup
   }
 });
 
-it('the break-glass AppRole role (emergencyLogin) passes the auditCluster checks that other roles pass only with TTL and CIDR limits', {
+it('auditCluster exempts the break-glass AppRole role from its TTL and CIDR checks until the role gets another policy', {
   timeout: 120_000,
 }, async () => {
   const subject = await start();
