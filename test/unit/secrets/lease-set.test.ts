@@ -268,7 +268,7 @@ describe('LeaseSet', () => {
     await expect(set.issue({ name: 'odd', issue })).rejects.toThrow(message);
   });
 
-  it('revokes a lease whose response is malformed, and releases the session.hold() that it took for that lease', async () => {
+  it('revokes a lease whose response is malformed, and releases its hold on the session token', async () => {
     let held = 0;
     const source = {
       vault: vault(),
@@ -364,7 +364,7 @@ describe('LeaseSet', () => {
     expect(() => open(options)).toThrow(message);
   });
 
-  it('revokes a single lease, and rejects issue() after close()', async () => {
+  it('drops a lease and its timer on lease.revoke(), and rejects issue() after close()', async () => {
     const set = open();
     const lease = await set.issue('database/creds/app');
     await lease.revoke();

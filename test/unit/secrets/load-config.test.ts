@@ -18,7 +18,7 @@ async function loaded<Config>(schema: StandardSchema<Config>, ...secrets: Secret
   return await loadConfig(root, { from: secrets.map((_, at) => `secret/${at}`), schema });
 }
 
-it('loadConfig returns a config with the output type of its schema, which shows no secret value when logged', async () => {
+it('the result of loadConfig has the output type of its schema, and shows no secret value when logged', async () => {
   const data = { port: '80', key: 'hunter2' };
   const zod = await loaded(z.object({ port: z.coerce.number(), key: z.string() }), data);
   const valibot = await loaded(v.objectAsync({ port: v.pipe(v.string(), v.transform(Number)) }), data);
@@ -186,7 +186,7 @@ it.each([
   ['watch', { watch: 'false' }],
   ['onChange', { onChange: true }],
   ['intervalMs', { intervalMs: Number.NaN }],
-])('loadConfig rejects an invalid "%s" option before it sends anything (%#)', async (where, options) => {
+])('loadConfig rejects an invalid "%s" option and sends nothing (case %#)', async (where, options) => {
   const { root, fake } = hookedFake();
   await expect(loadConfig(root, { ...numbered, ...options } as never)).rejects.toMatchObject({ where });
   expect(fake.requests.match({})).toEqual([]);

@@ -92,7 +92,7 @@ describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000]
   },
 );
 
-describe('a KV write that checks version timestamps after a lost response', () => {
+describe('a KV write whose response is lost, when version timestamps must show whether it was applied,', () => {
   /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */
   const gateway =
     (fake: Fake, aheadMs: number | undefined, blocksHealth: boolean): Transport =>
@@ -111,7 +111,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
     };
 
   it.each([60_000, -60_000, undefined])(
-    'recognizes the write although the Date header of a gateway is %s ms ahead',
+    'is recognized as applied although the Date header of a gateway is %s ms ahead',
     async aheadMs => {
       const { fake, client } = interrupted('after-commit');
       expect(await client({}, gateway(fake, aheadMs, false)).write('app', {})).toMatchObject({ version: 1 });
@@ -122,7 +122,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
     [0, 2],
     [undefined, 'NETWORK'],
   ])(
-    'gets the time from the Date header if sys/health is blocked, or throws NETWORK if absent (skew: %s)',
+    'uses the Date header if sys/health is blocked, and throws NETWORK without it (header offset in ms: %s)',
     async (aheadMs, result) => {
       const { fake, kv, client } = interrupted('before');
       await kv.write('app', {});
@@ -157,7 +157,7 @@ describe('a KV write that checks version timestamps after a lost response', () =
     });
   });
 
-  it("recognizes the write after another client's newer write, although a gateway's Date header is 5 s ahead", async () => {
+  it("is recognized as applied despite another client's newer write and a Date header that is 5 s ahead", async () => {
     for (const options of [{}, { cas: 0 }]) {
       const { fake, kv, client } = interrupted('after-commit', () => kv.write('app', { colour: 'green' }));
       const writing = client({}, gateway(fake, 5000, false)).write('app', { colour: 'red' }, options);
@@ -165,13 +165,13 @@ describe('a KV write that checks version timestamps after a lost response', () =
     }
   });
 
-  it('recognizes the write without hanging when the client has a frozen test clock', async () => {
+  it('is recognized as applied, without hanging, when the client has a frozen test clock', async () => {
     const { fake, client } = interrupted('after-commit');
     const writing = client({ clock: fake.clock.forClient, random: () => 0 }).write('app', {});
     expect(await writing).toMatchObject({ version: 1 });
   });
 
-  it('recognizes the write although the machine slept during the call', async () => {
+  it('is recognized as applied although the machine slept during the call', async () => {
     const { fake, client } = interrupted('after-commit', async () => fake.clock.advance('1h'));
     const clock = { ...movingClock(fake), monotonicMs: () => 0, nowMs: () => fake.clock.now() + 5000 };
     expect(await client({ clock }).write('app', {})).toMatchObject({ version: 1 });
@@ -249,7 +249,7 @@ describe('a KV write whose response is lost', () => {
     ['a list with one other item', { hosts: ['a', 'b'] }, { hosts: ['a', 'c'] }],
     ['a string in place of a list', { hosts: ['a'] }, { hosts: 'a' }],
     ['an additional field', { a: 1 }, { a: 1, b: 2 }],
-  ])("is not confused with another client's similar write that has %s", async (_, ours, theirs) => {
+  ])("is not confused with another client's write whose data differs only by %s", async (_, ours, theirs) => {
     const { kv, client } = interrupted('before', () => kv.write('app', theirs));
     expect(await client().write('app', ours)).toMatchObject({ version: 2 });
     expect((await kv.get('app')).data).toEqual(ours);
@@ -269,7 +269,7 @@ describe('a KV write whose response is lost', () => {
     expect(await client().write('app', { colour: 'red' }, { cas: 1 })).toMatchObject({ version: 2 });
   });
 
-  it.each([0, -60_000])('is retried without reading old versions (client skew: %i ms)', async aheadMs => {
+  it.each([0, -60_000])('is retried without reading earlier versions (clock skew %i ms)', async aheadMs => {
     const { fake, kv, client } = interrupted('before');
     for (const colour of ['green', 'grey']) await kv.write('app', { colour });
     fake.clock.advance('5s');
@@ -529,12 +529,12 @@ describe('a KV write that a standby redirects to a live leader', () => {
     expect(await claim(redirected({}).vault)).toMatchObject({ version: 1 });
   });
 
-  it.each([undefined, 1])('and also forwards is stored once (retry.attempts: %s)', async attempts => {
+  it.each([undefined, 1])('is stored once if also forwarded (no cas, retry.attempts: %s)', async attempts => {
     const { vault, versions } = redirected({ forwarded: true, attempts });
     expect([(await vault.kv('secret').write('lock', ours)).version, await versions()]).toEqual([1, 1]);
   });
 
-  it('throws NO_ACTIVE_NODE, not a cas conflict, if the standby had already forwarded it', async () => {
+  it('with cas throws NO_ACTIVE_NODE, not a cas conflict, if the standby had already forwarded it', async () => {
     await expect(claim(redirected({ forwarded: true }).vault)).rejects.toMatchObject(unknown);
   });
 
@@ -566,7 +566,7 @@ it('a KV write with a lost response throws NETWORK, not a cas conflict, if a sta
 });
 
 it.each(['no-store', 'no-cache, no-store'])(
-  'the first write of a KV secret succeeds despite a lost response and a lagging standby (Cache-Control: %s)',
+  'the first write of a KV secret succeeds despite a lost response and a lagging standby that sends Cache-Control: %s',
   async cacheControl => {
     const cluster = createFakeCluster({ seed: 7 });
     const { rootToken: token } = cluster.initAndUnseal();

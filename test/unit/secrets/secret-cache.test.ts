@@ -57,7 +57,7 @@ describe('a secret cache', () => {
     expect(reads()).toBe(2);
   });
 
-  it('throws NOT_FOUND from get() for a deleted version, where read() returns data: null', async () => {
+  it('throws NOT_FOUND from get() for a deleted version, but returns data: null from read()', async () => {
     const fake = createFakeVault();
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
     const kv = secretCache(vault).kv('secret');
@@ -484,7 +484,7 @@ describe('a secret cache', () => {
     expect(await kept.kv('secret', { namespace: '' }).read('app')).toMatchObject({ from: 'server' });
   });
 
-  it('of a session keeps separate entries for each session.identity, and is cleared when the session closes', async () => {
+  it('of a session keeps separate entries for each logged-in identity, and is cleared when the session closes', async () => {
     const session = await openSession(
       server.client(),
       appRole({ roleId: server.roleId, secretId: 'canary-secret-id-1' }),

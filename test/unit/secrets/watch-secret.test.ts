@@ -82,7 +82,7 @@ it('watchSecret on session.vault without onError warns once of an outage, and cl
 });
 
 it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.NaN }, { wrapTtl: 60 }])(
-  'watchSecret rejects the option %o, passed with the path or separately, and sends nothing',
+  'watchSecret rejects the option %o in its second or third argument, and sends nothing',
   async options => {
     const { fake, root } = hookedFake();
     const secret = { mount: 'secret', path: 'a', onChange() {} };
@@ -128,7 +128,7 @@ it.each<[string, () => never | Response]>([
   ['responds with 500', () => Response.json({ errors: ['not mocked'] }, { status: 500 })],
   ['fails an assertion', () => assert.fail('not mocked')],
   ['throws a TypeError', () => Object(undefined).handler()],
-])('watchSecret still reports a deletion if a mock of sys/leader and sys/health %s', async (_, unmocked) => {
+])('watchSecret reports a deletion even if its mocked check for standby nodes %s', async (_, unmocked) => {
   const fake = createFakeVault({ rootToken: 'root' });
   const transport = fetchTransport(async (url, init) =>
     /sys\/(leader|health)/.test(String(url)) ? unmocked() : await fake.fetch(url, init),

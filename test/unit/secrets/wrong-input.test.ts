@@ -98,7 +98,7 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
   expect((await failure(call(vault))).code).toBe('PROTOCOL');
 });
 
-it('moveFolder reports a mistyped source folder as empty, even if the token may not read a secret at that path', async () => {
+it('moveFolder throws "holds no secret" for a nonexistent source folder, even if reading that path is denied', async () => {
   const { vault, overrides } = await kvOnFake('2');
   overrides.set('GET kv/data/typo', [403, { errors: ['permission denied'] }]);
   const move = { from: { mount: 'kv', path: 'typo' }, to: { mount: 'kv', path: 'new' } };
@@ -122,7 +122,7 @@ it("loadConfig rejects a secret's path if the mount that the server reports for 
   );
 });
 
-it('readConfig does not mistake a KV v1 secret for the KV v2 configuration', async () => {
+it('kv.readConfig throws if the response is a KV v1 secret named "config", not a KV v2 configuration', async () => {
   const { vault, overrides } = await kvOnFake('2');
   overrides.set('GET kv/config', [200, { data: { a: 1 } }]);
   await expect(vault.kv('kv').readConfig()).rejects.toThrow('not a KV engine of version 2');
@@ -134,7 +134,7 @@ it('a KV v2 write that lands on a KV v1 mount throws, and says where the data wa
   await expect(vault.kv('kv').write('app', { a: 2 })).rejects.toThrow('stored there below "data/"');
 });
 
-it("moveFolder throws the server's error if the source folder is empty and reading its path as a secret fails", async () => {
+it("moveFolder throws the server's error from its check whether an empty source folder is really a secret", async () => {
   const { vault, overrides } = await kvOnFake('1');
   overrides.set('GET kv/typo', [400, { errors: ['out of order'] }]);
   const move = { from: { mount: 'kv', path: 'typo' }, to: { mount: 'kv', path: 'new' } };

@@ -222,7 +222,7 @@ describe('tokenMethod', () => {
     });
   });
 
-  it('changes session.identity when the token changes, even if lookup-self is denied', async () => {
+  it('treats a new token as a new identity (session.identity) when lookup-self is denied', async () => {
     const { clock, server } = start();
     let value = await token(server);
     let changed = (): void => {};

@@ -61,7 +61,7 @@ describe('a session retries a denied request with its new token if the 403 arriv
     expect(await reads).toMatchObject([{ status: 200 }, { status: 200 }]);
   });
 
-  it.each(['service', 'batch'] as const)('for a replaced %s token that hold() keeps valid', async type => {
+  it.each(['service', 'batch'] as const)('for a replaced %s token that is still valid', async type => {
     const { server, session, delay, read } = await delayedSession(type);
     session.hold();
     const deliver = delay('denied');
@@ -100,7 +100,7 @@ describe('a session retries a denied request with its new token if the 403 arriv
 describe('the error for a request that gets a 403 again after the session retried it with a new token', () => {
   const plainDenial = { code: 'PERMISSION_DENIED', message: expect.not.stringContaining('cidrs') };
 
-  it('does not mention token_bound_cidrs if the token was replaced by a routine login', async () => {
+  it('does not blame token_bound_cidrs if session.login(), not a 403, caused the token change', async () => {
     const { server, session, delay, read } = await delayedSession();
     const deliver = delay('denied');
     const denied = failure(read('denied'));
@@ -110,7 +110,7 @@ describe('the error for a request that gets a 403 again after the session retrie
     expect(await denied).toMatchObject(plainDenial);
   });
 
-  it('is a plain PERMISSION_DENIED if the session has no token when the second 403 arrives', async () => {
+  it('does not blame token_bound_cidrs if the session has no token when the second 403 arrives', async () => {
     const { clock, server, delay, read } = await delayedSession();
     server.killTokens();
     const deliverLogin = delay('login');

@@ -87,7 +87,7 @@ it("userpass does not resend a rejected password, even if the password occurs in
   expect(context.sent).toHaveLength(1);
 });
 
-it('userpass resends a rejected password at the next login if the rejection arrived after an abort', async () => {
+it('userpass ignores the rejection of a login that was aborted, and sends the same password at the next login', async () => {
   const controller = new AbortController();
   const context = scripted(rejection(400, 'invalid username or password'), granted);
   const send: typeof context.vault.send = call => context.vault.send(call).finally(() => controller.abort());
@@ -144,22 +144,28 @@ describe('the classification of a failed login', () => {
     ['jwt', token, true],
     ['firstOf(jwt)', firstOf(token), true],
     ['firstOf(userpass, jwt)', firstOf(userpass(user), token), undefined],
-  ])('suspects user lockout on a 403 only for userpass or ldap: %s', async (_, method, noLockout) => {
-    const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
-    const found = classifyLogin(await failure(method.login(context)));
-    expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
-  });
+  ])(
+    'considers a 403 a possible user lockout only with userpass or ldap (%s)',
+    async (_, method, noLockout) => {
+      const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
+      const found = classifyLogin(await failure(method.login(context)));
+      expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
+    },
+  );
 
   it.each([
     ['github', 'transient', github({ token: 'canary' }), 'internal error'],
     ['github', 'denied', github({ token: 'canary' }), 'user is not part of required org'],
     ['jwt', 'transient', token, 'internal error'],
-  ])('treats a 500 from a %s login as "%s", based on the error message', async (_, kind, method, message) => {
-    const error = await failure(method.login(scripted(rejection(500, message))));
-    expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
-  });
+  ])(
+    'tells outage from denial by the error text of a 500 (%s login: %s)',
+    async (_, kind, method, message) => {
+      const error = await failure(method.login(scripted(rejection(500, message))));
+      expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
+    },
+  );
 
-  it('treats an empty JWT as "unchanged", so that the session waits for a new credential', async () => {
+  it('treats an empty JWT as a failure that lasts until the credential changes', async () => {
     expect(classifyLogin(await failure(jwt({ jwt: () => '' }).login(scripted()))).kind).toBe('unchanged');
   });
 });
@@ -206,7 +212,7 @@ describe('firstOf', () => {
   });
 
   it.each(['none', 'ask-again'] as const)(
-    'throws an error with remedy: "%s" if one method fails with that remedy and the other with "none"',
+    'reports a credentials error as permanent only if it is permanent for every method (remedy: "%s")',
     async remedy => {
       const method = firstOf(
         failing(new CredentialsError('first', { remedy })),

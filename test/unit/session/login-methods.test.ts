@@ -43,7 +43,7 @@ it.each<[string, () => unknown]>([
 it.each([
   ['ldap operation failed: failed to connect', 2],
   ['ldap operation failed: failed to bind as user', 1],
-])('after the error "%s", two LDAP login() calls send %d request(s)', async (message, times) => {
+])('ldap resends a password after an outage, not after a denial ("%s": %d sent)', async (message, times) => {
   const { vault, requests } = await serverResponding([400, { errors: [message] }]);
   const method = ldap({ username: 'ada', password: 'user' });
   await failure(method.login(loginContext(vault)));
@@ -72,7 +72,7 @@ describe('login methods on the fake server', () => {
     expect((await session.vault.auth.token.lookupSelf()).meta).toEqual({ username: 'ada' });
   });
 
-  it("an ldap login needs fake.setDirectory(), and a token renewal fails once the user's groups have changed", async () => {
+  it('ldap logs in only once fake.setDirectory() defines users, and renewal fails after their groups change', async () => {
     const mount = await mountLogin(root, 'ldap', {
       config: { userdn: 'ou=people' },
       'groups/ops': { policies: 'app' },

@@ -6,7 +6,7 @@ it.concurrent.each([
   ['an election', 'election', {}],
   ['a request through node:http to a server that hangs', 'silent', { useNodeHttp: true }],
 ] as const)(
-  'background work does not keep a finished process alive during %s',
+  'background renewals and polls do not keep a finished process alive during %s',
   async (_, outage, options) => {
     expect(await runFinishingScript(outage, options)).toBe('finished\n');
   },

@@ -219,7 +219,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('reports ready: true while a renewal is in flight, and "degraded" once the renewal exceeds operationMs', async () => {
+  it('reports ready: true while a renewal is in flight, and "degraded" once the renewal times out', async () => {
     const session = await open({ operationMs: 2000 });
     server.fault = () => 'hang';
     await clock.advance((2 / 3) * hour + 1);
@@ -351,7 +351,7 @@ describe('a 403 to a request of a session', () => {
     await session.close();
   });
 
-  it('for a denied path does not mention token_bound_cidrs after a revoked token was replaced', async () => {
+  it('for a denied path is not blamed on token_bound_cidrs just because a revoked token was replaced first', async () => {
     const session = await open();
     server.killTokens();
     const error = await outcome(read(session, 'denied'));
@@ -438,7 +438,7 @@ describe('a 403 to a request of a session', () => {
     },
   );
 
-  it('that recurs with two new tokens gives way to "Vault is sealed" as the health() reason once the server seals', async () => {
+  it('that recurs with new tokens does not hide a later "Vault is sealed" error in health()', async () => {
     const session = await open();
     server.fault = what =>
       what.includes('login') ? undefined : { status: 403, errors: ['permission denied'] };
@@ -882,7 +882,7 @@ describe('a failed login', () => {
       expect([requests, types()]).toEqual([1, ['login-failed', 'closed']]);
     });
 
-    it('for renew-self makes the session replace later tokens by a login instead of renewing them', async () => {
+    it('(here a token renewal, not a login) makes the session stop renewing and log in for each new token', async () => {
       const session = await open();
       holdBack('POST auth/token/renew-self');
       await clock.advance(10 * hour);
@@ -1052,7 +1052,7 @@ describe('the token that a login method returns', () => {
     ],
     ['hangs', () => new Promise<never>(() => {})],
   ])(
-    "is requested again if a credential callback %s, and the callback's error is not shown",
+    'is obtained by a retry if the secretId callback %s, and no error or event leaks the secret_id',
     async (_how, secretId) => {
       let broken = true;
       const session = await open(
@@ -1219,7 +1219,7 @@ describe('closing a session', () => {
   });
 
   it.each(['openSession()', 'login()'])(
-    'revokes a token that the server issues while %s is in flight',
+    'by its abort signal during %s revokes the token that the pending login returns',
     async when => {
       let responseMs = 0;
       const slow = server.client({
@@ -1347,7 +1347,7 @@ describe('closing a session with a lease', () => {
     expect(server.count('POST sys/leases/revoke')).toBe(2);
   });
 
-  it('resolves even if the token that session.hold() holds was revoked and no new login has succeeded', async () => {
+  it('succeeds even if the token was revoked despite session.hold() and the new login has failed', async () => {
     const session = await openWithLease();
     session.hold();
     server.killTokens();

@@ -45,7 +45,7 @@ describe('diagnose and recover', () => {
     });
   });
 
-  it('identify two wrong shares of seven with the status "unique", and list the positions of mistyped bytes', () => {
+  it('identify two wrong shares of seven unambiguously (status "unique"), and list the mistyped byte positions', () => {
     const given = replace({ 1: byte(byte(shares[1]!, 4), 31), 5: older[5]! });
     expect(recover(given, { threshold: 3 })).toEqual({
       status: 'unique',
@@ -435,7 +435,7 @@ describe('forged shares', () => {
   );
 
   it.each(shapes)(
-    '%i shares, threshold %i: diagnose flags a genuine share as a "unique" result only if forgeries exceed its "bound"',
+    '%i shares, threshold %i: diagnose blames a genuine share with certainty only if forgeries exceed the limit that it reports',
     (count, threshold) => {
       const dice = new Dice(seed + 11);
       for (let size = 1; size <= count - threshold + 1; size++) {
