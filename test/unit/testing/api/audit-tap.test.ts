@@ -42,7 +42,7 @@ it('audit.entries keeps the lines of a disabled device, without a warning', asyn
   expect(warnings).toEqual([]);
 });
 
-it('a fake warns that it ignores a declared audit device if it emulates Vault or the path is a duplicate', () => {
+it('a fake warns of ignored devices in its audit option: any device on Vault, or a duplicate path', () => {
   const warnings = watchWarnings();
   createFakeVault({ flavor: 'vault-2.0', audit: [] });
   createFakeVault({ audit: [device, { ...device, path: 'other' }] });
@@ -55,7 +55,7 @@ it('a fake warns that it ignores a declared audit device if it emulates Vault or
   ]);
 });
 
-it('the audit option rejects a device without a type or a path', () => {
+it('createFakeVault rejects a device without a type or a path in its audit option', () => {
   for (const incomplete of [{ type: 'file' }, { path: 'file' }])
     expect(() => createFakeVault({ audit: [incomplete as never] })).toThrow('"type" and "path"');
 });

@@ -309,7 +309,7 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
 });
 
 describe('product differences in a fake cluster', () => {
-  it('a lagging OpenBao standby serves stale reads until it is healed', async () => {
+  it('a lagging OpenBao standby serves stale reads until cluster.heal() removes the lag', async () => {
     const rig = new Rig('openbao-2.7');
     rig.cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
     rig.cluster.lag('node2', 3);
@@ -446,7 +446,7 @@ describe('a load balancer in front of the cluster', () => {
     expect(statuses.sort()).toEqual([200, 429]);
   });
 
-  it("balances requests to any other host name, but sends those for a node's own address to that node", async () => {
+  it("balances requests to a non-node host name, but sends those for a node's address to that node", async () => {
     const { cluster } = new Rig('openbao-2.7');
     const balanced = cluster.lb('round-robin');
     const url = 'https://vault.internal/v1/sys/health';

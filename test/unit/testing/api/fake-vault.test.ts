@@ -218,7 +218,7 @@ describe('a route that the fake does not support', () => {
     ['openbao-2.7', 'cert', 'ldap'],
     ['openbao-2.6', 'ldap', 'github'],
     ['vault-1.21', 'github', 'nonsense'],
-  ] as const)('may belong to an auth method that %s can still enable: %s', async (flavor, real, none) => {
+  ] as const)('does not keep %s from enabling its auth method: %s', async (flavor, real, none) => {
     const vault = createFakeVault({ flavor });
     expect(await send(vault, 'POST', `sys/auth/${real}`, { type: real })).toMatchObject({ status: 204 });
     expect(await send(vault, 'POST', `sys/auth/${none}`, { type: none })).toMatchObject({
@@ -356,7 +356,7 @@ it('request log entries are plain objects, so that tests can copy and compare th
   });
 });
 
-it('createFakeVault rejects a declared audit device that the server would reject', () => {
+it('createFakeVault rejects a file device without file_path in its audit option, as the server does', () => {
   const audit = [{ type: 'file', path: 'file' }];
   expect(() => createFakeVault({ flavor: 'openbao-2.7', audit })).toThrow(
     'audit file/: the server rejects this device: file_path is required',

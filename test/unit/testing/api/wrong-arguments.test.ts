@@ -139,7 +139,7 @@ describe('argument validation of faults', () => {
     expect(statuses).toEqual([503, 200]);
   });
 
-  it('accepts in faults.auditFailure the name of a declared or enabled audit device', async () => {
+  it('accepts in faults.auditFailure a device from the audit option or one enabled at sys/audit', async () => {
     const declared = createFakeVault({ state: 'uninitialized', audit: [{ type: 'file', path: 'file/' }] });
     expect(declared.faults.auditFailure('file').struck).toBe(0);
     const vault = createFakeVault({ flavor: 'vault-1.21' });

@@ -8,7 +8,7 @@ import { memoryStore } from '../../seal/memory-store.ts';
 const transit = { type: 'transit' };
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of %s', flavor => {
-  it('does not start a node without a seal, and leaves a node with the wrong KMS key sealed', () => {
+  it('does not restart a node whose seal stanza was removed, and leaves one with a wrong KMS key sealed', () => {
     const cluster = createFakeCluster({ flavor, seal: transit });
     cluster.initAndUnseal();
     cluster.restart('node1');
@@ -22,7 +22,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of 
     expect(() => createFakeCluster({ flavor }).restart('node1', transit as never)).toThrow('type');
   });
 
-  it('rejects valid shares on a joining node after a seal migration to transit, a rekey and a migration back, until the next rekey', async () => {
+  it('leaves new nodes unable to join after a recovery rekey and a migration back to Shamir, until the next rekey', async () => {
     const cluster = createFakeCluster({ flavor, nodes: 1 });
     const { keys, rootToken: token } = cluster.initAndUnseal();
     const connect = (address: string) =>

@@ -18,7 +18,7 @@ function start(options: FakeClusterOptions) {
 it.for([
   ['openbao-2.6', fromOpenbao26],
   ['vault-1.21', fromVault121],
-] as const)('a rolling upgrade from %s and its rollback go as on real servers', async ([flavor, steps]) => {
+] as const)('a fake %s responds like real servers in an upgrade and rollback', async ([flavor, steps]) => {
   await steps(start({ flavor }).site);
 });
 
@@ -36,7 +36,7 @@ it('an upgraded node keeps its seal configuration, and keeps its new version unt
   });
 });
 
-it('a node fails to start after an upgrade to OpenBao 2.7, which has no built-in awskms seal, until restart() configures that seal again', () => {
+it('a node with an awskms seal fails to start on OpenBao 2.7 until restart({ seal }) simulates the seal plugin', () => {
   const seal = { type: 'awskms' };
   const { cluster } = start({ flavor: 'openbao-2.6', seal });
   cluster.restart('node2', { flavor: 'openbao-2.7' });

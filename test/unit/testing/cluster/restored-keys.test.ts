@@ -73,7 +73,7 @@ describe('the raft TLS key of a fake cluster', () => {
   it.each([
     ['23h', true],
     ['25h', false],
-  ])('of a %s old snapshot admits a node that missed the restore (expected: %s)', async (age, catchesUp) => {
+  ])('restored from %s ago is still accepted by a node that was down: %s', async (age, catchesUp) => {
     const { cluster, take, restore, restart, follows } = bringUp();
     const snapshot = await take();
     cluster.clock.advance(age);
@@ -126,7 +126,7 @@ describe('a fake namespace with its own seal', () => {
     };
   }
 
-  it('keeps a rotated keyring in memory after restores remove and recreate the namespace, so new writes cannot be decrypted after a seal and unseal', async () => {
+  it('encrypts with a stale in-memory key after restores remove and recreate the namespace, so that sealing loses the new writes', async () => {
     const { post, without, snapshot, restore, read, reload } = await withNamespace();
     await post('team/sys/rotate/keyring');
     await restore(without);
@@ -150,7 +150,7 @@ describe('a fake namespace with its own seal', () => {
     expect((await read('kv/db')).data).toEqual({ value: 'later' });
   });
 
-  it('is sealed under auto-unseal by restoring a snapshot whose root keyring has diverged from the current one', async () => {
+  it('is sealed when its auto-unseal server restores a snapshot that has a different key for the current keyring term', async () => {
     const { post, snapshot, take, restore, read } = await withNamespace({ seal: { type: 'transit' } });
     await post('sys/rotate');
     const rotated = await take();

@@ -73,7 +73,7 @@ function without(tar: Buffer, name: string): Buffer {
 }
 
 describe.each(flavors)('a snapshot of %s', flavor => {
-  it('passes the verifier for real snapshots, and decrypts with the unseal key', async () => {
+  it('passes verifySnapshot, which decrypts its sealed checksums with the unseal key', async () => {
     const rig = bringUp(flavor);
     const unsealKey = Buffer.from(rig.init.keys[0] as string, 'hex');
     const verdict = await verifySnapshot(await rig.take(), { unsealKey: new Uint8Array(unsealKey) });

@@ -140,7 +140,7 @@ describe('a lagging standby of a fake OpenBao', () => {
     expect((await send('node1', 'GET auth/token/lookup-self', undefined, token)).status).toBe(403);
   });
 
-  it('counts logins with a secret ID that it has not replicated yet towards a local user lockout, despite successful logins in between', async () => {
+  it('locks an AppRole out locally after five logins with unreplicated secret IDs, despite successful logins in between', async () => {
     const { fake, send } = cluster();
     await send('node1', 'POST sys/auth/approle', { type: 'approle' });
     await send('node1', 'POST auth/approle/role/app', { token_policies: 'default' });

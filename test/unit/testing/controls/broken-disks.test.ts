@@ -115,7 +115,7 @@ describe.each(flavors)('a disk fault in a fake cluster (%s)', flavor => {
     expect((await write(nextLeader())).status).toBe(204);
   });
 
-  it('makes the fake throw on a write if too few nodes have a working disk for a quorum', async () => {
+  it('makes a write throw as unsupported if too few nodes have a working disk for a quorum', async () => {
     const { cluster, write } = setUp();
     cluster.faults.storage('full', { node: 'node2' });
     cluster.faults.storage('read-only', { node: 'node3' });

@@ -6,7 +6,7 @@ import { play, readScenarios } from './scenario.ts';
 const scenarios = ['secrets', 'tokens', 'approle', 'userpass'].flatMap(file => readScenarios(file));
 
 describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('the engines of a fake %s', flavor => {
-  it.each(scenarios)('return the real server\'s recorded response for every step of "$name"', scenario => {
+  it.each(scenarios)('respond like the real server in the recorded request sequence $name', scenario => {
     const compared = play(scenario, flavor);
     expect(compared.length).toBeGreaterThan(0);
     expect(compared.map(({ what, got }) => ({ what, response: got }))).toEqual(

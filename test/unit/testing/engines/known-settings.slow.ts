@@ -31,7 +31,7 @@ describe.each(flavors)('the fake as %s', flavor => {
   const tables = [...engineSettings, ...sysSettings].filter(({ only }) => only?.includes(flavor) !== false);
 
   it.each(tables)(
-    'accepts and rejects the same settings as the server at $path (table %#)',
+    'accepts and rejects the same settings as the real server at the path template $path (case %#)',
     async ({ setup, path, valid, rows }) => {
       const { send, setUp } = start(flavor);
       await setUp([...setup, [`POST ${path}`, valid]]);

@@ -32,7 +32,7 @@ describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a fake %s, 
 
   // Measured on real servers: 2.7.2 rejects it at once, and 2.6.2 and Vault only after the cleanup that runs every
   // minute.
-  it('rejects an expired secret ID at once on OpenBao 2.7, and otherwise only after the periodic cleanup', () => {
+  it('rejects an expired secret ID: OpenBao 2.7 at once, other servers only after the periodic cleanup', () => {
     const { server, call } = open(flavor);
     call('POST', 'sys/auth/approle', { body: { type: 'approle' } });
     call('POST', 'auth/approle/role/r', { body: { secret_id_ttl: '2s' } });

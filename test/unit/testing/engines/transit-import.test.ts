@@ -77,7 +77,7 @@ describe.each(flavors)('a transit key import on a fake %s', flavor => {
     expect(data(`POST transit/verify/${type}`, { input: hello, signature })).toEqual({ valid: true });
   });
 
-  it('rejects keys of another type, size or curve', () => {
+  it('rejects a key whose algorithm, size or curve does not match the type parameter', () => {
     const rsa = pkcs8(generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey);
     const ec = pkcs8(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey);
     const cases: readonly (readonly [type: string, key: Uint8Array, text: string])[] = [

@@ -265,7 +265,7 @@ describe('server -config', () => {
     expect(table).toMatch(/\nHA Mode +active\n$/);
   });
 
-  test('writes declared audit devices to their files', async () => {
+  test('writes the audit log to the file_path of an audit stanza', async () => {
     const path = join(folder, 'audit.log');
     const config = file(
       'audit.hcl',

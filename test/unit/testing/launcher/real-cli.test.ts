@@ -53,7 +53,7 @@ test('the vault wrapper script that "vault-fake link" writes does not loop if a 
   expect(run('vault', ['kv'], env('shim', 'real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 
-test('the vault wrapper script that "vault-fake link" writes still reaches the real CLI when the real CLI started it, as Vault Agent does', () => {
+test('the vault wrapper script that "vault-fake link" writes passes a nested vault command, run by the real CLI itself, to the real CLI too', () => {
   expect(run('vault', ['exec'], env('real'))).toMatchObject({ stdout: 'kv|typed|address|', status: 2 });
 });
 

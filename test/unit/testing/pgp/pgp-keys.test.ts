@@ -34,7 +34,7 @@ function outcome(key: string, at: number = nowMs): { to?: string; says?: string 
 
 describe('a PGP key', () => {
   it.each(all.filter(([, { unsupported }]) => !unsupported))(
-    'is accepted or rejected as on real servers (test vector "%s")',
+    'is accepted or rejected as on real servers (key input: %s)',
     (_name, vector) => {
       const { key, ...expected } = vector;
       expect(outcome(key)).toEqual(expected);
@@ -42,7 +42,7 @@ describe('a PGP key', () => {
   );
 
   it.each(all.filter(([, { unsupported }]) => unsupported))(
-    'that the fake does not support throws UnsupportedByFake (test vector "%s")',
+    'that the fake does not support throws UnsupportedByFake (key input: %s)',
     (_name, { key }) => {
       expect(() => outcome(key)).toThrow(UnsupportedByFake);
     },

@@ -86,7 +86,7 @@ describe('buildAcl', () => {
   });
 
   // Seen on OpenBao 2.7.2 (400 `Forbidden` for every request), 2.6.2 (403) and Vault 1.21.0 (acts as wildcard).
-  it('handles "*" in a templated value by product: 400 on OpenBao 2.7, denied on 2.6, allowed on Vault', () => {
+  it('with "*" in a templated entity name gives 400 on OpenBao 2.7, denies on 2.6, and allows on Vault', () => {
     const text = 'path "kv/{{identity.entity.name}}" { capabilities = ["read"] }';
     expect(() => acl(text).decide(read('kv/alice'))).toThrow(
       expect.objectContaining({ status: 400, text: 'Forbidden' }),

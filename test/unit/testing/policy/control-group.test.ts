@@ -22,7 +22,7 @@ async function holder(vault: FakeVault): Promise<string> {
 }
 
 describe('a policy with a control group', () => {
-  it('makes a fake openbao-2.7 throw for an operation that needs an approval', async () => {
+  it('makes a fake openbao-2.7 throw UNSUPPORTED_BY_FAKE for an operation that needs an approval', async () => {
     const vault = createFakeVault({ flavor: 'openbao-2.7' });
     const token = await holder(vault);
     await expect(request(vault.fetch, token, 'GET', 'secret/data/a')).rejects.toMatchObject({

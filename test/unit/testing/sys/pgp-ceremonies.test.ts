@@ -37,7 +37,7 @@ describe.each(flavors)('a PGP key that can sign but not encrypt, on %s', flavor 
     expect((await init({ pgp_keys: [good] })).status).toBe(200);
   });
 
-  it('fails an init on inmem storage, and as root_token_pgp_key leaves the server initialized without returning its shares', async () => {
+  it('fails an init on inmem storage, but leaves the server initialized if given as root_token_pgp_key', async () => {
     const vault = createFakeVault({ flavor, storage: 'inmem', state: 'uninitialized' });
     const init = (body: object): Promise<Reply> =>
       request(vault.fetch, '', 'PUT', 'sys/init', { ...one, ...body });
@@ -151,12 +151,12 @@ describe.each(flavors)('the backup of PGP-encrypted shares from a rekey, on %s',
 describe('the lazily loaded PGP module', () => {
   const rest = `"secret_shares":1,"secret_threshold":1`;
   it.each([
-    ['spelt normally', '/v1/sys/rekey/init', `{${rest},"pgp_keys":["${good}"]}`],
-    ['in capitals', '/v1/sys/rekey/init', `{${rest},"PGP_KEYS":["${good}"]}`],
-    ['with escapes', '/v1/sys/rekey/init', `{${rest},"\\u0070gp_keys":["${good}"]}`],
-    ['on a path with escapes', '/v1/sys/re%6bey/init', `{${rest},"pgp_keys":["${good}"]}`],
+    ['field name in lower case', '/v1/sys/rekey/init', `{${rest},"pgp_keys":["${good}"]}`],
+    ['field name in upper case', '/v1/sys/rekey/init', `{${rest},"PGP_KEYS":["${good}"]}`],
+    ['field name with a JSON escape', '/v1/sys/rekey/init', `{${rest},"\\u0070gp_keys":["${good}"]}`],
+    ['percent-encoded path', '/v1/sys/re%6bey/init', `{${rest},"pgp_keys":["${good}"]}`],
   ])(
-    'is loaded by the first request with the field pgp_keys (%s), while other requests wait',
+    'is loaded by the first request with pgp_keys (%s), while other requests wait',
     async (_how, path, body) => {
       vi.resetModules();
       const fresh = await import('../../../../src/testing/index.ts');

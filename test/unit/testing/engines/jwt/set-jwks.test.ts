@@ -100,12 +100,12 @@ describe('setJwks', () => {
   const jwk = issuer.jwks.keys[0];
   const exchangeKey = generateKeyPairSync('x25519').publicKey.export({ format: 'jwk' });
   it.each([
-    ['a mount path', 'jwt', issuer.jwks, 'setJwks url'],
-    ['JSON text', url, JSON.stringify(issuer.jwks), 'must be a JWK Set'],
-    ['a list', url, [jwk], 'must be a JWK Set'],
-    ['nothing', url, undefined, 'must be a JWK Set'],
+    ['a mount path in place of the JWKS URL', 'jwt', issuer.jwks, 'setJwks url'],
+    ['JSON text in place of the key set', url, JSON.stringify(issuer.jwks), 'must be a JWK Set'],
+    ['an array in place of the key set', url, [jwk], 'must be a JWK Set'],
+    ['a missing key set', url, undefined, 'must be a JWK Set'],
     ['a null key', url, { keys: [jwk, null] }, 'keys[1]'],
-    ['PEM', url, { keys: [issuer.publicPem] }, 'keys[0]'],
+    ['a key in PEM format', url, { keys: [issuer.publicPem] }, 'keys[0]'],
     [
       'a private key',
       url,
