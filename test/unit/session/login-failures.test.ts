@@ -144,26 +144,20 @@ describe('the classification of a failed login', () => {
     ['jwt', token, true],
     ['firstOf(jwt)', firstOf(token), true],
     ['firstOf(userpass, jwt)', firstOf(userpass(user), token), undefined],
-  ])(
-    'considers a 403 a possible user lockout only with userpass or ldap (%s)',
-    async (_, method, noLockout) => {
-      const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
-      const found = classifyLogin(await failure(method.login(context)));
-      expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
-    },
-  );
+  ])('lets a 403 suggest user lockout only with userpass or ldap (%s)', async (_, method, noLockout) => {
+    const context = scripted(({ method }) => rejection(method === 'POST' ? 403 : 405, 'permission denied'));
+    const found = classifyLogin(await failure(method.login(context)));
+    expect([found.kind, found.noLockout]).toEqual(['denied', noLockout]);
+  });
 
   it.each([
     ['github', 'transient', github({ token: 'canary' }), 'internal error'],
     ['github', 'denied', github({ token: 'canary' }), 'user is not part of required org'],
     ['jwt', 'transient', token, 'internal error'],
-  ])(
-    'tells outage from denial by the error text of a 500 (%s login: %s)',
-    async (_, kind, method, message) => {
-      const error = await failure(method.login(scripted(rejection(500, message))));
-      expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
-    },
-  );
+  ])('tells outage from denial by the text of a 500 (%s login: %s)', async (_, kind, method, message) => {
+    const error = await failure(method.login(scripted(rejection(500, message))));
+    expect([classifyLogin(error).kind, error.message]).toEqual([kind, expect.stringContaining(message)]);
+  });
 
   it('treats an empty JWT as a failure that lasts until the credential changes', async () => {
     expect(classifyLogin(await failure(jwt({ jwt: () => '' }).login(scripted()))).kind).toBe('unchanged');
