@@ -80,7 +80,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   test.each([
     ['no response', false],
     ['another response', true],
-  ])('if %s arrives before a request is aborted, connections are reused: %s', async (_, isAlive) => {
+  ])('an abort drops pooled connections unless a response came meanwhile (%s)', async (_, isAlive) => {
     const { send, three, arrived } = await connect();
     const before = await three();
     const caller = new AbortController();

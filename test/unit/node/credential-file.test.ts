@@ -107,7 +107,7 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
   });
 
   it.skipIf(process.platform === 'win32')(
-    'that is a named pipe is rejected without being read if the credential is optional',
+    'that is a named pipe throws instead of blocking if it is read when no login needs it',
     async () => {
       execFileSync('mkfifo', [path]);
       await expect(secretIdFile(path).read({ ...context, isOptional: true })).rejects.toThrow(

@@ -24,7 +24,7 @@ test.each([
   ['net.connect', net, 'connect'],
   ['tls.connect', tls, 'connect'],
   ['connect of sockets', net.Socket.prototype, 'connect'],
-])('tracer detection reports a monkey-patched %s until it is restored', (_what, holder: object, name) => {
+])('a monkey-patched %s counts as an HTTP interceptor until restored', (_what, holder: object, name) => {
   const interceptors = new Interceptors(true, () => {});
   expect(interceptors.arePresent()).toBe(false);
   const spy = vi.spyOn(holder as Record<string, () => void>, name);

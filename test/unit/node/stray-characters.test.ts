@@ -102,7 +102,7 @@ describe.each<[string, Spoil]>([
       APPROLE_MOUNT: 'approle',
     }),
   )(
-    'when it is VAULT_%s, except for a carriage return after an ID, which is trimmed',
+    'when it is VAULT_%s (exception: a role ID or secret ID with a trailing carriage return logs in)',
     async (name, value) => {
       const env = {
         VAULT_ROLE_ID: 'app',

@@ -6,7 +6,7 @@ import { policyOf } from './policy-helpers.ts';
 
 const mounts = { secret: 'kv-v2', '/team/kv/': 'kv-v2' };
 
-it('lintPolicy reports the line and the corrected path, even with a BOM and CRLF', () => {
+it('lintPolicy reports the line and the fix for a KV v2 path without data/, even with a BOM and CRLF', () => {
   expect(lintPolicy(`\uFEFF# shop\r\n\r\n${policyOf('team/kv/app/* read')}\r\n`, { mounts })).toEqual([
     {
       rule: 'kv-prefix',
@@ -88,9 +88,12 @@ it.each([
   ['a scan; b subscribe', undefined, ['error', 'error']],
   ['a/* list; * deny', undefined, ['warning']],
   ['a/* list; * deny', 'vault', ['error']],
-] as const)('lintPolicy rates the rules "%s" on %s with severities %j', (blocks, product, severities) => {
-  expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
-});
+] as const)(
+  'lintPolicy rates the product-dependent rules "%s" (path, capability) for product: %s as %j',
+  (blocks, product, severities) => {
+    expect(lintPolicy(policyOf(blocks), { product }).map(({ severity }) => severity)).toEqual(severities);
+  },
+);
 
 it('lintPolicy reports which servers reject a policy, the line, and the fix', () => {
   const text = '\npath "a" {\n policy = "read"\n policy = "read"\n denied_parameters = ["b"]\n}';

@@ -146,7 +146,7 @@ describe('the renewal state machine', () => {
     expect(run.state.condition).toBe('fresh');
   });
 
-  it('never spends the last use of a limited-use token, and logs in when two uses are left', () => {
+  it('logs in when a token with five uses has two left, and never spends the last use', () => {
     const run = new Run();
     run.open({ uses: 5 });
     for (let uses = 4; uses > 2; uses--) {
@@ -464,7 +464,7 @@ describe('the renewal state machine', () => {
     ['a token that lasted until its scheduled replacement', { renewable: false }],
     ['a token that was renewed', {}],
     ['a token that expired', { renewable: false }],
-  ])('skips the backoff at a second revocation if the login after the first gave %s', (what, grant) => {
+  ])('logs in without backoff at a second revocation if, between the two, it held %s', (what, grant) => {
     const run = new Run();
     const ttlMs = 20_000;
     run.open({ ttlMs, ...grant });
@@ -615,7 +615,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBe(hour);
   });
 
-  it('retries a failed switch to a new externally issued token as soon as the renewal of the old token is rejected', () => {
+  it('retries a failed login with a new externally issued token as soon as the old token cannot be renewed', () => {
     const run = new Run();
     run.open({ replaceable: false });
     run.at(0.7 * hour, { type: 'changed' });
@@ -639,7 +639,7 @@ describe('the renewal state machine', () => {
   });
 
   it.each([
-    ['waits for the backoff if a lockout is possible', {}, []],
+    ['waits for the backoff if the auth method can lock users out', {}, []],
     ['logs in at once if the auth method has no lockout', { noLockout: true }, ['login']],
   ])('with new credentials after a denied login, %s', (_, lockout, effects) => {
     const run = new Run();
@@ -676,7 +676,7 @@ describe('the renewal state machine', () => {
     expect(run.at(1, { type: 'jumped', byMs: 600_000 })).toEqual([]);
   });
 
-  it('adds up how long the machine was suspended since the server last confirmed an externally issued token', () => {
+  it('sums two system suspends in the unconfirmedSuspendMs field of an externally issued token', () => {
     const run = new Run();
     run.open({ replaceable: false });
     for (const atMs of [1, 2]) run.at(atMs, { type: 'jumped', byMs: 600_000 });
@@ -684,8 +684,8 @@ describe('the renewal state machine', () => {
   });
 
   it.each<[string, readonly Event[], number | undefined, number]>([
-    ['keeps the token expiry if a lookup after a 403 has less TTL', [denial], hour / 2, hour],
-    ['keeps the expiry if a lookup after two 403s has less TTL', [denial, denial], hour / 2, hour],
+    ['ignores a shorter TTL from the token lookup after a 403', [denial], hour / 2, hour],
+    ['ignores a shorter TTL from the token lookup after two 403s', [denial, denial], hour / 2, hour],
     ['uses the TTL from a token lookup after a 403 and a clock jump', [denial, jump], hour / 2, hour / 2],
     ['keeps the expiry if the lookup after a clock jump has no TTL', [jump], undefined, hour - 600_000],
   ])('%s', (_, events, ttlMs, expiresMs) => {
@@ -705,7 +705,7 @@ describe('the renewal state machine', () => {
     expect(run.state.wakeMs).toBeCloseTo(40_000);
   });
 
-  it('reports a token as invalid to requests that got a 403 if it expires while its lookup is pending', () => {
+  it('reports a token as invalid if the token expires during the lookup that follows a 403', () => {
     const run = new Run();
     run.open({ ttlMs: 5000, renewable: false, replaceable: false });
     run.at(1, denial);

@@ -85,7 +85,7 @@ describe('upgradeCluster on Vault Enterprise', () => {
   });
 
   it.each(both)(
-    'does not unseal a node that restarts as another edition (of the old and new version, only %s is Enterprise)',
+    'does not unseal a node that switches between Enterprise and community edition in the upgrade (Enterprise version: %s)',
     async version => {
       const old = await oldFake({ product: 'vault' });
       const vault = enterprise(old, [version]);

@@ -64,7 +64,7 @@ function cluster(
 }
 
 describe('watchCluster', () => {
-  it('on 1000 nodes, uses constant memory and one request per node and poll, plus a single extra request every second poll', {
+  it('on 1000 nodes, uses constant memory, one request per node and poll, and one membership request every other poll', {
     timeout: 240_000,
   }, async () => {
     const clock = instantClock();
@@ -105,7 +105,7 @@ describe('watchCluster', () => {
   it.each([
     ['lost power', false, ['leader-changed', 'node-state', 'no-leader']],
     ['hangs only on audited requests', true, ['leader-changed', 'audit-stalled']],
-  ])('tells an outage from a blocked audit device if the leader %s', async (_, servesHealth, expected) => {
+  ])('distinguishes no-leader from audit-stalled when the leader %s', async (_, servesHealth, expected) => {
     const clock = instantClock();
     const { transport, addresses } = cluster(3, clock, { requests: 0 });
     const [address = '', ...nodes] = addresses;

@@ -178,7 +178,7 @@ describe('watchCluster with begin and end events for problems (format: 1)', () =
   });
 });
 
-it('watchCluster passes events to onEvent, and close() stops a loop that waits for the next poll', async () => {
+it('watchCluster passes the events it yields to onEvent, and close() ends a for await loop between polls', async () => {
   const fetch = async () =>
     Response.json({ initialized: true, sealed: true, standby: true }, { status: 503 });
   const reported: WatchEvent[] = [];

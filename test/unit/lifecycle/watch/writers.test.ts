@@ -90,7 +90,7 @@ describe('formatPrometheus', () => {
     expect(formatPrometheus(blind)).not.toMatch(/failure_tolerance|skew_seconds|snapshot_age|_info/);
   });
 
-  it.each(['node', 'my-label', '__name__'])('rejects the label name "%s"', name => {
+  it.each(['node', 'my-label', '__name__'])('rejects the reserved or invalid name "%s" in "labels"', name => {
     expect(() => formatPrometheus(full, { labels: { [name]: 'x' } })).toThrow(`labels["${name}"]: the name`);
   });
 

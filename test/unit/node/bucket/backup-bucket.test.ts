@@ -52,7 +52,7 @@ describe('backupBucket options', () => {
     ['lock.forMs', { lock: { ...lock, forMs: Date.UTC(2030) } }],
     ['encryption', { encryption: { type: 'aws:kms', kmsKeyId: 'a' } }],
     ['encryption.keyId', { encryption: { type: 'AES256', keyId: 'a' } }],
-  ])('are rejected with an error that names "%s" if invalid (%#)', (where, bad) => {
+  ])('are validated, and the error points to "%s" as the invalid input (case %#)', (where, bad) => {
     expect(() => backupBucket({ ...newBucket().options, ...(bad as object) })).toThrow(
       expect.objectContaining({ where, message: expect.not.stringContaining('hunter2') }),
     );
@@ -76,7 +76,7 @@ describe("backupBucket's check of the S3 server's features", () => {
     ['conditions of uploads', 'ignores If-None-Match'],
     ['locks', 'ignores Object Lock'],
     ['encryption', 'ignores "encryption"'],
-  ] as const)('rejects every write if the server ignores %s (error: "%s")', async (ignores, words) => {
+  ] as const)('rejects every write if the S3 feature "%s" is ignored: "%s"', async (ignores, words) => {
     const options = new S3StandIn({ ignores }).createBucket({ objectLock: true });
     const store = backupBucket({ ...options, lock, encryption: { type: 'AES256' } });
     for (const name of ['a', 'b'])
@@ -87,7 +87,7 @@ describe("backupBucket's check of the S3 server's features", () => {
     expect([await store.list(), await keysOf(options, 'uploads')]).toEqual([[], []]);
   });
 
-  it('leaves one version of its test object "_probe" after several runs, even once its Object Lock has expired', async () => {
+  it('does not accumulate versions of its test object "_probe" over several runs with Object Lock', async () => {
     const { options, pass } = newBucket(true);
     for (const name of ['a', 'b', 'c']) {
       await put(backupBucket({ ...options, lock }), name);
@@ -158,7 +158,7 @@ it.each([
   ['in the region eu-west-1', { status: 301, headers: { 'x-amz-bucket-region': 'eu-west-1' } }],
   ['have s3:ListBucket', errorResponse(403, 'AccessDenied')],
   ['try again later', { status: 502 }],
-])('backupBucket list() throws an error containing "%s" for a bad response', async (words, response) => {
+])('backupBucket list() hints "%s" for a failed or malformed S3 listing', async (words, response) => {
   await expect(storeBehind(newBucket().options, async () => responseOf(response)).list()).rejects.toThrow(
     words,
   );
@@ -239,7 +239,7 @@ describe('aborting a bucket operation', () => {
   it.each([
     ['ABORTED', []],
     ['SNAPSHOT_NOT_TAKEN', ['a']],
-  ] as const)('by discard(%s) after object "a" was committed leaves the objects %j', async (code, left) => {
+  ] as const)('by discard(%s error) after committing "a" leaves %j in the bucket', async (code, left) => {
     const store = backupBucket(newBucket().options);
     const writing = await begin(store, 'a', small);
     await writing.commit(facts);

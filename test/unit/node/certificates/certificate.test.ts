@@ -213,7 +213,7 @@ it('certificate renewal does not flood the server while the CA expires, and reco
 });
 
 it.each(['transport', 'fetch', 'port'])(
-  'the fake Vault sets the Date header from its own clock (%s adapter)',
+  'the fake Vault sets the Date header from its own clock when a client connects through its %s',
   async adapter => {
     await using fake = createFakeVault();
     fake.clock.freeze();
@@ -249,7 +249,7 @@ describe('certificate.ready() after the process was suspended', () => {
     expect(await ready()).toEqual(expected);
   });
 
-  it('waits for a slow renewal for timeoutMs or 5 s in total, then returns the old, still valid certificate without waiting again', async () => {
+  it('returns the old, still valid certificate if the renewal outlasts timeoutMs or a 5 s limit shared by all calls', async () => {
     const ready = await thawedWith(30_000, 20_000);
     expect([await ready(300), await ready(), await ready()]).toEqual([
       ['old', 300],

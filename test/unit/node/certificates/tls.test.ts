@@ -63,7 +63,7 @@ it('serveCertificate installs each new certificate in an existing server until t
   expect((await visit({ port: await listen(server), ca })).serial).toBe(serialNumber);
 });
 
-it('httpsServer rejects a certificate() call that was not awaited, and serveCertificate rejects a server created with the "ca" option', async () => {
+it('httpsServer rejects the unawaited promise of certificate(), and serveCertificate rejects a server created with the "ca" option', async () => {
   const opening = (await onFake()).open();
   expect(() => httpsServer(opening as never)).toThrow('await certificate');
   const tls = await opening;

@@ -60,7 +60,7 @@ describe('absent share holders', () => {
     expect(prompted).toHaveLength(4);
   });
 
-  it('are prompted only once by askShares, even if its "threshold" option is higher than the cluster\'s threshold', async () => {
+  it('are not prompted again by askShares once the cluster has enough shares, even with a higher "threshold" option', async () => {
     const { vault, keys } = openCluster();
     let prompts = 0;
     const ask = async ({ holder }: ShareQuestion) =>
@@ -69,7 +69,7 @@ describe('absent share holders', () => {
     expect(prompts).toBe(5);
   });
 
-  it('are prompted again for their new shares in a rekey, and after Ctrl-C the error says that the old shares are valid', async () => {
+  it('keep a rekey prompting for their new shares until Ctrl-C, whose error says that the old shares are still valid', async () => {
     const { rekey, prompted } = ceremony({ present: three });
     expect((await failure(rekey())).message).toMatch(/Ctrl-C; the old shares are still valid$/);
     expect(prompted.slice(-3)).toEqual(['Dan new', 'Eve new', 'Dan new']);
@@ -112,7 +112,7 @@ describe('a share holder who was skipped at the prompt', () => {
   });
 
   it.each([false, true])(
-    "is prompted again if the other holders' shares are rejected (entered shares are cached: %s)",
+    "is prompted again if the other holders' shares are rejected (prompt wrapped in withReusableShares: %s)",
     async isCached => {
       const { vault, keys } = openCluster();
       const entries = keys.with(0, mistyped(keys[0] ?? ''));
@@ -133,10 +133,10 @@ describe('a share holder who was skipped at the prompt', () => {
   });
 });
 
-describe('after a well-formed but mistyped share', () => {
+describe('when a well-formed share may be mistyped', () => {
   const typos = current('Bob');
 
-  it('rehearseShares prompts only the holder who mistyped again if the other shares show which share is wrong', async () => {
+  it('rehearseShares prompts again only for the mistyped share if the other shares identify it', async () => {
     const { vault, prompt, prompted } = ceremony({ typos });
     expect(await rehearseShares(vault, prompt())).toEqual({ proven: holderNames, wrong: [] });
     expect(prompted).toEqual(current(...holderNames, 'Bob'));

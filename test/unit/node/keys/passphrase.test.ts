@@ -48,7 +48,7 @@ it.each([
   ['begins or ends with white space', [`${good} \r`]],
   ['is not UTF-8', [Buffer.from(`${good}ä\r`, 'latin1')]],
   ['The two passphrases differ', [`${good}!\r`, `${good}?\r`]],
-])('the passphrase prompt rejects invalid input with "%s" and prompts again', async (problem, typed) => {
+])('the prompt rejects a bad passphrase with the error "%s" and prompts again', async (problem, typed) => {
   const { passphrase, shown } = await enter(...typed, `${good}\r`, `${good}\r`);
   expect(passphrase).toBe(good);
   expect(shown).toContain(problem);
@@ -124,7 +124,7 @@ it.each([
   ['needs a public key', false],
   ['must return a string or a Secret', () => undefined],
   ['has a tab, a line break', async () => new Secret(`${good}\n`)],
-])('an invalid passphrase of a holder throws an error that says "%s"', async (problem, passphrase) => {
+])('holderFiles rejects a bad "passphrase" option of a holder with "%s"', async (problem, passphrase) => {
   const error = await failure((async () => await storeWith({}, passphrase).prepare())());
   expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(problem) });
   expect(error.message).not.toContain('canary');

@@ -194,7 +194,7 @@ describe('the AWS login', () => {
     [{ AWS_ACCESS_KEY_ID: 'AKID' }, 'AWS_SECRET_ACCESS_KEY must be set too'],
     [{ AWS_EC2_METADATA_DISABLED: 'true' }, 'the environment has no keys'],
   ])(
-    'throws, and does not query the EC2 metadata service, in the environment %o',
+    'throws instead of falling back to the EC2 metadata service if the environment gives no usable keys: %o',
     async (environment, words) => {
       const { at, requests } = await cloud();
       expect((await failure(sentBy(aws({ ...at, environment })))).message).toContain(words);

@@ -74,7 +74,7 @@ test.each([
   ['gcp', 404, ''],
   ['azure', 400, '{"error":"invalid_request"}'],
   ['sts', 403, '<Code>AccessDenied</Code>'],
-] as const)('openSession does not retry when %s rejects the login with %s %s', async (name, status, body) => {
+] as const)('openSession does not retry if the %s endpoint returns %s %s', async (name, status, body) => {
   const { vault, methods, requestCount } = await failingOnce(status, body);
   expect(await failure(openSession(vault, methods[name]))).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
   expect(requestCount()).toBe(1);

@@ -146,7 +146,7 @@ describe.each(fixtures)('an archive of $server', ({ bytes }) => {
   });
 });
 
-it('rejects single-bit flips throughout an OpenBao archive', { timeout: 120_000 }, async () => {
+it('single-bit flips throughout an OpenBao archive are rejected', { timeout: 120_000 }, async () => {
   const { bytes } = fixture('openbao-2.6');
   const damaged = bytes.slice();
   const step = trials >= 10_000 ? 1 : 37;
@@ -196,7 +196,7 @@ describe('a gzip stream with invalid metadata', () => {
     [8, 1, 'unknown compression hint'],
     [8, 2, 'it has a compression hint, but the data is not compressed'],
     [9, 0x7f, 'unknown operating system'],
-  ])('is rejected when header byte %i is %i', async (at, value, detail) => {
+  ])('is rejected when header byte %i is %i, with the detail "%s"', async (at, value, detail) => {
     const wrong = openbao.bytes.slice();
     wrong[at] = value;
     expect(await problemsOf(wrong)).toMatchObject([{ code: 'gzip-header', detail }]);
