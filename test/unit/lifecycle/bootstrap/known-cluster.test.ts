@@ -63,7 +63,7 @@ async function run(
 }
 
 describe('a bootstrap with a key store', () => {
-  it('prepares the store before init, and loads the keys in later runs', async () => {
+  it('calls prepare() of the store before it saves the keys, and only load() in later runs', async () => {
     const cluster = servers();
     const keyStore = new MemoryStore();
     const received: InitResult[] = [];
@@ -133,7 +133,7 @@ describe('a bootstrap that expects an existing cluster', () => {
     }
   });
 
-  it('initializes empty servers if "shares" and "token" are empty, since scripts may pass empty values', async () => {
+  it('is not implied by empty "shares" and "token" options, so empty servers are initialized', async () => {
     const report = await run(servers(1), { onKeys: () => {} }, { shares: [], token: '' });
     expect(report.initialized).toBe(true);
   });
@@ -264,7 +264,7 @@ it.each([
   ['secret_threshold', { ...init, secret_threshold: 3 }],
   ['pgp_keys', { ...init, pgp_keys: ['a', 'b', 'c'] }],
 ])(
-  'bootstrapCluster initializes nothing if the plan differs from the key store in init.%s',
+  'bootstrapCluster initializes nothing if init.%s in the plan is not what the key store requires',
   async (field, needed) => {
     const cluster = servers(1);
     const keyStore = Object.assign(new MemoryStore(), { init: needed });

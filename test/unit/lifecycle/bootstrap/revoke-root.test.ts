@@ -92,7 +92,7 @@ describe('bootstrapCluster does not revoke the root token', () => {
 });
 
 describe('bootstrapCluster revokes the root token without a warning', () => {
-  it('if the administrator needs no secret_id, and is denied only what the plan does not use', async () => {
+  it('if the administrator is denied only a path that the plan does not use', async () => {
     const plan = administrator('sys/audit');
     expect(await runningServers().run(plan)).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
   });

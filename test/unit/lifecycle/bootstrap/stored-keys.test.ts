@@ -76,7 +76,7 @@ describe('a bootstrap whose key store does not record which key generation (init
     );
   });
 
-  it('does not warn of outdated shares if the token may not take the snapshot against which they are tested', async () => {
+  it('does not warn of outdated shares if the token may not download a snapshot to verify them', async () => {
     const { fake, run, shares } = runningServers();
     fake.faults.on({ path: '/v1/sys/storage/raft/snapshot' }).respond(403);
     expect((await run({ ...keepRoot, keyStore: storeOf({ keys: shares }, { loadMark }) })).nextSteps).toEqual(

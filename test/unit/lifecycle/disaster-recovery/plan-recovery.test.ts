@@ -185,7 +185,7 @@ describe('planRecovery', () => {
     expect(plan.steps.join('\n')).toContain('/data/raft/raft/peers.json');
   });
 
-  it('advises stopping the surviving node before copying its data, with a placeholder for an unknown storage path', () => {
+  it('advises stopping the survivor of a lost quorum and backing up its data before writing peers.json', () => {
     const { steps } = planRecovery({ nodes: [node(1, 'standby'), node(2, 'lost'), node(3, 'lost')] });
     expect(steps.slice(0, 4)).toEqual([
       'make sure that no node but node1 comes back: one that does, with old data, must be wiped first',
@@ -216,7 +216,7 @@ describe('planRecovery', () => {
       true,
     ],
   ])(
-    'points to the server log, and lists possible causes, if there is no leader among %s',
+    'points to the server log, and lists possible causes, for a leaderless cluster of %s',
     (_, nodes, network, unknownVoters) => {
       const advice = planRecovery({ nodes }).steps.join('\n');
       expect(advice).toMatch(/server log of node1.*audit device.*node_id/s);

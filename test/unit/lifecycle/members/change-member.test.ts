@@ -66,7 +66,7 @@ describe('removeNode for the leader', () => {
   });
 });
 
-it('removeNode throws QUORUM_AT_RISK without waiting if the leader already knows the health of every voter', async () => {
+it('removeNode rejects an unsafe removal at once if the leader already knows the health of every voter', async () => {
   const { fake, vault, edit } = clusterWithSpare();
   edit('autopilot/state', ({ data }) => Object.assign(data.servers.node3 ?? {}, { healthy: false }));
   const startedMs = fake.clock.now();

@@ -58,7 +58,7 @@ function pods(
 }
 
 describe('bootstrapCluster with generated node IDs', () => {
-  it('joins pods by their names, and reports them as voters', async () => {
+  it('accepts Kubernetes pod names in place of the IDs, and reports every pod as a voter', async () => {
     const { pod } = pods(3);
     const { nodes } = await bootstrapCluster([pod(0), pod(1), pod(2)], plan);
     expect(nodes.map(({ id, state, voter }) => `${id} ${state} ${voter}`)).toEqual([
@@ -235,7 +235,7 @@ describe('a node that is mistaken for a raft member because of its host name', (
     expect(await ids()).toEqual([uuid(0), uuid(1)]);
   });
 
-  it('makes joinNode fail, and name the new member, if it joins from another host', async () => {
+  it('makes joinNode fail if it joins as an additional member, whose ID the error reports', async () => {
     const { fake, pod, initialize } = pods(2);
     const { vault, shares } = initialize();
     fake.add();
@@ -269,7 +269,7 @@ describe('a node that is mistaken for a raft member because of its host name', (
     ['the existing leader', {}],
     ['a new leader', { last_contact: '1s', last_term: 0 }],
   ])(
-    'makes joinNode fail if its ID has changed, so that %s gets no heartbeat from that member',
+    'makes joinNode fail if it restarted under a new ID, and %s gets no heartbeat from the old ID',
     async (_, fields) => {
       const { pod, vault, shares } = withChangedId(fields);
       const error = await failure(joinNode(pod(2), { member: vault, shares }));

@@ -22,7 +22,7 @@ describe('joinNode', () => {
     expect(cluster.sent).toEqual([]);
   });
 
-  it('names the option "shares" if the node needs them', async () => {
+  it('fails, and points to the option "shares", if the node needs key shares and none were given', async () => {
     const error = await failure(joinSpare(clusterWithSpare({ nodes: 1 }), { shares: undefined }));
     expect(error.message).toContain('waits for key shares of the cluster; give them as "shares"');
   });
@@ -60,7 +60,7 @@ describe('joinNode', () => {
     expect(cluster.writes()).toEqual(['join', 'join']);
   });
 
-  it.each(['node1', 'node2'])('joins even if the seal status of %s has no cluster_id', async id => {
+  it.each(['node1', 'node2'])('joins node2 to node1 even if %s reports no cluster_id', async id => {
     const cluster = clusterWithSpare({ nodes: 1 });
     cluster.edit('sys/seal-status', (status, { origin }) => {
       if (origin === cluster.fake.node(id).url) delete status.cluster_id;

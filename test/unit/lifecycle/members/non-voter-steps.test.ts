@@ -75,7 +75,7 @@ it('joinNode with nonVoter succeeds if the token may not read the autopilot stat
   expect(warn).not.toHaveBeenCalled();
 });
 
-it('a rerun of a finished replaceNode with nonVoter fails, and advises addNode with nonVoter to wait for the new node to catch up', async () => {
+it('a rerun of a finished replaceNode with nonVoter fails, and advises calling addNode with nonVoter first', async () => {
   const { vault, node, join } = setup();
   await replaceNode(vault, { oldId: 'node3', node, join });
   const { message } = await failure(replaceNode(vault, { oldId: 'node3', node, join }));

@@ -107,7 +107,7 @@ describe('planMembership', () => {
     ['add', 'a', 'id: a is a member already (a, b, c)'],
     ['promote', 'a', 'id: a is a voter already'],
   ] as const)(
-    'throws if asked to %s node "%s", which is unknown or already has that role',
+    'throws for a change that does not fit the current members a, b and c: %s node "%s"',
     (kind, id, message) => {
       expect(() => planMembership(three, { kind, id })).toThrow(message);
     },

@@ -65,7 +65,7 @@ describe('removeNode for a non-voter that autopilot may still promote', () => {
     ['between the reads of the configuration and the state', { staleReads: 0, promotedAtRead: 1 }],
     ['behind a gateway that changes headers', { staleReads: 5, promotedAtRead: 3, gateway: true }],
     ['although it was already a voter before the removal', { staleReads: 5, promotedAtRead: 3, voter: true }],
-  ])('retries the removal if autopilot promotes the node %s', async (_, scenario) => {
+  ])('removes the node again if a late promotion re-adds it %s', async (_, scenario) => {
     const { vault, node4, count } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');
     expect(count('remove-peer')).toBe(2);

@@ -42,7 +42,7 @@ const restart = expect.stringContaining('restart and unseal node4');
 
 describe('the check of addNode for stale mount tables on the new node', () => {
   it.each(['mounts', 'auth'])(
-    'advises a restart if sys/%s differs from the leader, even if reading the other mount table gets a 403',
+    'advises a restart if sys/%s differs from the leader and is the only readable mount table',
     async list => {
       const { vault, node, join } = withNewcomer(({ pathname }, isNewcomer) => {
         if (!pathname.endsWith(list)) return denied();

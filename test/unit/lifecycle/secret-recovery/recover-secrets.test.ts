@@ -74,7 +74,7 @@ it('recoverSecrets without "overwrite" writes nothing if max_versions would then
   expect((await kv.get('app/db')).data).toEqual({ word: 'newer' });
 });
 
-it('recoverSecrets with "includeDeleted" recovers an older deleted version under another name or into a folder', async () => {
+it('recoverSecrets with "includeDeleted" recovers a soft-deleted, non-current version to another path', async () => {
   const { vault, kv, backup } = await backedUp(async vault => {
     await vault.kv('secret').delete('app/db');
     await vault.kv('secret').write('app/db', { word: 'second' });

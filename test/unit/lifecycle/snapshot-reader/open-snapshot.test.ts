@@ -263,7 +263,7 @@ describe('a damaged or malformed record in a snapshot', () => {
   );
 });
 
-it('openSnapshot rejects a snapshot in the old format of the fake server, but opens one taken after restoring it', async () => {
+it('openSnapshot rejects an old-format snapshot of the fake server, but reads its data after a restore and a new snapshot', async () => {
   const earlier = readFileSync(new URL('../../testing/cluster/earlier-fake.snap', import.meta.url));
   const cluster = createFakeCluster({ seed: 1 });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
@@ -303,7 +303,7 @@ it('openSnapshot requires expectedSha256 if core/shamir-kek is encrypted with a 
   expect((await openSnapshot(forged, { shares, expectedSha256 })).sha256).toBe(expectedSha256);
 });
 
-it('reading a secret from a large snapshot opens the source once more, and every opened source is closed', async () => {
+it('openSnapshot reopens the source of a large snapshot once to read a secret, and closes it every time', async () => {
   const { vault, shares } = await fakeWithSecrets();
   const dataOf = (at: number) => ({ text: `${at}`.repeat(90_000) });
   for (let at = 0; at < 9; at++) await vault.kv('secret').write(`large/${at}`, dataOf(at));

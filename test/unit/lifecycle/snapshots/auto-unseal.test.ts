@@ -43,7 +43,7 @@ it("restoreSnapshot needs no force on a new cluster with the same KMS key, and r
   expect((await rehearseShares(root.withToken(token), shares ?? [])).proven).toHaveLength(3);
 });
 
-it('restoreSnapshot works with a token that may not read snapshots, and reports that it is unknown which shares are valid', async () => {
+it('restoreSnapshot reports the valid recovery shares as "unknown" if the token may not download a snapshot to compare keys', async () => {
   const { root, source } = await backedUp(1);
   await root.sys.policies.write('restore', 'path "sys/storage/raft/snapshot" { capabilities = ["update"] }');
   const { client_token } = await root.auth.token.create({ policies: ['restore'] });

@@ -40,7 +40,7 @@ describe('the check of restoreSnapshot for a snapshot whose keyring would make t
     ['a second before the snapshot', 3, -1000, 'may seal every node'],
     ['after the snapshot', 3, 5000, 'uploaded'],
   ])(
-    'for a snapshot at key term 2 and a cluster whose encryption key was installed %s (term %i, offset %i ms), has the result "%s"',
+    'given a snapshot at key term 2 and a cluster key installed %s (term %i, offset %i ms), concludes "%s"',
     async (_, term, ms, verdict) => {
       const cluster = clusterWith(new Uint8Array(), 'leader');
       const data = { term, install_time: new Date(takenAtMs + ms).toISOString() };
@@ -80,7 +80,7 @@ describe('the check of restoreSnapshot for a snapshot whose keyring would make t
       { ...keyring(2, 'b', 1), 'core/leader/b': '' },
       'uploaded',
     ],
-  ])('without sys/key-status, %s', async (_, running, verdict) => {
+  ])('reads core/leader/ entries in place of sys/key-status, and %s', async (_, running, verdict) => {
     const cluster = clusterWith(await smallSnapshot(running), 'leader');
     expect(await verdictOn(cluster, keyring(2, 'a', 1))).toContain(verdict);
   });
@@ -122,7 +122,7 @@ describe('restoreSnapshot compares the server versions of snapshot and cluster',
   });
 });
 
-describe('restoreSnapshot rejects a snapshot with a different keyring for a namespace that may be unsealed', () => {
+describe('restoreSnapshot rejects a snapshot that would replace the keyring of a namespace not known to be sealed', () => {
   const withKeyring = (keyring: string): Records => ({
     'core/namespaces/4f2a': 'its name',
     'namespaces/4f2a/core/keyring': keyring,
@@ -189,8 +189,8 @@ describe('checkKeyChange, which compares the unseal keys of snapshot and cluster
   });
 
   it.each<[string, KeyMark | undefined, KeyMark | undefined, string]>([
-    ['"same" if a Shamir cluster accepts a snapshot of unknown keys', undefined, shamir, 'same'],
-    ['"same" if a Shamir cluster of unknown key generation accepts the snapshot', shamir, unread, 'same'],
+    ['the current ones if a Shamir cluster accepts a snapshot of unknown keys', undefined, shamir, 'same'],
+    ['the current ones if a Shamir cluster of unknown keys accepts a snapshot', shamir, unread, 'same'],
     [
       '"unknown" if the key generations differ by a seal migration',
       { ...shamir, generation: 'aaaa-bbbb' },
@@ -204,7 +204,7 @@ describe('checkKeyChange, which compares the unseal keys of snapshot and cluster
       transit,
       'unknown',
     ],
-  ])('reports the valid shares as %s', (_, mark, previousMark, valid) => {
+  ])('reports which shares are valid after the restore: %s', (_, mark, previousMark, valid) => {
     expect(checkKeyChange(mark, previousMark, false).valid).toBe(valid);
   });
 });

@@ -270,7 +270,7 @@ describe('a failed upload of restoreSnapshot', () => {
   });
 });
 
-it('restoreSnapshot fails, instead of reporting a sealed cluster, if the leader is sealed and a new one has the old data', async () => {
+it('restoreSnapshot fails if the old leader is sealed and the new leader has the data from before the restore', async () => {
   const error = await failure(restore({ after: { 0: ['sealed', 'leader', 'dead'] } }));
   expect(error.message).toContain('leads now, with the data from before');
 });

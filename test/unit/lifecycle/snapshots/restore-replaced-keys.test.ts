@@ -55,7 +55,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   );
 
   it.each(['dead', 'sealed'] as const)(
-    'advises replacing a node that was %s, after restarting the other nodes',
+    'advises restarting the other nodes, and then replacing a node that was %s during the restore',
     async state => {
       const cluster = new ScriptedCluster('leader', 'standby', state);
       const { nextSteps } = await restoreSnapshot(cluster.client(), otherTlsKey);
@@ -87,10 +87,10 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   });
 
   it.each([
-    ['the same shares', {}, /^unseal http:..10.0.0.1:8200, http:..10.0.0.2:8200 with/],
+    ['the current key shares', {}, /^unseal http:..10.0.0.1:8200, http:..10.0.0.2:8200 with/],
     ['other shares', { 'core/shamir-kek': 'other' }, /^restart every node \(http:..10.0.0.1:8200, [^,]*\)/],
   ])(
-    'advises replacing a node that was down, if a snapshot with %s seals the other nodes',
+    'advises replacing a node that missed a restore which sealed the other nodes (snapshot with %s)',
     async (_, more, step) => {
       const cluster = new ScriptedCluster('leader', 'standby', 'dead');
       cluster.node(0).restore = () => {
@@ -132,7 +132,7 @@ describe('restoreSnapshot with a snapshot that has another raft TLS key', () => 
   });
 });
 
-it("restoreSnapshot advises restarting every node if it cannot read the cluster's keys", async () => {
+it('restoreSnapshot advises restarting every node if it cannot tell whether the restore changes the raft TLS key', async () => {
   const cluster = new ScriptedCluster('leader', 'standby', 'dead');
   cluster.node(0).snapshot = () => pieces(archive.subarray(0, 100));
   const { state, nextSteps } = await restoreSnapshot(cluster.client(), await snapshotWith(twoOfThree));
@@ -140,10 +140,14 @@ it("restoreSnapshot advises restarting every node if it cannot read the cluster'
 });
 
 it.each([
-  ['stays, as after an earlier restore', Number.POSITIVE_INFINITY, [restartsAll, checksAll]],
-  ['is deleted in a moment, as after an election', 1, []],
+  [
+    'advises a restart when the entry persists, a sign of an earlier restore',
+    Number.POSITIVE_INFINITY,
+    [restartsAll, checksAll],
+  ],
+  ['advises no restart when the entry soon disappears, as after an election', 1, []],
 ])(
-  "restoreSnapshot advises a restart only if a former leader's core/leader/ entry shows an earlier restore: the entry %s",
+  "restoreSnapshot, if the cluster's storage has a former leader's core/leader/ entry, %s",
   async (_, reads, nextSteps) => {
     const cluster = new ScriptedCluster('leader');
     const withTwo = await snapshotWith({ 'core/leader/earlier': 'another leader' });
@@ -161,7 +165,7 @@ it('restoreSnapshot needs no restart for a snapshot without a raft TLS key, whic
   expect((await restoreSnapshot(new ScriptedCluster('leader').client(), snapshot)).state).toBe('applied');
 });
 
-it("restoreSnapshot advises a restart before the next backup if running nodes cannot load the snapshot's unseal key", async () => {
+it('restoreSnapshot advises a restart before any backup if the snapshot lacks the stored unseal key (core/shamir-kek)', async () => {
   const snapshot = await snapshotWith({
     'core/shamir-kek': undefined,
     'core/recovery-key': 'before the migration',
@@ -267,7 +271,7 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     );
   });
 
-  it("advises sealing the namespace first if the cluster's keys cannot be read", async () => {
+  it('advises sealing the namespace before restarting the nodes if the keyrings cannot be compared', async () => {
     const { nextSteps } = await restoreSnapshot(
       clusterWith(new Uint8Array()).client(),
       await withNamespace('first'),

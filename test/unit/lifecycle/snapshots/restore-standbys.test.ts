@@ -69,7 +69,7 @@ describe('restoreSnapshot does not report OpenBao standbys with stale caches as 
     expect(states(await restoreSnapshot(vault, snapshot))).toEqual(['applied', 'stale', 'stale']);
   });
 
-  it('but gives them the state "away", and the whole restore the state "restart-needed"', async () => {
+  it('but as not caught up, and reports the whole restore as "restart-needed"', async () => {
     const { vault, snapshot } = await backedUp();
     const report = await restoreSnapshot(vault, snapshot);
     expect(report.state).toBe('restart-needed');
@@ -369,7 +369,7 @@ describe('the reload of standbys (seal, then unseal) that clears their stale cac
   );
 });
 
-describe('restoring a snapshot that contains a keyring rotation which the cluster lost by restoring an older snapshot', () => {
+describe('restoring a snapshot whose encryption key the cluster lost in an earlier rollback', () => {
   async function rolledBack(options: FakeClusterOptions, afterRotation: string) {
     const setup = await backedUp(options);
     await setup.vault.request('POST /sys/rotate');
@@ -410,7 +410,11 @@ describe('restoring a snapshot that contains a keyring rotation which the cluste
   });
 
   it.each([
-    ['the snapshot still has the new key encrypted with the previous key', {}, '1s'],
+    [
+      'the snapshot was taken right after the rotation, and so has the core/upgrade/ entry for that key',
+      {},
+      '1s',
+    ],
     ['a KMS unseals the cluster', { seal: { type: 'transit' } }, '3m'],
   ] as const)('needs no force if %s', async (_, options, afterRotation) => {
     const { vault, newer } = await rolledBack({ nodes: 1, ...options }, afterRotation);
@@ -493,12 +497,12 @@ it('restoreSnapshot seals no standby to clear its cache if another voter falls b
 });
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)(
-  'restoreSnapshot advises restarting a node of %s that was down',
+  'restoreSnapshot advises an extra restart for a node of %s that was down during the restore',
   flavor => {
     it.each([
       ['lacks the encryption key', false, /no decryption key/],
       ['has another key for the same key term', true, /message authentication failed/],
-    ])('which until then cannot decrypt the restored data if it %s', async (_, rotatesAgain, problem) => {
+    ])('since it cannot yet decrypt the restored data if it %s', async (_, rotatesAgain, problem) => {
       const { cluster, shares, urls, vault, save, snapshot } = await backedUp({ flavor });
       await rotateKeyring(vault);
       cluster.clock.advance('3m');

@@ -35,7 +35,7 @@ function result(
   };
 }
 
-describe('the next steps after a restore with other keys', () => {
+describe('the next steps after restoring a snapshot with a different seal or key shares', () => {
   it.each([
     ['another KMS key', changed(transit), /configure the seal "transit".*\n.*each unseals itself/],
     [
@@ -44,7 +44,7 @@ describe('the next steps after a restore with other keys', () => {
       /take the seal stanza out.*\n.*\nunseal each/,
     ],
     ['unknown keys', changed(undefined), /as removed\nrestart every node.*\nunseal each/],
-  ])('say how to unseal a snapshot with %s', (_, shares, steps) => {
+  ])('say how to unseal the nodes if the snapshot has %s', (_, shares, steps) => {
     expect(otherSealSteps(result(['sealed'], { shares })).join('\n')).toMatch(steps);
   });
 
@@ -107,7 +107,7 @@ it.each([
 );
 
 it.each<[string, RestoredShares]>([
-  ['other unseal shares that running nodes can load', changed(shamir)],
+  ['other unseal shares under the same Shamir seal', changed(shamir)],
   ['other recovery shares', changed(transit)],
   ['the same shares', { valid: 'same', mark: { ...transit, seal: 'shamir' }, previousMark: undefined }],
 ])('a restore needs no restart if the snapshot has %s', (_, shares) => {

@@ -67,7 +67,7 @@ it.each([
   [{ limits: { leases: -1 } }, 'limits.leases'],
   [{ limits: { loginHours: 0 } }, 'limits.loginHours'],
   [{ backups: [] }, 'listBackups'],
-])('auditCluster rejects the options %j', (options, message) => {
+])('auditCluster rejects the invalid options %j', (options, message) => {
   expect(() => auditCluster(survey, options as unknown as AuditOptions)).toThrow(message);
 });
 

@@ -60,7 +60,7 @@ it('auditCluster rates issued tokens and secret IDs as unknown if the survey lac
   expect(results(complete, ['BKP-1'], withoutGeneration)).toEqual(['unknown']);
 });
 
-it("without token lookups, auditCluster passes AppRole tokens (APR-4) if no lease exists, but rates the token store's tokens as unknown", async () => {
+it('without lookUpTokens, auditCluster passes the AppRole token check (APR-4) if no tokens are leased, but rates the other token checks (AUT-2, TOK-4) as unknown', async () => {
   const { vault } = await withRole();
   const survey = await surveyCluster(vault, { timeoutMs: 60_000 });
   expect(results(survey, ['APR-4', 'AUT-2', 'TOK-4'])).toEqual(['pass', 'unknown', 'unknown']);

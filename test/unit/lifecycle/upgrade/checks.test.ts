@@ -182,7 +182,7 @@ describe('upgradeCluster with planOnly', () => {
     expect(backup && (await verifyBackup(store, backup)).ok).toBe(true);
   });
 
-  it('fails if a node of a partly upgraded cluster is sealed, and with takeOver warns against stopping another node', async () => {
+  it('fails on a sealed node in a partly upgraded cluster, but only warns if "takeOver" is set', async () => {
     const { fake, root, keys, upgrade } = await oldFake();
     fake.restart('node2', { flavor: 'openbao-2.7' });
     await unsealNode(root.withNode(root.nodes[1] as string), keys);
