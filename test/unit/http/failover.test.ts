@@ -82,11 +82,11 @@ describe('failover from a frozen node', () => {
   });
 
   test.each([
-    ['that has written', { reads: 'own-writes' }],
+    ['that needs read-your-writes after a write', { reads: 'own-writes' }],
     ["with reads: 'leader'", { reads: 'leader' }],
     ['with a namespace', { namespace: 'team', reads: 'any' }],
   ] as const)(
-    'a client %s fails over after one read has missed its deadline, even if probes hang',
+    'a client %s fails over after one read has missed its deadline, even if its status probes hang too',
     async (_, options) => {
       const cluster = scriptedCluster('openbao');
       const vault = cluster.client({ address: two, ...options });
@@ -456,10 +456,10 @@ test('an unseal request goes to the node in the address option, even if an earli
 });
 
 test.each([
-  ['a known', (origin: string) => origin],
-  ['an unknown', podIp],
+  ['a configured', (origin: string) => origin],
+  ['an unconfigured', podIp],
 ])(
-  'sys.leader() stays at the former leader after that node has redirected a write to %s address',
+  'sys.leader() is still sent to the former leader after that node has redirected a write to %s node address',
   async (_, advertised) => {
     const cluster = scriptedCluster();
     cluster.advertised = advertised;
@@ -556,7 +556,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
   test.each([
     ['all nodes', [one, two, three]],
     ['one standby', [two]],
-  ])('is retried only at the configured addresses if a new client lists %s', async (_, nodes) => {
+  ])('is not followed, and the call succeeds after the election (nodes: %s)', async (_, nodes) => {
     for (const call of [read, write, (vault: VaultClient) => openSession(vault, login)]) {
       const cluster = election();
       cluster.clock.schedule(12_000, () => cluster.elect(three));
@@ -623,7 +623,7 @@ describe('a redirect to an address that is not among the configured nodes', () =
   });
 
   test.each([{}, { repeat: 'never' } as const])(
-    'does not keep a write without retries from reaching the new leader after a step-down (call options: %j)',
+    'after a step-down sends the write to the configured address of the new leader, even with retries disabled (call options: %j)',
     async options => {
       const cluster = scriptedCluster();
       cluster.advertised = podIp;
@@ -750,7 +750,7 @@ describe('a request that is not idempotent', () => {
   });
 });
 
-test('following a redirect does not request the token from the TokenAuthority again', async () => {
+test('following a redirect does not request the token from the token provider (TokenAuthority) again', async () => {
   const cluster = scriptedCluster();
   const calls: string[] = [];
   const authority = {

@@ -192,7 +192,7 @@ describe('a truncated response over fetchTransport', () => {
 describe('the timeout of fetchTransport', () => {
   stopTime();
 
-  test('expires before the response headers arrive', async () => {
+  test('fails a request whose response headers do not arrive in time', async () => {
     const { origin, nextResponse } = await heldBack();
     const sending = failureOf(send(origin, { timeoutMs: 50 }));
     await nextResponse();

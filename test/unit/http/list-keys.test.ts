@@ -92,7 +92,7 @@ describe('listPages', () => {
     expect(queries.filter(({ limit = 0 }) => limit !== 0)).toEqual([{ after: undefined, limit: -1 }]);
   });
 
-  test('throws PERMISSION_DENIED if the pages are denied too', async () => {
+  test('throws PERMISSION_DENIED if every list request is denied, whatever its page size', async () => {
     const requestPage = () => Promise.reject(denied());
     await expect(listPages({}, requestPage)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     await expect(listUnordered(requestPage)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });

@@ -80,7 +80,7 @@ it.each<[Name, Attempt['applied'], Attempt['cause']]>([
   ['internal', 'maybe', 'interrupted'],
   ['conflict', 'no', 'final'],
 ])(
-  'classifyAttempt classifies an attempt that failed as "%s" (applied by the server: %s, cause: %s)',
+  'classifyAttempt classifies the sample request failure "%s" as applied by the server: %s, cause: %s',
   (name, applied, cause) => {
     expect(attempts[name]).toMatchObject({ applied, cause });
   },
@@ -261,7 +261,7 @@ describe('findLostResponse, if it cannot look up whether a write was applied,', 
     ['gateway reset refused conflict', 'throw', attempts.internal.error, 'reset'],
     ['reset denied', 'throw', attempts.internal.error, 'denied'],
   ])(
-    'either allows a retry or picks the error to throw after the failed attempts "%s" (planned step: %s, case %#)',
+    'allows a retry only of a write that was probably not applied, and otherwise throws (failed attempts: "%s", planned step: %s, case %#)',
     async (names, step, error, expected) => {
       const call: Pick<Call, 'findLost'> = { findLost: () => Promise.reject(error) };
       const history = named(names).map(attempt => ({ ...attempt, step, atMs: 0 }));
@@ -304,7 +304,7 @@ describe('reportedError, which picks the attempt whose error a failed call throw
   it.each([
     ['deadLeader refused', true, 'this attempt was not sent; the request may have been applied before that'],
     ['reset refused', false, 'this attempt was not sent'],
-  ])('sets unsent: false after the failures "%s"', (names, writes, message) => {
+  ])('sets unsent: false if an earlier attempt may have been received (%s)', (names, writes, message) => {
     expect(reportedError(error, named(names), request(writes))).toMatchObject({ unsent: false, message });
   });
 });

@@ -221,7 +221,7 @@ describe('a response', () => {
     ['database', 'PROTOCOL', 1],
     ['wrap_info.token', 'PROTOCOL', 1],
   ])(
-    'that must be wrapped (wrapTtl) and have the field "%s" fails with %s (requests sent: %i)',
+    'cannot supply the required field "%s" to a call with wrapTtl, which throws %s (requests sent: %i)',
     async (field, code, requests) => {
       const { send, sent } = open([{ body: {} }]);
       await expect(send({ needs: [field], wrapTtl: '5m' })).rejects.toMatchObject({ code });
@@ -562,7 +562,7 @@ describe('aborting a request', () => {
   });
 });
 
-describe('the TokenAuthority of a client', () => {
+describe('the token provider (TokenAuthority) of a client', () => {
   const denied = { status: 403, body: { errors: ['permission denied'] } };
 
   function renewing(hasNewToken: boolean) {

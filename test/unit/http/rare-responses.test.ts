@@ -73,7 +73,7 @@ it('after a sys/leader probe times out, NodeProbes.leader() returns "unanswered"
   expect(await probes.leader(address)).toBe(view);
 });
 
-it('EnterpriseIndex sends the highest valid X-Vault-Index of past writes, for one minute', async () => {
+it('EnterpriseIndex adds the highest valid X-Vault-Index of past writes to the request headers for one minute', async () => {
   const clock = new VirtualClock();
   const index = new EnterpriseIndex(clock);
   const highest = btoa('v1:cluster:10:0:');

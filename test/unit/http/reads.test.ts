@@ -328,7 +328,7 @@ describe('read-your-writes with a server that returns no X-Vault-Index', () => {
     expect(clock.monotonicMs()).toBeGreaterThan(3000);
   });
 
-  test('a read throws NO_ACTIVE_NODE if the standbys name an unlisted leader, which may be the listed node that is down', async () => {
+  test('a read throws NO_ACTIVE_NODE instead of using a standby if one node is unreachable and the leader address matches no configured node', async () => {
     const respond = older({ active: 'http://10.0.0.2:8200' });
     const { vault } = open(request => (request.origin === two ? unreachable : respond(request)));
     await vault.kv1('kv').write('a', {});
@@ -466,8 +466,8 @@ describe('withReads', () => {
   const health = { version: '2.7.2', cluster_id: 'a' };
 
   test.each([
-    ['a gateway hides the storage backend', { status: 403 }],
-    ['the index of the storage backend is unknown', { body: { storage_type: 'other-backend' } }],
+    ['the storage type lookup gets a 403', { status: 403 }],
+    ['the storage type has an unknown index format', { body: { storage_type: 'other-backend' } }],
   ])("('leader') reads from the active node itself if %s", async (_, sealStatus) => {
     const respond = older({ active: two });
     const { vault, sent } = open(request => {

@@ -127,7 +127,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
   );
 
   test.each(editions)(
-    'still asks %s to forward it to the leader if only the first health probe fails',
+    'still sends %s the header that forces forwarding to the leader if only the first health probe fails',
     async (_, health, header) => {
       const { vault, failing, lastHeaders } = clientOf(health, 'raft');
       failing.push(true);

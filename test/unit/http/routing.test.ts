@@ -20,11 +20,11 @@ describe('the target of a redirect', () => {
   const to = (location: string) => ({ status: 307, headers: { location } });
 
   test.each([
-    ['another node over https', one, `${two}/v1/kv/b`, `${two}/v1/kv/b`],
-    ["a Location with the proxy's path", `${one}/vault`, '/vault/v1/kv/b', `${one}/vault/v1/kv/b`],
-    ["a Location without the proxy's path", `${one}/vault`, '/v1/kv/b', `${one}/vault/v1/kv/b`],
-    ['another node below the same path', `${one}/vault`, `${two}/vault/v1/kv/b`, `${two}/vault/v1/kv/b`],
-  ])('is resolved against the node address for %s', async (_, address, location, url) => {
+    ['the https URL of another node', one, `${two}/v1/kv/b`, `${two}/v1/kv/b`],
+    ['relative, with a proxy path prefix', `${one}/vault`, '/vault/v1/kv/b', `${one}/vault/v1/kv/b`],
+    ['relative, without the proxy path prefix', `${one}/vault`, '/v1/kv/b', `${one}/vault/v1/kv/b`],
+    ['another node with a path prefix', `${one}/vault`, `${two}/vault/v1/kv/b`, `${two}/vault/v1/kv/b`],
+  ])('is requested at the correct URL if Location is %s', async (_, address, location, url) => {
     const { vault, sent } = open([to(location), ok], address, [two]);
     await vault.kv1('kv').read('a');
     expect(sent.map(({ origin, path }) => origin + path).slice(1)).toEqual([url]);

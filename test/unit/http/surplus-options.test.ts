@@ -15,7 +15,7 @@ it.each<[string, object, unknown[]]>([
   ['read', vault.kv1('cubbyhole'), ['app', {}]],
   ['get', vault.secrets('secret'), ['app', {}]],
 ])(
-  '%s() rejects a surplus last argument with wrapTtl, but ignores one with unknown keys (case %#)',
+  '%s() rejects wrapTtl in an extra argument beyond its parameters, but ignores unknown keys there (case %#)',
   async (name, owner, given) => {
     await vault.kv('secret').write('app', { a: 1 });
     await vault.kv1('cubbyhole').write('app', { a: 1 });

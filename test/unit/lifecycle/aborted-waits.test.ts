@@ -86,7 +86,7 @@ describe('an abort ends the wait', () => {
     expect(code).toBe('ABORTED');
   });
 
-  it('of bootstrapCluster before it retries a key store, which still gets the keys', async () => {
+  it('of bootstrapCluster between attempts to save the unseal keys, and the keys are still saved', async () => {
     const fake = createFakeCluster({ nodes: 1 });
     const clock = movingClock(fake);
     const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport, clock });

@@ -108,7 +108,7 @@ it('withRootToken throws PROTOCOL if a gateway blocks every generate-root route'
   await expect(withRootToken(vault, keys.keys, async () => {})).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
-it('certificate() gets a certificate that expires before its issuer, even if a gateway blocks requests with not_after', async () => {
+it('certificate() falls back to a shorter ttl to stay within the lifetime of the CA if a gateway blocks requests with not_after', async () => {
   const { root, vault, blocked } = await behindGateway(({ body }) => String(body).includes('not_after'));
   await root.sys.mounts.enable('pki', { type: 'pki' });
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h' });

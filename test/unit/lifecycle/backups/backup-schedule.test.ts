@@ -423,7 +423,7 @@ describe('backupSchedule', () => {
     expect(events.at(-1)).toMatchObject({ type: 'failed', retryInMs: maxMs });
   });
 
-  it('does not count the recent backup of another cluster under the same prefix', async () => {
+  it('takes a backup at startup despite a recent backup of another cluster under the same prefix', async () => {
     const [clock, store, other] = [new VirtualClock(), new MemoryStore(), new ScriptedCluster('leader')];
     other.node(0).clusterId = '22222222-2222-2222-2222-222222222222';
     await takeBackup(other.client({ clock }), store);

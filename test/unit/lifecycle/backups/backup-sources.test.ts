@@ -70,7 +70,7 @@ it.each<[string, Facts, Facts]>([
   ['term', { term: 3, index: 110 }, {}],
   ['index', { members: ['a'] }, { members: ['b'], index: 110 }],
 ])(
-  'chooseBackups counts a backup that could be of either of two clones toward the one with the higher raft %s',
+  'chooseBackups attributes a backup that matches both a cluster and its clone to whichever has the higher raft %s',
   (_, copy, original) => {
     for (const earlier of [
       [copy, original],
@@ -105,7 +105,7 @@ it.each<[string, Facts, Facts]>([
   ['a rollback on the same machines', {}, { term: 2, index: 50 }],
   ['a failover at the upgrade of this package', legacy, { leader: 'http://b:8200' }],
 ])(
-  'after %s, chooseBackups keeps the last earlier backup until a backup is over 8 days newer',
+  'after %s, chooseBackups keeps the last backup from before that event until another is over 8 days newer',
   (_, earlier, later) => {
     const removedAt = (minute: number): number =>
       chooseBackups(backups(earlier, { ...later, minute }), { last: 1 }).remove.length;

@@ -71,9 +71,9 @@ function failReading(store: MemoryStore, snapshot: string | undefined, error: Er
 }
 
 it.each<[string, Backup[]]>([
-  ['that coincides with an SDK upgrade', [old, old, failedOver, failedOver]],
-  ['while an old and a new SDK release take turns', [old, failedOver, old, old, failedOver]],
-  ['that coincides with an SDK downgrade', [failedOver, old]],
+  ['that coincides with an upgrade of the manifest format', [old, old, failedOver, failedOver]],
+  ['with alternating old and new manifest formats', [old, failedOver, old, old, failedOver]],
+  ['that coincides with a downgrade of the manifest format', [failedOver, old]],
 ])("pruneBackups treats backups before and after a failover %s as one cluster's", async (_, backups) => {
   const [store, ...names] = await storeOf(...backups);
   expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
@@ -91,7 +91,7 @@ it.each([copy.leader, old.leader])(
   },
 );
 
-it('pruneBackups expires an old-format backup of replaced nodes even after the backups that listed both old and new nodes are pruned', async () => {
+it('pruneBackups expires an old-format backup from before a node replacement, even after the backups taken during the replacement are pruned', async () => {
   const before = { ...old, hosts: ['10.0.0.7'] };
   const between = { ...old, hosts: ['10.0.0.7', '10.0.0.1'] };
   const [store, ...names] = await storeOf(before, before, between, ...Array<Backup>(8).fill(failedOver));
@@ -210,7 +210,7 @@ it('pruneBackups does not read the raft members from an old-format backup over e
   expect(read.mock.calls.flat().filter(name => name.endsWith('.snap'))).toEqual([names[1], names.at(-1)]);
 });
 
-it('pruneBackups keeps the monthly old-format backups of both a cluster and its clone after more than eight days', async () => {
+it('pruneBackups keeps the monthly old-format backups of both a cluster and its clone, even if they are over eight days older than the newest', async () => {
   const upgraded = Array.from({ length: 10 }, (_, day) => (day % 2 ? copy : { ...old, legacy: false }));
   const [store, ...names] = await storeOf(old, { ...copy, legacy: true }, ...upgraded);
   await pruneBackups(store, { monthly: 2 }, { nowMs });

@@ -72,7 +72,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
     ['an administrator who lacks permissions', 'path "secret/*" { capabilities = ["read"] }'],
     ['a mistyped policy', 'path "*" {'],
   ])(
-    "is in the error's takeKeys() if the run fails due to %s, and works for a corrected plan",
+    "is in the error's takeKeys() if the run fails due to %s, so that a second run can use it",
     async (_, policy) => {
       const { run } = server();
       const plan = administrator();
@@ -97,7 +97,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
     expect(await run(plan(everything), { token })).toMatchObject({ rootTokenRevoked: true });
   });
 
-  it('is reported as possibly lost if it was passed to onKeys and the plan has no "admin" login', async () => {
+  it('is reported in nextSteps as lost unless onKeys stored it, for a plan without an "admin" login', async () => {
     const onKeys = (): void => {};
     expect(await server().run({ ...administrator()(everything), onKeys })).toMatchObject({ nextSteps: [] });
     expect((await server().run({ onKeys })).nextSteps).toEqual([
@@ -106,7 +106,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
     ]);
   });
 
-  it('is not added to the error of a failed run if onKeys is itself a key store', async () => {
+  it('is not added to the error of a failed run whose onKeys callback implements the KeyStore interface', async () => {
     const { prepare, save, load } = envelopes;
     const onKeys = Object.assign(() => {}, { prepare, save, load });
     const error = await failure(server().run({ ...administrator()('path "*" {'), onKeys }));
@@ -115,7 +115,7 @@ describe('the initial root token of bootstrapCluster, if no key store saves it,'
   });
 
   it.each([undefined, false])(
-    'is reported as lost if the plan has no "admin" login (revokeRootToken: %s)',
+    'is reported in nextSteps as lost for a plan without an "admin" login (revokeRootToken: %s)',
     async revokeRootToken => {
       const { nextSteps } = await server().run({ revokeRootToken });
       expect(nextSteps).toEqual([
@@ -140,7 +140,7 @@ describe('rootTokenRevoked in the report of a second bootstrap, after the first 
     return { run, plan, initial, accessor, generate };
   }
 
-  it.each(['a root token from the key shares', 'an invalid token'])(
+  it.each(['a newly generated root token', 'an invalid token'])(
     'is false if the run is given %s, and nextSteps says how to revoke the lost token',
     async given => {
       const { run, plan, initial, accessor, generate } = await killedRun();
@@ -203,7 +203,7 @@ it('bootstrapCluster warns in nextSteps if the key store is a file with all key 
   ]);
 });
 
-it('bootstrapCluster finishes, and warns in nextSteps, if the key store cannot record the key generation', async () => {
+it('bootstrapCluster finishes, and warns in nextSteps, if the key store cannot save the metadata that detects a later rekey', async () => {
   const keyStore = { ...envelopes, saveMark: () => Promise.reject(new Error('the disk is full')) };
   const done: number[] = [];
   const report = await server().run(
@@ -231,7 +231,7 @@ it.each([
   ['inmem', 'UNSUPPORTED_BY_SERVER'],
   ['raft', 'CLUSTER_MISMATCH'],
 ] as const)(
-  'bootstrapCluster rejects an inmem server plus a second server with %s storage before init',
+  'bootstrapCluster rejects a two-node cluster with an inmem node before init (other node: %s storage)',
   async (storage, code) => {
     const { vault } = server('inmem');
     const { fake } = server(storage);
@@ -248,7 +248,7 @@ it.each([
   },
 );
 
-it('bootstrapCluster calls a key store outdated if its share count differs, and possibly outdated if it has no key generation', async () => {
+it('bootstrapCluster warns that stored keys are outdated if the cluster has another share count, and may be outdated if only the seal settings can be compared', async () => {
   const { run } = server();
   const plan = administrator()(everything);
   await run(plan);

@@ -153,7 +153,7 @@ describe('the raft joins of bootstrapCluster', () => {
   });
 });
 
-it('a bootstrap works through a standby if the leader is not among its nodes', async () => {
+it('bootstrapCluster completes on a running cluster if it is given only a standby, not the leader', async () => {
   const { nodes, token } = runningServers({ nodes: 2 });
   const report = await bootstrapCluster(nodes.slice(1), { init, onKeys() {} }, { token, ...soon });
   expect(report.nodes).toMatchObject([{ id: 'node2', state: 'standby', voter: true }]);
