@@ -33,7 +33,7 @@ async function service() {
   return { root, mount, roles, file, wrap, session, count };
 }
 
-it('a session unwraps a new wrapping token once it is written to its file, and stops using the old secret_id', async () => {
+it('an AppRole session unwraps a new secret_id once its wrapping token file changes, and stops using the old secret_id', async () => {
   const { root, mount, roles, file, wrap, session, count } = await service();
   const [secret_id_accessor] = await roles.listSecretIdAccessors('app');
   writeFileSync(file, await wrap());
@@ -43,7 +43,7 @@ it('a session unwraps a new wrapping token once it is written to its file, and s
   expect([count(/login 200/), count(/login 4/)]).toEqual([2, 0]);
 });
 
-it('a session logs in with its current secret_id while its file contains a truncated wrapping token', async () => {
+it('an AppRole session logs in with its current secret_id while its wrapping token file is truncated', async () => {
   const { file, wrap, session, count } = await service();
   const token = await wrap();
   for (const length of [3, 20, token.length - 8]) {

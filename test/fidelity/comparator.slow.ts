@@ -85,7 +85,7 @@ describe('parseScenario', () => {
     ['{"title":"t","steps":[{"do":"POST a","body":1,"raw":"1"}]}', 'step 1: "raw" and "body" exclude'],
     ['{"title":"t","steps":[{"do":"GET a","after":"soon"}]}', 'step 1: "after" must be a time'],
   ] as const;
-  it.each(mistakes)('says where the mistake is in the invalid scenario %s', (text, message) => {
+  it.each(mistakes)('locates the mistake in the scenario file text `%s`', (text, message) => {
     expect(() => parseScenario('a', text)).toThrow(message);
   });
 });

@@ -61,8 +61,8 @@ describe.each(allFlavors)('the fake of %s', flavor => {
   });
 });
 
-describe("the fake's score for matching recorded real-server responses", () => {
-  it('is at least as high as the score committed to the repository, in every metric', () => {
+describe('the comparison of the fake with recorded real-server responses', () => {
+  it('scores at least as high as the baseline committed to the repository, in every metric', () => {
     const counts = [...recordings.values()].flatMap(recording =>
       [...(recording?.scenarios.values() ?? [])].map(({ count }) => count),
     );
@@ -70,7 +70,7 @@ describe("the fake's score for matching recorded real-server responses", () => {
     expect(regressions(readScore(), now)).toEqual([]);
   });
 
-  it('still shows every divergence in the register of known divergences, so that no entry is obsolete', () => {
+  it('still finds every divergence in the register of known divergences, so that no entry is obsolete', () => {
     const used = new Set(
       [...verdicts.values()].flat().flatMap(({ differences }) => differences.map(({ known }) => known)),
     );
@@ -79,7 +79,7 @@ describe("the fake's score for matching recorded real-server responses", () => {
 });
 
 describe('the measured figures in figures.json', () => {
-  it('are each listed in figureNames, and record their command, date and machine', () => {
+  it('each have a known name, and record the command, date and machine of their measurement', () => {
     for (const [name, { figure, command, date, machine }] of Object.entries(readFigures())) {
       expect(figureNames).toContain(name);
       for (const text of [figure, command, date, machine]) expect(text).not.toBe('');

@@ -99,7 +99,7 @@ describe('the packed package, installed into an empty project', () => {
     );
   });
 
-  it('uses node:crypto in ./raft/archive, whose Node and browser builds share one SnapshotInvalidError class', async () => {
+  it('has a Node build of ./raft/archive that hashes with node:crypto and shares SnapshotInvalidError with the browser build', async () => {
     const program = `
       import crypto from 'node:crypto';
       import { mock } from 'node:test';

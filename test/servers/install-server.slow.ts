@@ -21,7 +21,7 @@ import { lockFolder } from './lock-folder.ts';
 const timeout = 60_000;
 const project = fileURLToPath(new URL('../../', import.meta.url));
 
-it('the server installer reports that Python and Go are missing, and saves the reasons for the test run to show', {
+it('the server installer fails without Python and Go, and writes the reason to a .failed.txt file per server', {
   timeout,
 }, () => {
   const bare = bareProject();

@@ -162,7 +162,7 @@ describe('imports', () => {
 
 describe('the bundle of the entry point', () => {
   test.each(Object.entries(forbiddenWords))(
-    '%s uses no Node.js API, nor any other API on its forbiddenWords list',
+    '%s uses no Node.js API, nor any other API that this test bans for that entry point',
     async (entry, words) => {
       const { outputFiles } = await build({
         absWorkingDir: root,

@@ -23,7 +23,7 @@ function growthKib(heapKib: readonly number[]): number {
   return grown.sort((a, b) => a - b)[grown.length >> 1] ?? Number.POSITIVE_INFINITY;
 }
 
-it('a session, a cache and leases do not leak over hours of renewals, logins, outages and aborts', {
+it('a session, a cache and leases leak no memory or timers in hours of renewals, logins, outages and aborts', {
   timeout,
 }, async () => {
   const { heapKib, reads, logins, renewals, timers } = await run<Growth>('growth-program.ts', '5');

@@ -12,7 +12,7 @@ it('a fake cluster stays unsealable, restorable and administrable through 14 ran
 });
 
 it.each(['openbao-2.6', 'vault-1.21'] as const)(
-  'the random operations that CI runs on real servers include an upgrade, rollbacks, a keyring rotation and restores on a fake %s',
+  'the seeded operation sequence for real servers in CI, replayed on a fake %s, covers an upgrade, rollbacks, a keyring rotation and restores',
   async flavor => {
     const outcomes = await playHistory(
       { ...(await fakeSite(ciHistory.seed, flavor)), aside: undefined },

@@ -80,7 +80,7 @@ it.each([
   ['rotateKeyring', ['stop a node', 'rotate', 'months pass'], /invariant 4: a node cannot read the data/],
   ['bootstrapCluster', ['months pass'], /invariant 3: the administrator cannot log in/],
   ['bootstrapCluster', ['rekey', 'bootstrap again'], /invariant 4: a bootstrap passes/],
-] as const)('the model-based test fails if %s omits nextSteps in %j', async (name, only, broken) => {
+] as const)('the model test catches %s without nextSteps in a run of %j', async (name, only, broken) => {
   const silent = async (...given: unknown[]) => {
     const forced = name === 'restoreSnapshot' ? [...given.slice(0, 2), { force: true }] : given;
     return { ...(await Reflect.apply(today[name], undefined, forced)), nextSteps: [] };

@@ -61,7 +61,7 @@ it('if a lease.onChange listener never returns, lease.usable is false once the o
   expect([exists(first), exists(lease.data), lease.usable]).toEqual([false, true, false]);
 });
 
-it('lease.onChange ignores an undefined listener, and a listener called after a process freeze sees a usable lease', async () => {
+it('lease.onChange ignores an undefined listener, and calls the others with lease.usable true after a process freeze', async () => {
   const lease = await issue();
   const seen: boolean[] = [];
   lease.onChange(undefined as never);

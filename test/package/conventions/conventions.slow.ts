@@ -136,7 +136,7 @@ describe('an option that prevents a write or a leak is never silently ignored', 
         : [],
     ),
   );
-  it.each(places)('planOnly in the %s argument of %s is rejected', async (_place, _of, one, index) => {
+  it.each(places)('planOnly is rejected in the "%s" parameter of %s', async (_place, _of, one, index) => {
     const outcome = await tryCall(one, {
       untilSent: true,
       change: { path: [index, 'planOnly'], value: true },
@@ -149,7 +149,7 @@ describe('an option that prevents a write or a leak is never silently ignored', 
     ({ parameters }) => parameters.length === 2 && parameters[1]?.optional === false,
   );
   it.each(named(withoutOptions))(
-    '%s sends nothing if an extra last argument has planOnly or an aborted signal',
+    '%s sends no request if planOnly or an aborted signal is passed in an undeclared third argument',
     async (_, one) => {
       const outcome = await tryCall(one, {
         untilSent: true,

@@ -62,7 +62,7 @@ describe('the command name vault-fake, which is not our package on npm,', () => 
     /\b(?:p?npx|bunx|dlx|(?:npm|bun) (?:x|exec|i|install)|add)\s+(?:-\S+\s+)*vault-fake\b|npm:vault-fake\b/;
 
   it.each(['npx', 'npx -y', 'npm exec --', 'pnpm dlx', 'bun x', 'npm i -g'])(
-    'is detected after "%s" by the regex that scans the repository for such commands',
+    'is matched after "%s" by the regex that finds commands that would download it',
     runner => {
       expect(`${runner} vault-fake server`).toMatch(fetches);
     },

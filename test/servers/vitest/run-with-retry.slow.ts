@@ -39,7 +39,7 @@ test('a failed test file is retried in a new process, and the summary shows its 
   });
 });
 
-test('a failed test skips only the tests that share its beforeAll, and is not retried if it has retry: 0', () => {
+test('after a test fails, the runner skips only tests that share its beforeAll, and does not retry a test with retry: 0', () => {
   const broken = `describe('shared', () => {
       beforeAll(() => {});
       test('seals', () => { throw new Error('sealed'); });
@@ -56,7 +56,7 @@ test('a failed test skips only the tests that share its beforeAll, and is not re
   ]);
 });
 
-test("vitest's own --retry does not turn a failed test into a skipped one", () => {
+test("skipping the tests that follow a failure does not skip the failed test itself under vitest's --retry", () => {
   const broken = `beforeAll(() => {}); test('seals', () => { throw new Error('sealed'); });`;
   expect(run({ broken }, '--retry', '1')).toMatchObject({ status: 1, failed: 1, skipped: 0 });
 });
@@ -77,7 +77,7 @@ test('the retrying test runner honours --exclude, and retries nothing with --bai
   expect(result).toMatchObject({ status: 1, failures: [expect.stringContaining('no leader')] });
 });
 
-test.each(['live', 'long', 'neighbours'])('--mode %s loads skip-after-failure.ts, sets no retry', mode => {
+test.each(['live', 'long', 'neighbours'])('vitest --mode %s skips after failures, never retries', mode => {
   vi.stubEnv('VAULT_LIFECYCLE_SERVERS', 'all');
   const projects = config({ mode, command: 'serve' }).test?.projects ?? [];
   expect(projects.length).toBeGreaterThan(0);

@@ -23,7 +23,7 @@ it.each([
   ['database/static-creds/app', 2],
   ['secret/data/creds/app', 2],
   ['sys/policies/acl/creds/app', 2],
-])('a read of %s with a lost response is retried only if idempotent (%i sent)', async (path, times) => {
+])('a read of %s with a lost response is retried only if idempotent (attempts: %i)', async (path, times) => {
   expect(await timesSent(path, vault => vault.read(path))).toBe(times);
   expect(await timesSent(path, vault => vault.send({ route: `GET /${path}` }))).toBe(times);
 });

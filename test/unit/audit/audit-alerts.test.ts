@@ -28,7 +28,7 @@ it.each([
   ['update identity/lookup/entity', ''],
   ['update secret/sys/policy/a', ''],
   ['help auth/approle/survey', ''],
-])('auditAlerts maps the request "%s" to the alert types "%s"', async (call, type) => {
+])('auditAlerts maps the request "%s" to the alert types [%s]', async (call, type) => {
   expect((await all(auditAlerts([entryOf(1, call)]))).flatMap(({ types }) => types).join()).toBe(type);
 });
 
@@ -154,7 +154,7 @@ it.each([
 });
 
 it.each([['audit.log'], [[Buffer.from('{}')]]])(
-  'auditAlerts and whoRead reject %j instead of treating it as an empty log',
+  'auditAlerts and whoRead reject the input %j, which is not parsed audit entries, and suggest readAuditLog',
   async entries => {
     await expect(keysOf(entries as never)).rejects.toThrow('pass readAuditLog');
     await expect(whoRead(entries as never, 'a')).rejects.toThrow('pass readAuditLog');

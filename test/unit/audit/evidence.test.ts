@@ -61,7 +61,7 @@ describe('an audit log without mount_point and policy_results, as older versions
     );
 
   it.each(['shop', 'team/shop'])(
-    'lets whoRead find the readers of mount %s by a KV v2 path without "data/"',
+    'lets whoRead find the readers of a secret on the KV v2 mount %s, given its path without "data/"',
     async mount => {
       expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/pay/data/card`)).toEqual([1]);
       expect(await readsOf(old(`read ${mount}/data/pay/data/card`), `${mount}/data/pay/card`)).toEqual([]);
@@ -139,7 +139,7 @@ describe('a request that a standby forwards', () => {
     expect(await typesOf(linesOf(1, 'update shop/a', readOnly))).toHaveLength(1);
   });
 
-  it('is not lost if tokenEntries, which holds entries back to deduplicate them, throws for a later invalid entry', async () => {
+  it('is yielded by tokenEntries before it throws for a later invalid entry', async () => {
     const found = tokenEntries(vault, [linesOf(1, 'read shop/a')[0], 'bytes' as never], { token });
     expect((await found.next()).value).toMatchObject({ request: { id: '1' } });
     await expect(found.next()).rejects.toThrow('pass readAuditLog');

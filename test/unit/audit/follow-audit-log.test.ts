@@ -66,7 +66,7 @@ it.for([
   ['extension .log'],
   ['olddir old'],
   ['copytruncate'],
-])('followAuditLog resumes after 3 logrotate runs with "%s" (%#)', async (directives, context) => {
+])('followAuditLog resumes after 3 logrotate runs with "%s" (case %#)', async (directives, context) => {
   needsProgram(context, 'logrotate');
   mkdirSync(join(folder, 'old'));
   writeFileSync(join(folder, 'audit-2.log'), linesOf(99));
@@ -107,7 +107,7 @@ it("followAuditLog loses no entry to logrotate's copytruncate, even if the log h
 });
 
 it.each([[[1, 4]], [[1, 10, 11, 12]]])(
-  'followAuditLog rereads a log from the top if its entries 1 to 3 were overwritten with the entries %j',
+  'followAuditLog rereads a log that was rewritten in place, from the request IDs [1,2,3] to %j',
   async left => {
     write(1, 2, 3);
     await follow();

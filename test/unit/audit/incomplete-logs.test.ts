@@ -47,7 +47,7 @@ it.each([
     `${JSON.stringify({ message: '{"time":"202' })}\n${linesOf(2)}`,
   ],
   ['the first bytes of a record', `{"@timestamp":"2026","log":{"off\n${linesOf(2)}`],
-])('readAuditLog reports %s as damaged', async (_, text) => {
+])('readAuditLog reports damage in the middle of a log: %s', async (_, text) => {
   expect(await read(linesOf(1) + text)).toEqual({ ids: [1, 2], skipped: ['2 damaged'] });
 });
 
@@ -84,7 +84,7 @@ it.each([
 });
 
 it.each(['{', '[', '"}', '{"vault":', '{"type":"audit","entry":'])(
-  'readAuditLog reads entries after the line prefix %s, and reports no damage',
+  'readAuditLog reads entries whose lines have the JSON-like prefix `%s`, and reports no damage',
   async prefix => {
     expect(await read(prefix + linesOf(1) + prefix + linesOf(2))).toEqual({ ids: [1, 2], skipped: [] });
   },

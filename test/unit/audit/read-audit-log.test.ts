@@ -82,7 +82,7 @@ it('readAuditLog reports non-entries, partial entries and a truncated last line 
   });
 });
 
-it('readAuditLog reports a message that journalctl omitted as too-long', async () => {
+it('readAuditLog skips a journalctl record whose MESSAGE is null, with the reason "too-long"', async () => {
   expect(await read(`${linesOf(1)}{"_PID":"7","MESSAGE":null}\n`)).toEqual({
     ids: [1],
     skipped: ['2 too-long'],

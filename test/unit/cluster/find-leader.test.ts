@@ -145,7 +145,7 @@ it('findLeader calls its discover callback again for each poll', async () => {
   expect(found).toEqual([third]);
 });
 
-it('the no-leader error of findLeader advises giving the client all nodes, unless the discover callback returned several', async () => {
+it('the no-leader error of findLeader advises listing all nodes only if findLeader knows a single node', async () => {
   const cluster = new ScriptedCluster('standby', 'standby');
   const [first, second] = cluster.nodes.map(node => node.address) as [string, string];
   const vault = cluster.client().withNode(first);

@@ -36,7 +36,7 @@ test.each(['', ' ', 'h', '1x', '1h ', '1 h', '--1h', '1h-1m', 'Infinity', '1e3s'
 );
 
 test.each([Number.NaN, Number.POSITIVE_INFINITY, undefined, null, {}, [], true, 5n].map(value => [value]))(
-  'durationMs rejects %s, and names the option in the error (%#)',
+  'durationMs rejects %s, and names the option in the error (case %#)',
   value => {
     expect(() => durationMs(value as never, 'ttl')).toThrow(
       'ttl: must be a number of seconds or a string such as "1h30m"',

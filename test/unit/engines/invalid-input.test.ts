@@ -46,7 +46,7 @@ it.each<[string, () => unknown]>([
   ['to.path', () => moveFolder(vault, { from, to: { ...from, path: 'b/../a' } })],
   ['depth', () => readSubkeys(vault, 'secret', 'a', { depth: -1 })],
   ['intervalMs', () => watchSecret(vault, 'secret', 'a', () => {}, { intervalMs: 0 })],
-])('an engine API call rejects an invalid "%s" argument before any request', async (where, call) => {
+])('an engine call rejects a bad value for parameter "%s" before any request', async (where, call) => {
   await expect(async () => await call()).rejects.toMatchObject({ code: 'INVALID_INPUT', where });
   expect(transport).not.toHaveBeenCalled();
 });

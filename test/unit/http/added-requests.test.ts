@@ -176,7 +176,7 @@ test('a request that no nock mock matches is sent once to each node, and then th
   expect(sent.map(({ origin }) => origin)).toEqual([address, other]);
 });
 
-test('vault.list returns all pages even if the transport threw a plain Error for its first request', async () => {
+test('vault.list still paginates after its first request fails with a plain Error, as a mock might throw', async () => {
   const page = (...keys: string[]) => ({ body: { request_id: 'id', data: { keys } } });
   const transport = scriptedTransport(
     new Error('socket closed'),

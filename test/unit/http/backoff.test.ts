@@ -32,6 +32,6 @@ test.each([
   ['Thu, 01 Jan 1970 00:00:00 GMT', 0],
   ['soon', undefined],
   ['', undefined],
-])('parseRetryAfter of the header value %j returns %s (in ms, at 00:00:01 on 1 Jan 1970)', (value, ms) => {
+])('parseRetryAfter(%j) returns the delay %s (ms) when the clock reads 1970-01-01 00:00:01', (value, ms) => {
   expect(parseRetryAfter(value, 1000)).toBe(ms);
 });

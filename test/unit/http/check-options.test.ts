@@ -25,7 +25,7 @@ const calls: [Call, string[]][] = [
 ];
 
 it.each(calls.flatMap(([call, keys]) => keys.map(key => [key, call] as const)))(
-  'the unsupported option %s throws INVALID_INPUT before the request is sent (%#)',
+  'the unsupported option %s throws INVALID_INPUT before the request is sent (case %#)',
   async (key, call) => {
     const { vault, sent } = open();
     await expect(call(vault, { [key]: 1 } as never)).rejects.toMatchObject({

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { observed, publish } from '../../../src/http/platform.ts';
 
-it('outside Node, publish does not build its diagnostics_channel message', () => {
+it('outside Node, publishing to diagnostics_channel is a no-op that does not even build the message', () => {
   const message = vi.fn(() => ({}));
   publish('request', message);
   expect(message).not.toHaveBeenCalled();

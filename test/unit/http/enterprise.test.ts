@@ -63,7 +63,7 @@ test('a client that lists all nodes reads from the active node, without backoff,
   expect([await count(vault), clock.delays]).toEqual([1, []]);
 });
 
-test('a client that was created an hour ago still reads its own writes despite a lagging standby', async () => {
+test('a client reads its own write despite a lagging standby, even if it was idle for an hour before the write', async () => {
   const { client, clock } = enterprise();
   const vault = client();
   clock.schedule(3_600_000, () => {});

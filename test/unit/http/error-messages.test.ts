@@ -59,7 +59,7 @@ it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
   ['"sudo" and "read"', vault => vault.sys.audit.list()],
   ['"sudo" and "delete"', vault => vault.sys.auth.disable('team/approle')],
   ['"sudo" and "list"', vault => vault.list('sys/leases/lookup')],
-])('the error for a 403 says that the token needs the capability %s (%#)', async (capability, call) => {
+])('the error for a 403 says that the token needs the capability %s (case %#)', async (capability, call) => {
   expect((await fail(call, denied)).error.message).toContain(`the token needs ${capability} on this path`);
 });
 
@@ -118,7 +118,7 @@ describe.each<[string, Step]>([
       vault => vault.read('plugin/a', {}, { repeat: 'unsent' }),
     ],
     ['a write', true, vault => vault.write('kv/a')],
-  ])('the error of %s says "may have been applied" unless idempotent (%s)', async (_what, warns, call) => {
+  ])('the error of %s warns that it may have been applied (expected: %s)', async (_what, warns, call) => {
     const { error } = await fail(call, step);
     expect(/appl(?:y|ied)/.test(error.message), error.message).toBe(warns);
     expect(error.unsent).toBe(false);

@@ -13,9 +13,9 @@ describe('pgPool, if the database rejects logins of a user that still has an ope
   });
 
   it.each([
-    ['keeps the next user from Vault if the database accepts it at the second attempt', 1, 'user-2'],
+    ['switches to the replacement user if its second login attempt succeeds', 1, 'user-2'],
     [
-      'replaces the next user from Vault if the database keeps rejecting it too',
+      'requests another user from Vault if the replacement user is always rejected too',
       Number.POSITIVE_INFINITY,
       'user-3',
     ],

@@ -48,7 +48,7 @@ describe('pgPool with a static role', () => {
     [10_000, 1000],
     [600, 300],
   ])(
-    'with connectionTimeoutMillis: %s uses the cached password after waiting %i ms for Vault',
+    'and connectionTimeoutMillis: %s falls back to the cached password if Vault hangs for %i ms',
     async (connectionTimeoutMillis, waitMs) => {
       const { pool, read } = staticPool({ connectionTimeoutMillis });
       await pool.connect();
@@ -106,7 +106,7 @@ describe('pgPool with a static role', () => {
   });
 });
 
-describe('a client from the Client class of a pgPool', () => {
+describe('a standalone pg client, created with new pool.Client() from a pgPool,', () => {
   it.each([
     ['the user in its own config', { user: 'admin' }, 'admin'],
     ["the pool's user if its own config has none", {}, 'app'],

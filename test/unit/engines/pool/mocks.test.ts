@@ -23,7 +23,7 @@ class Complete extends WithOptions {
   readonly on = vi.fn();
 }
 
-it.each([Bare, WithOptions, Complete])('pgPool delegates to the mocked Pool class %o', async Pool => {
+it.each([Bare, WithOptions, Complete])('pgPool delegates to a mock of pg.Pool (case %#)', async Pool => {
   const pool = pgPool(Pool, lease, {});
   expect(await pool.query()).toBe('rows');
   for (let round = 0; round < 2; round++) {
@@ -49,7 +49,7 @@ it('pgPool rejects the pg module in place of its Pool class', () => {
   expect(() => pgPool({ Pool: Bare } as never, lease)).toThrow('Pool: must be the class Pool');
 });
 
-it('registering a cleanup with addCleanup calls no method of an auto-mocked session', () => {
+it('addCleanup, which registers a callback for session close, calls no method of an auto-mocked session', () => {
   const member = vi.fn();
   const remove = addCleanup(new Proxy({}, { get: () => member }), async () => {});
   remove();

@@ -9,7 +9,7 @@ async function afterOneMinute(...args: Parameters<typeof poolWorld>) {
   return world;
 }
 
-describe('pgPool, if its database user is dropped while the Vault lease is still valid,', () => {
+describe('pgPool, if its database user is dropped or locked out while the Vault lease is still valid,', () => {
   it('gets a new user after a database restore, without failing the pending query', async () => {
     const { pool, database, users, events, timed, userOf } = await afterOneMinute();
     users.clear();
@@ -86,7 +86,7 @@ describe('pgPool, if its database user is dropped while the Vault lease is still
     expect((await timed(userOf(pool)))[0]).toBe('user-3');
   });
 
-  it('requests a third user if the dropped user was the fallback for a new user that the database rejects', async () => {
+  it('requests another user if the database also rejects the replacement from an earlier credential rotation', async () => {
     const { clock, database, users, rotate, query } = await afterOneMinute();
     database.rejects = user => (user === 'user-2' ? '28P01' : undefined);
     await rotate();
@@ -107,7 +107,7 @@ it('pgPool gets a new user at once if Vault confirms that the lease of the curre
   expect([name, tookMs < 1000]).toEqual(['user-2', true]);
 });
 
-it('pgPool closes its connections and throws LOGIN_FAILED if it needs a new user and Vault rejects the login', async () => {
+it('pgPool closes its connections and throws LOGIN_FAILED if it needs a new database user but cannot log in to Vault', async () => {
   const { database, user, query } = await poolWorld();
   const error = new VaultError('LOGIN_FAILED', 'login failed', {
     cause: new VaultError('CREDENTIALS_REJECTED', 'invalid secret id'),

@@ -162,7 +162,7 @@ describe('pgPool, if the database rejects its login,', () => {
     ['08P01 SASL authentication failed', 'user-1'],
     ['08P01 no such user', 'user-1'],
     ['08P01 no more connections allowed', '08P01'],
-  ])('retries only the authentication errors of PgBouncer: "%s"', async (error, result) => {
+  ])('retries PgBouncer error "%s" only if it is about authentication', async (error, result) => {
     const { database, query } = await poolWorld();
     database.rejects = () => (database.logins.length === 0 ? error : undefined);
     expect(await query()).toBe(result);
@@ -210,12 +210,12 @@ describe('pgPool during a Vault outage', () => {
   });
 
   it.each([
-    ['a fatal error', { severity: 'FATAL', code: '25P03' }, 0],
-    ['a connection exception', { severity: 'ERROR', code: '08006' }, 0],
-    ['a shutdown', { severity: 'ERROR', code: '57P01' }, 0],
-    ['a timeout in the driver', {}, 0],
-    ['a statement error whose code contains 08', { severity: 'ERROR', code: '22008' }, 1],
-  ])('keeps the connection of a failed query only after a statement error: %s', async (_, fields, open) => {
+    ['closes a connection after a fatal error', { severity: 'FATAL', code: '25P03' }, 0],
+    ['closes a connection after a connection exception', { severity: 'ERROR', code: '08006' }, 0],
+    ['closes a connection after a database shutdown error', { severity: 'ERROR', code: '57P01' }, 0],
+    ['closes a connection after a query timeout in the driver', {}, 0],
+    ['keeps a connection after the statement error 22008', { severity: 'ERROR', code: '22008' }, 1],
+  ])('%s', async (_, fields, open) => {
     const { database, query } = await outage();
     const fail = (_text: string, _values: unknown, done: (error: Error) => void): void =>
       queueMicrotask(() => done(Object.assign(new Error('failed'), fields)));
