@@ -18,7 +18,7 @@ async function followed(openWithinMs?: number) {
   return { clock, server, session, binding: new TokenFollower(session, clock, () => {}).bind() };
 }
 
-it('the TokenBinding of a lease reports its token as valid after a new login, until that token expires', async () => {
+it('TokenBinding reports the token that owns a lease as valid until it expires, even after a new login', async () => {
   const { clock, session, binding } = await followed();
   binding.requestFinished();
   await clock.advance(45 * minute);
@@ -28,13 +28,13 @@ it('the TokenBinding of a lease reports its token as valid after a new login, un
   expect([binding.works(), session.health().ready]).toEqual([false, true]);
 });
 
-it('the TokenBinding of a lease reports its token as invalid after the session closes', async () => {
+it('TokenBinding reports the token that owns a lease as invalid after the session closes', async () => {
   const { session, binding } = await followed();
   await session.close();
   expect([binding.works(), binding.leftMs()]).toEqual([false, 0]);
 });
 
-it('a TokenBinding that is created before the first login is bound to the token of that login', async () => {
+it('TokenBinding ties a lease to the token of the first login if it is created before that login', async () => {
   const { clock, server, session, binding } = await followed(0);
   await clock.settle();
   expect(binding.works()).toBe(false);
@@ -48,7 +48,7 @@ it('a TokenBinding that is created before the first login is bound to the token 
 const expiresAt = new Date(5000);
 
 it.each([
-  ['its renewal has timed out', { state: 'degraded', reason: { code: 'TIMEOUT' }, expiresAt }, 4000],
+  ['a renewal attempt has timed out', { state: 'degraded', reason: { code: 'TIMEOUT' }, expiresAt }, 4000],
   [
     'the server is sealed',
     { state: 'degraded', reason: { code: 'SEALED' }, nextAt: new Date(0), expiresAt },
@@ -57,7 +57,7 @@ it.each([
   ['no renewal is scheduled', { state: 'fresh', expiresAt }, Infinity],
   ['a token that never expires is being replaced', { state: 'renewing' }, Infinity],
 ])(
-  'renewingTokenLeftMs is the TTL left during a token renewal, otherwise Infinity (case: %s)',
+  'renewingTokenLeftMs returns the remaining token TTL only during a renewal, otherwise Infinity (%s)',
   (_, health, leftMs) => {
     expect(renewingTokenLeftMs({ health: () => health }, 1000)).toBe(leftMs);
   },

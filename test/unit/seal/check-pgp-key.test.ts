@@ -20,7 +20,7 @@ function problemOf(key: unknown): string | undefined {
 
 describe('checkPgpKey', () => {
   it.each(keys)(
-    'accepts the key "%s", or rejects it with a specific error, as its fixture states',
+    'accepts or rejects the key "%s" as fixtures/pgp-keys.json specifies',
     (_name, { ok, key, says }) => {
       if (ok) expect(problemOf(key)).toBeUndefined();
       else expect(problemOf(key)).toContain(`pgp_keys[0]: ${says}`);

@@ -109,7 +109,7 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
   });
 });
 
-it('keepUnsealed unseals a restarted node after a slow poll, whose duration it does not count as connection idle time', async () => {
+it('keepUnsealed does not mistake a node restart for an idle timeout after a poll that took 15 s', async () => {
   const { fake, pollAfter, nextEvent } = await watchedNode({ latencyMs: 15_000 });
   await pollAfter(10_000);
   fake.restart('node1');
@@ -120,7 +120,7 @@ it.each([
   [15_000, /^opened/],
   [25_000, /^held: the cause is unknown/],
 ])(
-  'keepUnsealed takes a dropped connection for a restart only within the 20 s idle time that it has survived before (idle: %i ms, event: %s)',
+  'keepUnsealed unseals after a dropped connection only if an idle timeout, known to exceed 20 s, cannot explain the drop (idle: %i ms, event: %s)',
   async (idleMs, expected) => {
     const { fake, pollAfter, skip, nextEvent } = await watchedNode();
     await pollAfter(20_000);
@@ -147,7 +147,7 @@ it.each([
   [0, replaced],
   [3_600_000, /^opened/],
 ])(
-  'keepUnsealed takes a dropped connection for a restart only if none was dropped recently without one (previous drop: %i ms ago, event: %s)',
+  'keepUnsealed treats a dropped connection as a node restart, unless a proxy recently dropped one while the node kept running (previous drop: %i ms ago, event: %s)',
   async (ms, expected) => {
     const { fake, proxy, pollAfter, untilPolled, nextEvent } = await watchedNode();
     await pollAfter(20_000);

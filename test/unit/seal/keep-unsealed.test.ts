@@ -73,11 +73,11 @@ describe('under keepUnsealed, a node that reports "sealed" and then restarts', (
     return [...new Set(events)];
   }
 
-  it('is unsealed after the restart if its port was already closed, and the stopping process gets no share', async () => {
+  it('gets shares only after the restart if ECONNREFUSED on new connections showed that it was shutting down', async () => {
     expect(await eventsWith('ECONNREFUSED')).toEqual(['share at 5 s', 'opened']);
   });
 
-  it('is unsealed after the restart if a proxy reset new connections, and the stopping process gets no share', async () => {
+  it('gets shares only after the restart if ECONNRESET on new connections showed that it was shutting down', async () => {
     expect(await eventsWith('ECONNRESET')).toEqual(['share at 5 s', 'opened']);
   });
 
@@ -86,7 +86,7 @@ describe('under keepUnsealed, a node that reports "sealed" and then restarts', (
   });
 
   it.each([undefined, 'ETIMEDOUT', 'ENOTFOUND', 'ERR_NOCK_NO_MATCH'])(
-    'stays sealed if new connections do not prove a shutdown (connection error: %s)',
+    'stays sealed, as if sealed manually, if no connection error showed that it was shutting down (error: %s)',
     async code => {
       expect(await eventsWith(code)).toEqual(['sealed-while-running']);
     },

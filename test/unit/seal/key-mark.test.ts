@@ -20,7 +20,7 @@ it.each([
   ['"unknown" for a missing generation ID', { generation: undefined }, 'unknown'],
   ['"different" for another threshold', { generation: undefined, threshold: 2 }, 'different'],
   ['"different" for another cluster', { generation: undefined, clusterId: 'b' }, 'different'],
-])('compareKeyGenerations returns %s', (_, change, expected) => {
+])('compareKeyGenerations, given the key set before and after, returns %s', (_, change, expected) => {
   const other = { ...mark, ...change };
   expect([compareKeyGenerations(mark, other), compareKeyGenerations(other, mark)]).toEqual([
     expected,
@@ -79,7 +79,7 @@ it.each([
   ['transit', '2a021801'],
   ['transit', '2801'],
 ])(
-  'keyGenerationOfRecords reports no KMS key ID for a %s seal whose stored keys are the protobuf bytes %s',
+  'keyGenerationOfRecords reads no KMS key ID for a %s seal from the barrier-unseal-keys storage entry %s',
   (type, blob) => {
     const records = new Map([
       ['core/seal-config', Buffer.from(JSON.stringify({ type }))],

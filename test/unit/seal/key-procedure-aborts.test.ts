@@ -89,7 +89,7 @@ function probed(at?: RegExp): InterceptedCluster & { readonly probe: AbortProbe 
 describe("the caller's AbortSignal is passed to every abortable request", () => {
   const scheme = { secret_shares: 3, secret_threshold: 2 };
 
-  it('of a resumed rekeyCluster, up to the one that begins to verify the stored shares', async () => {
+  it('that a rerun of rekeyCluster sends before its rekey init request', async () => {
     const { vault, direct, keys, probe } = probed(/update$/);
     const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
     await failure(rekeyCluster(direct, { ...plan, newShares: [] }));

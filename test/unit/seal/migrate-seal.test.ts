@@ -260,7 +260,7 @@ describe('an abort of migrateSeal', () => {
   it.each<[string, RegExp, readonly string[]]>([
     ['reads the state of the nodes', /^seal-status$/, []],
     ['requests a step-down', /step-down$/, unabortedRekeyRequests],
-  ])('is signalled to every abortable request, up to when it %s', async (_, at, unaborted) => {
+  ])('cancels the request in flight while migrateSeal %s', async (_, at, unaborted) => {
     const probe = new AbortProbe(at);
     const { migrate } = site('shamir', 'transit', 'vault-2.0', 3, probe);
     expect((await failure(migrate({}, { signal: probe.signal }))).code).toBe('ABORTED');

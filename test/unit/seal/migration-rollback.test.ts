@@ -81,7 +81,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     },
   );
 
-  it('completes a rollback on the second run if the "restart" callback threw in the first for a node that is down', async () => {
+  it('on a rerun completes a rollback that failed because the "restart" callback threw for a node that is down', async () => {
     const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
     await stopAfter(0, 'shamir', 'transit', id => fake.kill(id));
     const rollback = migrate('transit', 'shamir', () => {
@@ -92,7 +92,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     await expectSeal('shamir');
   });
 
-  it('throws instead of rolling back if all nodes are sealed mid-migration, so that none shows how far it got', async () => {
+  it('throws instead of rolling back if all nodes are sealed, so that the progress of the migration is unknown', async () => {
     const { fake, migrate } = site(flavor, 'shamir');
     for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
     await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');

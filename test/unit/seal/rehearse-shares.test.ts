@@ -19,7 +19,7 @@ it('rehearseShares reports a holder under "wrong" for malformed input, unless th
   expect(await rehearseShares(vault, typed())).toEqual({ proven: holders.slice(0, 3), wrong: ['Eve'] });
 });
 
-it('rehearseShares rejects a duplicate share, and prompts its holder again, when all holders are retyping their shares', async () => {
+it('rehearseShares prompts a holder again who enters the share of another holder while all retype after a typo', async () => {
   const { vault, keys } = openCluster();
   const [alice, bob, carol] = keys;
   const inputs = [mistyped(alice), bob, carol, alice, alice, bob, carol];
@@ -57,7 +57,7 @@ it.each([
   },
 );
 
-it('withReusableShares gives a second rehearseShares call all shares without a prompt, including one entered late', async () => {
+it('withReusableShares lets a second rehearseShares call reuse the shares, including an extra one entered after a typo', async () => {
   const { vault, keys } = openCluster();
   const inputs = [mistyped(keys[0]), keys[1], keys[2], '', keys[3]];
   const source = askShares({ threshold: 3, holders: holders.slice(0, 4), ask: async () => inputs.shift() });

@@ -132,7 +132,7 @@ describe('a rekey that fails after it has created new shares', () => {
   });
 });
 
-it('rekeyCluster with compromised: true does not rotate the keyring if it cannot cancel the rekey that tests the old shares', async () => {
+it('rekeyCluster with compromised: true checks the old shares with a trial rekey, and does not rotate the keyring if it cannot cancel that rekey', async () => {
   const { intercept, rekey, direct } = site();
   intercept(cancel, failWith(400));
   await expect(rekey({ compromised: true })).rejects.toThrow('could not be cancelled');
@@ -178,7 +178,7 @@ describe('the verification of new shares in rekeyCluster', () => {
     expect((await rekey()).valid).toBe('new');
   });
 
-  it('reports the old shares as valid if every request gets a 502, in a rekey that keeps the threshold', async () => {
+  it('leaves the old shares reported as valid if every verification request gets a 502 (threshold unchanged)', async () => {
     const { intercept, rekey } = site();
     intercept(verify, failWith(502));
     expect((await rekey()).valid).toBe('old');

@@ -36,7 +36,7 @@ it('rekeyCluster throws NOT_CONVERGED if a write-only key store already has shar
   });
 });
 
-it('rekeyCluster reports that its key store has the shares of another cluster, even if no current share is entered', async () => {
+it('rekeyCluster needs no current share to report that the shares in its key store are not valid for the cluster', async () => {
   const { vault } = openCluster();
   const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
   const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
@@ -73,7 +73,7 @@ describe.each(['first', 'resumed'])('an abort of a rekey (%s run)', run => {
     expect(await areValid(vault, keys)).toBe(true);
   });
 
-  it('does not stop it from reporting the new shares as valid if the last verification response is lost', async () => {
+  it('does not stop rekeyCluster from reporting the new shares as valid if the last verification response is lost', async () => {
     const stop = new AbortController();
     let verified = 0;
     const { vault, keys } = openCluster(send => async request => {

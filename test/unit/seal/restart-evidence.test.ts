@@ -11,7 +11,7 @@ it.each([
   ['no restart', 1, 'new', false],
   ['no restart', 2, 'resumed', false],
 ] as const)(
-  'RestartEvidence infers %s of a sealed node from an expected connection close, %i proxy errors, and then a %s connection',
+  'RestartEvidence infers %s of a sealed node from a routine close of an idle connection, %i proxy errors, and then a %s connection',
   (_, failures, connection, isRestart) => {
     const evidence = new RestartEvidence();
     evidence.responded('same');
@@ -23,7 +23,7 @@ it.each([
   },
 );
 
-it('RestartEvidence infers a restart from an unexpected connection close, even if an "unsealed" response arrives after it', () => {
+it('RestartEvidence infers a node restart from a dropped connection, even if a late response still says "unsealed"', () => {
   const evidence = new RestartEvidence();
   evidence.responded('same');
   evidence.closed('unexpected');
@@ -32,7 +32,7 @@ it('RestartEvidence infers a restart from an unexpected connection close, even i
   expect(evidence.record(sealed, 0, 0)).toBe(true);
 });
 
-it('RestartEvidence infers a second restart from a closed connection after an operator unsealed the node following the first', () => {
+it('RestartEvidence infers a second restart from a dropped connection if an operator unsealed the node between the restarts', () => {
   const evidence = new RestartEvidence();
   evidence.closed('unexpected');
   evidence.record({ outcome: 'down' } as Poll, 0, 0);

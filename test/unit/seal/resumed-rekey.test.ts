@@ -144,7 +144,7 @@ it('rekeyCluster reports valid: "old" if the old shares are passed as "newShares
 });
 
 describe('a rerun of rekeyCluster with a write-only key store without share checksums', () => {
-  it('throws NOT_CONVERGED if the store did not record that the rekey finished, and holders enter their old shares and, when prompted again, their new ones', async () => {
+  it('throws NOT_CONVERGED if holders enter their old and then their new shares after a rekey whose completion was not recorded', async () => {
     const { keys, rekey } = site();
     const store = withMark(memoryStore(), mark => mark.generation === undefined && mark);
     await rekey(store, {});
@@ -192,7 +192,7 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
     expect((await rekey(store, {})).valid).toBe('old');
   });
 
-  it('throws NOT_CONVERGED, and does not assume a cancellation, if one run failed after another had finished the rekey', async () => {
+  it('throws NOT_CONVERGED, and does not assume a cancellation, if one of two earlier concurrent runs finished the rekey and the other failed', async () => {
     const { rekey } = site(withoutSnapshots);
     const store = pgpStore();
     const ask = async () => void (await rekey(store, { newShares: sharesIn(store) }));
@@ -201,10 +201,10 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
   });
 
   it.each([
-    ['has the ID of the rekey', pgpStore, 'its shares are in memory'],
-    ['has no rekey ID', legacyStore, 'Nothing shows'],
+    ['that recorded the ID of the rekey', pgpStore, 'its shares are in memory'],
+    ['that recorded no rekey ID', legacyStore, 'Nothing shows'],
   ])(
-    'reports valid: "new" if the last verification response is lost, and the stored key generation record %s',
+    'reports the new shares as valid if the last verification response is lost (store %s)',
     async (_, newStore, text) => {
       let sent = 0;
       const { rekey, abandon } = site(send => async request => {
@@ -234,7 +234,7 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
   });
 
   it.each([
-    ['a key generation record from release 0.4.0', legacyStore],
+    ['a key generation record without a rekey ID (release 0.4.0)', legacyStore],
     ['no key generation record', bareStore],
   ])(
     'finishes a pending rekey for a store with %s, and warns that the store may lack the new shares',
@@ -295,7 +295,7 @@ describe('a resumed rekey whose second key store is left over from a cancelled r
     },
   );
 
-  it('names only the first store in its error if the shares in that store are passed as "shares"', async () => {
+  it('names only the up-to-date first store in the error that says a store already has the current shares', async () => {
     const { rekey, full, both } = await withStaleCopy(pgpStore, pgpStore);
     await rekey(full, {});
     await expect(rekey(both, { shares: sharesIn(full) })).rejects.toThrow('keyStore: usbA has the current');
@@ -318,7 +318,7 @@ describe('rekeyCluster with compromised: true, after an earlier rekey has finish
     await expect(rerun).rejects.toThrow('has the current shares');
   });
 
-  it("accepts that rekey's key store if the store did not record the completion, and reports that the keyring was not rotated", async () => {
+  it('resumes that rekey if its key store did not record the completion, and warns that the keyring was not rotated', async () => {
     const { rekey } = site();
     const store = unfinishedStore();
     await rekey(store, {});
@@ -426,9 +426,9 @@ describe('a rerun of rekeyCluster while a rekey into another store is pending', 
   }
 
   it.each([
-    ['can be read', memoryStore, 'another rekey is in progress (its new shares'],
+    ['has readable shares of a cancelled rekey', memoryStore, 'another rekey is in progress (its new shares'],
     ['records the ID of a different rekey', pgpStore, 'did not create the shares in memory'],
-  ])('needs takeOver: true to cancel that rekey if its own key store %s', async (_, newStore, message) => {
+  ])('cancels that rekey only with takeOver: true (own store %s)', async (_, newStore, message) => {
     const rerun = await withOtherPending(newStore());
     await expect(rerun(false)).rejects.toThrow(message);
     expect(await rerun(true)).toMatchObject({

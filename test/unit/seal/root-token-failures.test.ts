@@ -111,7 +111,7 @@ describe('revokeRootToken', () => {
     return { vault, successor: vault.withToken(client_token) };
   }
 
-  it('revokes nothing if the "successor" client has no permissions or an invalid token, or is swapped with the root client', async () => {
+  it('revokes nothing if the replacement admin client ("successor") has no permissions or an invalid token, or is swapped with the root client', async () => {
     const { vault, successor } = await withSuccessor('default');
     await expect(revokeRootToken(vault, { successor })).rejects.toThrow('has no policy but "default"');
     await expect(revokeRootToken(vault, { successor: vault.withToken('unknown') })).rejects.toThrow(
@@ -121,7 +121,7 @@ describe('revokeRootToken', () => {
     expect(await vault.auth.token.accessors()).toHaveLength(2);
   });
 
-  it('revokes nothing if the token of the "successor" client cannot be checked', async () => {
+  it('revokes nothing if the lookup of the replacement admin token ("successor") gets a 500', async () => {
     const { vault, successor } = await withSuccessor(
       'root',
       failing('/lookup-accessor', 500, 'internal error'),
@@ -130,7 +130,7 @@ describe('revokeRootToken', () => {
     expect(await vault.auth.token.accessors()).toHaveLength(2);
   });
 
-  it('revokes the root token if the "successor" token may update just one of its own policies', async () => {
+  it('accepts a replacement admin token ("successor") whose only privilege is to update one of its own policies', async () => {
     const { vault } = openCluster();
     await vault.sys.policies.write('admin', 'path "sys/policies/acl/admin" { capabilities = ["update"] }');
     const { client_token } = await vault.auth.token.create({ policies: ['admin', 'audit'], no_parent: true });
@@ -138,7 +138,7 @@ describe('revokeRootToken', () => {
     expect((await failure(vault.auth.token.lookupSelf())).code).toBe('PERMISSION_DENIED');
   });
 
-  it('accepts another root token as "successor"', async () => {
+  it('accepts another root token as the replacement admin token ("successor")', async () => {
     const { vault, successor } = await withSuccessor('root');
     await revokeRootToken(vault, { successor });
     expect(await findRootTokens(successor)).toEqual([]);

@@ -12,8 +12,8 @@ const shares = split(new Uint8Array(32).fill(9), { shares: 5, threshold: 3 }).ma
 const [one = '', two = ''] = shares;
 
 it.each<[what: string, share: string, threshold: number, problem: RegExp]>([
-  ['a truncated file', two.slice(0, 40), 3, /^Ben: has 20 bytes where Anna has 33/],
-  ['a line with a missing digit', two.slice(1), 3, /^Ben: has 65 hex digits, an odd number/],
+  ['a truncated share', two.slice(0, 40), 3, /^Ben: has 20 bytes where Anna has 33/],
+  ['a share with a missing digit', two.slice(1), 3, /^Ben: has 65 hex digits, an odd number/],
   ['the share of another holder', one, 3, /^Ben: is the same share as Anna; each counts once$/],
   [
     'a share with the x coordinate of another',

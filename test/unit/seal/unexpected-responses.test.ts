@@ -145,7 +145,7 @@ describe('a seal migration', () => {
     ],
     ['/sys/unseal: 403', /unseal$/, () => 403],
     ['/sys/step-down: 403', /step-down$/, () => 403],
-  ])('throws "%s" if a response shows that problem', async (message, route, change) => {
+  ])('stops at a failed check or request with "%s"', async (message, route, change) => {
     await expect(migrate(clusterWith(route, change))).rejects.toThrow(message);
   });
 

@@ -33,7 +33,7 @@ describe('unsealNode', () => {
     ['has 34 bytes', {}, [share('0101')]],
     ['x coordinate of 0', {}, [share('00')]],
     ['the key of a cluster with a single share has 32', { t: 1 }, [share('0101')]],
-  ])('sends no share if the node or shares are unusable, and throws "%s"', async (message, status, given) => {
+  ])('sends no share, and throws "%s", for a removed node or bad share', async (message, status, given) => {
     const { vault, sent } = node(sealed(status));
     await expect(unsealNode(vault, given as string[])).rejects.toThrow(message);
     expect(sent.map(request => request.method)).toEqual(['GET']);

@@ -11,7 +11,7 @@ async function cached(version: '1' | '2', options?: SecretCacheOptions) {
 }
 
 it.each(['objects', 'bytes'] as const)(
-  'a cache that stores secrets as %s reflects its own writes, patches and deletes in KV v2',
+  'a cache with the option keep: "%s" reflects its own writes, patches and deletes in KV v2',
   async keep => {
     const kv = (await cached('2', { keep })).cache.kv('kv');
     await kv.get('app');

@@ -23,12 +23,12 @@ async function inOutage(outage: ScriptedResponse | Error | Promise<never>, signa
   return { clock, server, cache, events, kv: cache.kv('secret') };
 }
 
-describe('a cached read with a fallback', () => {
+describe('a cached read with a fallback value for outages', () => {
   it.each([
     ['hangs', new Promise<never>(() => {})],
     ['has no leader', leaderless],
     ['is down behind its proxy', { status: 502 }],
-  ])('waits 5 s on the first read, and not on later reads, while the server %s', async (_, outage) => {
+  ])('returns the fallback after 5 s, and at once on later reads, while the server %s', async (_, outage) => {
     const { clock, cache, kv } = await inOutage(outage);
     const first = kv.get('app', grey).then(({ from }) => [from, clock.monotonicMs()]);
     await clock.advance(6000);
@@ -41,7 +41,7 @@ describe('a cached read with a fallback', () => {
     cache.close();
   });
 
-  it('does not wait while every address refuses connections', async () => {
+  it('returns the fallback at once if every node gives ECONNREFUSED', async () => {
     const { clock, cache, kv } = await inOutage(refused);
     const reads = [kv.get('app', grey), kv.get('app', grey), cache.kv1('old').get('other', grey)];
     expect((await Promise.all(reads)).map(({ from }) => from)).toEqual(['fallback', 'fallback', 'fallback']);
@@ -49,7 +49,7 @@ describe('a cached read with a fallback', () => {
     cache.close();
   });
 
-  it('gets the secret from the next node when only one refuses connections', async () => {
+  it('gets the secret from the second node if the first node gives ECONNREFUSED', async () => {
     const transport = scriptedTransport(refused, secret);
     const cache = secretCache(
       new VaultClient({ address: 'http://node1:8200', nodes: ['http://node2:8200'], transport }),

@@ -46,7 +46,7 @@ it.each([900, 1900, 2500])(
   },
 );
 
-it('loadConfig returns the fallback after 5 s, and switches to the secrets when they arrive, even without watch: true', async () => {
+it('loadConfig returns the fallback if the server takes over 5 s, and switches to the secrets when they arrive, even without watch: true', async () => {
   const { clock, vault, options } = setUp(6000);
   const loading = loadConfig(vault, options);
   await clock.advance(5000);
@@ -72,7 +72,7 @@ it('loadConfig throws instead of using its fallback if a secret is missing or in
 it.each([
   ['n must be a number (fallback)', () => ({ n: 'hunter2' })],
   ['fallback: ', () => JSON.parse('hunter2')],
-])('loadConfig reports invalid fallback values as "%s", and omits them', async (message, fallback) => {
+])('loadConfig reports an invalid fallback as "%s", without its values', async (message, fallback) => {
   const { vault, options, seal } = setUp();
   seal();
   expect((await failure(loadConfig(vault, { ...options, fallback }))).code).toBe('SEALED');
@@ -92,7 +92,7 @@ it('loadConfig passes the VaultError of a failing fallback function to onError',
   expect(options.onError.mock.calls[0]?.[0].message).toContain('the other server denies it');
 });
 
-it('config.check() finds a secret in a nested mount after loadConfig used the fallback and an earlier check was denied', async () => {
+it('config.check() finds the mount teams/shop of a secret, although the server was sealed at load and denied the first check', async () => {
   const { clock, fake, vault, options, seal } = setUp();
   fake.seed({ mounts: { 'teams/shop': { type: 'kv' } }, kv: { 'teams/shop/a': { n: 1 } } });
   seal();

@@ -48,19 +48,19 @@ async function outcome(clock: VirtualClock, call: Promise<unknown>): Promise<unk
 }
 
 describe.each(Object.entries(readers))('%s with a timeout signal', (_, read) => {
-  it.each([3000, 5000])('gets its fallback at a deadline of %i ms if the server hangs', async afterMs => {
+  it.each([3000, 5000])('returns its fallback value after %i ms if the server hangs', async afterMs => {
     const { clock, vault } = slowFake(silentMs);
     const options = { fallback: slowFallback(clock, 10), signal: deadline(clock, afterMs) };
     expect(await outcome(clock, read(vault, options))).toEqual([fallback, afterMs + 10]);
   });
 
-  it('gets its fallback while it waits for a login', async () => {
+  it('returns its fallback value if the signal times out during a login', async () => {
     const { clock, open } = slowFake(silentMs);
     const reading = read(await open(), { fallback, signal: deadline(clock, 3000) });
     expect(await outcome(clock, reading)).toEqual([fallback, 3000]);
   });
 
-  it('gets its fallback while it waits for an election', async () => {
+  it('returns its fallback value if the signal times out during an election', async () => {
     const { clock } = slowFake(0);
     const transport = scriptedTransport(() => ({
       status: 500,
@@ -71,14 +71,14 @@ describe.each(Object.entries(readers))('%s with a timeout signal', (_, read) => 
     expect(await outcome(clock, reading)).toEqual([fallback, 3000]);
   });
 
-  it('gets its fallback if the signal has timed out before the call', async () => {
+  it('returns its fallback value if the signal has timed out before the call', async () => {
     const { clock, vault } = slowFake(silentMs);
     const signal = deadline(clock, 3000);
     await clock.advance(3000);
     expect(await outcome(clock, read(vault, { fallback, signal }))).toEqual([fallback, 3000]);
   });
 
-  it('gets its fallback if the signal is an AbortSignal.any that contains an AbortSignal.timeout', async () => {
+  it('returns its fallback value if the signal is an AbortSignal.any that contains an AbortSignal.timeout', async () => {
     const timeout = AbortSignal.timeout(5);
     const signal = AbortSignal.any([new AbortController().signal, timeout]);
     expect(await read(slowFake(silentMs).vault, { fallback, signal })).toEqual(fallback);

@@ -51,7 +51,7 @@ describe('the KV version lookup', () => {
     expect([counts, lookups[0]?.timeoutMs]).toEqual([[1, 1, 2], 1000]);
   });
 
-  it('is retried after a kv.delete if it failed before, so that the delete throws on a KV v1 mount', async () => {
+  it('makes the KV v2 call kv.delete throw on a KV v1 mount, even if the first lookup was rate limited', async () => {
     const { vault } = scripted([limited, v1], [done]);
     expect((await failure(vault.kv('kv').delete('app'))).code).toBe('UNSUPPORTED_BY_SERVER');
   });

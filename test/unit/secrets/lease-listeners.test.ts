@@ -39,7 +39,7 @@ describe('a lease whose onChange listener fails', () => {
   });
 });
 
-it('lease.usable turns false 1 s after reissue() if an onChange listener hangs', async () => {
+it('lease.usable stays true for only 1 s after reissue() while an onChange listener hangs on the new credentials', async () => {
   const { clock, user } = await leasedUser();
   user.onChange(() => new Promise(() => {}));
   await clock.advance(30_000);

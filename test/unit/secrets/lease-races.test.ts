@@ -125,7 +125,7 @@ async function scriptedSession() {
   return { clock, server, session: await openSession(server.client(), method) };
 }
 
-it('a lease is reissued, even after a successful renewal, if the session logged in again during a failed reissue', async () => {
+it('a successful renewal does not cancel the retry of a failed reissue if a new login has replaced the token that owns the lease', async () => {
   const { clock, server, session } = await scriptedSession();
   const source = credentials(undefined, 600);
   const onEvent = ({ type }: LeaseEvent): void => void (type === 'renewed' && source.issue.mockReset());

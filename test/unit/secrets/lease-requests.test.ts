@@ -183,7 +183,7 @@ describe('lease.ready()', () => {
     ]);
   });
 
-  it('shortens the backoff between failed requests for credentials, but only while it waits', async () => {
+  it('shortens the backoff between failed requests for credentials only until the ready() call settles', async () => {
     const { clock, issues, reissued } = scripted({ issue: [issued(1), sealed] });
     const lease = await reissued();
     await clock.advance(120_000);
@@ -275,7 +275,7 @@ describe('new credentials for a lease', () => {
     expect(listener.mock.calls).toEqual([[{ serial: 3 }]]);
   });
 
-  it('that cannot be issued do not mark any event as stale while the old credentials are valid', async () => {
+  it('that cannot be issued cause "issue-failed" events without stale: true while the old credentials are valid', async () => {
     const { clock, events, leases } = scripted({ issue: [issued(1), sealed], renew: [sealed] });
     await leases.issue(path);
     await clock.advance(99_000);

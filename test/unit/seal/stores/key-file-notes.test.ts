@@ -17,7 +17,7 @@ const withToken = (value: string): string => intact.replace(token, () => value);
 
 it.each(
   Object.entries({
-    'two dashes and a trailing dash': long,
+    'the form hvs.CAESIJ--...-, with "--" inside and "-" last': long,
     'a colon': 'my:token',
     punctuation: 'tok$en!',
     'the form of a UUID': uuid,
@@ -52,8 +52,8 @@ it('parseClusterKeys reads the root token, and not a UUID that someone added to 
 });
 
 const notes = Object.entries({
-  'an item ID': `Initial root token is in vault item ${uuid}`,
-  'an item ID after a colon': `Initial root token item: ${uuid}`,
+  'the UUID of a password manager item': `Initial root token is in vault item ${uuid}`,
+  'the UUID of a password manager item after a colon': `Initial root token item: ${uuid}`,
   'a request ID': `Initial root token revoked, request ${uuid}`,
   'a PGP fingerprint': 'Unseal Key 2 was given to Alice, PGP 4AEE18F83AFDEB23B3C1D2E4F5A6B7C8D9E0F1A2',
   'a commit hash': 'Initial root token revoked in commit 3f786850e387550fdab836ed7e6dc881de23001b',
@@ -82,7 +82,7 @@ it.each(['old key before rekey', 'Unseal Key 1 (old)'])(
 );
 
 it.each(['AAAA', btoa('share-one'), 'a'.repeat(44)])(
-  'parseClusterKeys reads the placeholder %s as a share',
+  'parseClusterKeys accepts the dummy share %s, as a test fixture might contain it',
   share => {
     expect(read(`Unseal Key 1: ${share}\nInitial Root Token: root`).keys_base64).toEqual([share]);
   },
@@ -97,7 +97,7 @@ it('parseClusterKeys reads the key of a single-share cluster whose base64 paddin
 it.each([
   ['my:token', 'my:token'],
   ['revoked on Monday', undefined],
-])('parseClusterKeys reads the YAML root_token "%s" as the token %j', (value, expected) => {
+])('parseClusterKeys tells a YAML root_token from a note: "%s" gives %j', (value, expected) => {
   const text = outputs['openbao-2.7.2.plain.yaml'].replace(/(?<=root_token: ).*/, value);
   expect(read(text).root_token).toBe(expected);
 });
@@ -113,7 +113,7 @@ it('parseClusterKeys rejects the YAML of two clusters, instead of reading only t
   expect(() => read(text)).toThrow('has a field twice');
 });
 
-it('parseClusterKeys rejects YAML from which a share was removed in both encodings', () => {
+it('parseClusterKeys rejects YAML from which a share was removed in both the hex and the base64 list', () => {
   const text = outputs['vault-2.0.1.plain.yaml'].replaceAll(/(?<=unseal_keys_\w+:\n)- .*\n/g, '');
   expect(() => read(text)).toThrow('"unseal_shares" has another number');
 });
@@ -131,7 +131,7 @@ it('parseClusterKeys reads a share that its owner has encrypted', () => {
   expect(read(`Unseal Key 1: ${encrypted}`).keys_base64).toEqual([encrypted]);
 });
 
-it('parseClusterKeys rejects a share that lost one character, unless the cluster has a single key', () => {
+it('parseClusterKeys rejects a base64 share that lost its last character', () => {
   expect(() => read(`Unseal Key 1: ${other.slice(0, -1)}\n`)).toThrow('complete key share');
 });
 
@@ -148,7 +148,7 @@ it.each([
   expect(() => read(`Unseal Key 1: ${truncated}`)).toThrow('complete key share');
 });
 
-it('parseClusterKeys rejects a long token with a line break or an ellipsis if the token does not encode its own length', () => {
+it('parseClusterKeys rejects an hvs. token split by a line break or an ellipsis if no embedded length shows that it is complete', () => {
   const value = `hvs.CAES${'Qx7z'.repeat(20)}`;
   expect(read(withToken(value)).root_token).toBe(value);
   for (const gap of ['\n', '…'])
@@ -156,7 +156,7 @@ it('parseClusterKeys rejects a long token with a line break or an ellipsis if th
 });
 
 it.each(['s.Qx7z', 'hvs.Qx7z'])(
-  'parseClusterKeys rejects the truncated token %s after an edited label',
+  'parseClusterKeys rejects the truncated token %s even if its label "Root Token" was changed to lower case',
   part => {
     expect(() => read(withToken(part).replace('Root Token', 'root token'))).toThrow('complete token');
   },

@@ -250,9 +250,9 @@ describe('the key generation record that keyStores loads from or saves to its st
   const [pending, otherPending] = ['x', 'y'].map(pendingRekey => ({ ...mark, pendingRekey }));
 
   it.each([
-    ['has the key generation ID if only one store has it', [mark, first], first],
+    ['includes a key generation ID that only one of the stores has recorded', [mark, first], first],
     ['is undefined if two stores have different key generation IDs', [mark, first, second], undefined],
-    ['has the ID of a pending rekey if only one store has it', [pending, mark], pending],
+    ['includes a pending rekey ID that only one of the stores has recorded', [pending, mark], pending],
     ['is undefined if the stores belong to different pending rekeys', [pending, otherPending], undefined],
   ])('%s', async (_, marks, expected) => {
     const stores = marks.map((one, at) => ({ ...memory(`s${at}`), loadMark: async () => one }));
@@ -260,7 +260,7 @@ describe('the key generation record that keyStores loads from or saves to its st
   });
 
   it.each(['keys', 'recovery_keys'])(
-    'is saved only in stores that hold the same "%s" and have no key generation ID yet',
+    'is saved only in stores that hold the "%s" that load() returned and have no key generation ID yet',
     async field => {
       const content = { [field]: ['aa'.repeat(33)] };
       const codeOf = (byte: number) => async () => [await shareCheck(new Uint8Array(33).fill(byte))];

@@ -96,7 +96,7 @@ it.each([
 });
 
 it.each([undefined, { ...keys, keys: ['aa'] }, { keys: keys.keys }])(
-  'saveKeys throws KeysExistError if a retry finds the store occupied, and load() returns %j instead of its keys',
+  'saveKeys throws KeysExistError if a retry finds keys in the store that it cannot confirm as its own (load() returns %j)',
   async stored => {
     const store = { ...flaky([reset], { applies: true }), load: async () => stored };
     expect((await failure(saveKeys(store, keys, { clock }))).name).toBe('KeysExistError');
