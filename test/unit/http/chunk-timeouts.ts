@@ -7,7 +7,7 @@ import { heldBack, whileTimePasses } from '../node/loopback.ts';
 export function testChunkTimeouts(transport: Transport): void {
   const get = { method: 'GET', path: '/v1/x', headers: {}, timeoutMs: 50 } as const;
 
-  test('expires between two chunks of a response, whether it is read as text or as a stream', async () => {
+  test('fails a response that stalls between two chunks, whether it is read as text or as a stream', async () => {
     const { origin, nextResponse } = await heldBack();
     const sending = failureOf(
       transport({ ...get, origin, streams: false }).then(response => response.text()),

@@ -246,7 +246,7 @@ describe('fileSink', () => {
     expect(readdirSync(folder)).toEqual(['other']);
   });
 
-  it('keeps the complete file if a timeout calls discard() during the final fsync of the commit', async () => {
+  it('keeps the file if a timeout calls discard() during the final fsync of the commit', async () => {
     const handle = await open(join(folder, 'other'), 'w');
     const prototype = Object.getPrototypeOf(handle) as { sync(): Promise<void> };
     await handle.close();

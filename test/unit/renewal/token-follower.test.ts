@@ -28,7 +28,7 @@ it('TokenBinding reports the token that owns a lease as valid until it expires, 
   expect([binding.works(), session.health().ready]).toEqual([false, true]);
 });
 
-it('TokenBinding reports the token that owns a lease as invalid after the session closes', async () => {
+it('TokenBinding, which tracks the token that owns a lease, returns false from works() after the session closes', async () => {
   const { session, binding } = await followed();
   await session.close();
   expect([binding.works(), binding.leftMs()]).toEqual([false, 0]);

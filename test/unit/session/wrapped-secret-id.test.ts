@@ -238,7 +238,7 @@ it.each([
   expect(count('login 200')).toBe(2);
 });
 
-it('wrappedSecretId reads its source with isOptional: true once it has a secret_id, so the source need not wait for a new token', async () => {
+it('once wrappedSecretId has a secret_id, it passes isOptional: true when it reads its source of wrapping tokens', async () => {
   const { clock, open, file, wrap, notify } = await deployment();
   const session = await open();
   const token = await wrap();

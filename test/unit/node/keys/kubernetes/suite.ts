@@ -27,7 +27,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
   const storeIn = async (namespace: Namespace, ...verbs: string[]) =>
     kubernetesKeyStore('keys', await namespace.allowing(...verbs));
 
-  it('kubernetesKeyStore stores nothing in prepare(), persists save() and saveMark(), and rejects different keys', async () => {
+  it('kubernetesKeyStore stores nothing in prepare(), persists keys and their metadata, and rejects different keys', async () => {
     const store = await storeIn(await newNamespace(), 'get', 'create', 'patch');
     await store.prepare();
     await store.saveMark?.(mark);
