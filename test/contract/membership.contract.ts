@@ -294,9 +294,10 @@ describe('raft members', () => {
     const wanted = fact('removedMember');
     const health = await subject.eventually('node3 reports the expected state', async () => {
       const found = await at(node3).sys.health();
-      return found.state === wanted.state && found;
+      // Vault reports the removal a moment before it has sealed itself.
+      return found.state === wanted.state && found.sealed === wanted.sealed && found;
     });
-    expect(health).toMatchObject({ status: wanted.status, sealed: wanted.sealed });
+    expect(health.status).toBe(wanted.status);
     const rejoin = await join(node3).then(
       () => 'joined',
       () => 'rejected',
