@@ -67,6 +67,9 @@ const where = 'restoreSnapshot';
  * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
  * reloaded without it. The report says whether it needs a restart or has to be replaced.
  *
+ * OpenBao's list of permanent non-voters is restored too, so autopilot then promotes or demotes members to match
+ * the snapshot. The report does not mention that.
+ *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
  * invalidate the token. With `shares` it must stay valid, and also needs what `rehearseShares` needs, update

@@ -37,9 +37,11 @@ describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor =>
 
     // A node that is a standby during the restore always keeps them.
     if (!joined.stale) {
+      // A restore of the first snapshot would make the node a voter.
+      const withNonVoter = await takeBackup(vault, store);
       await vault.sys.mounts.enable('later', { type: 'kv' });
       await expect.poll(async () => (await add()).stale, { timeout: 30_000 }).toBe(true);
-      await restoreSnapshot(vault, () => store.read(snapshot));
+      await restoreSnapshot(vault, () => store.read(withNonVoter.snapshot));
       expect(await add()).toEqual(stale);
     }
 
