@@ -51,7 +51,8 @@ export interface JoinPlan {
    *
    * A node that has joined already keeps its role, so one with `retry_join` also needs
    * `retry_join_as_non_voter = true` in its storage block. If it votes or is to be promoted, a warning or
-   * `nextSteps` says so. The promotion is detected only if the token may read the autopilot state.
+   * `nextSteps` says so. It also says if that could not be checked, as when the token may not read the autopilot
+   * state.
    */
   readonly nonVoter?: boolean | undefined;
 }
@@ -157,9 +158,7 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
           return undefined;
         problem = `the cluster's configuration does not list ${node.id}`;
         const server = await tracker.find(member, pollSignal);
-        if (server === undefined) return undefined;
-        const roleSteps = plan.nonVoter === true ? await nonVoterSteps(member, server, pollSignal) : [];
-        return { server, nextSteps: [...nextSteps, ...roleSteps] };
+        return server && { leader: member, server, nextSteps };
       } catch (error) {
         if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
@@ -186,7 +185,9 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
         `${address} did not join; its log says why`,
     },
   );
-  return listed as Joined;
+  const { leader, server, nextSteps } = listed as NonNullable<typeof listed>;
+  const roleSteps = plan.nonVoter === true ? await nonVoterSteps(leader, server, signal) : [];
+  return { server, nextSteps: [...nextSteps, ...roleSteps] };
 }
 
 /**

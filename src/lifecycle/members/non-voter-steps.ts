@@ -7,26 +7,45 @@ import type { RaftServer } from '../../raft/routes.ts';
 const lagMs = 3000;
 
 /**
- * Returns a next step if a member that was to be a permanent non-voter votes, or will. With auto-unseal, a node's
- * `retry_join` joins it as a voter before any request arrives. The raft configuration lists it as a non-voter until
- * its promotion, so only autopilot shows the difference.
+ * Returns a next step unless a member is known to be a permanent non-voter. With auto-unseal, a node's `retry_join`
+ * joins it as a voter before any request arrives, and a restore resets its role to the one in the snapshot. The raft
+ * configuration lists it as a non-voter until its promotion, so only autopilot shows the difference.
  */
 export async function nonVoterSteps(
   leader: VaultClient,
   { node_id: id, voter }: RaftServer,
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
-  const isToBePromoted = async (): Promise<boolean> => {
-    const state = await pollAtMost(
-      () => optionalRequest(leader, (node, call) => node.raft.autopilot.state(call), signal),
-      seen => seen === undefined || id in seen.servers,
-      { clock: leader.clock, where: 'joinNode', timeoutMs: lagMs, intervalMs: 250, signal },
-    );
-    return state?.servers[id]?.node_type === 'voter';
-  };
-  if (!voter && !(await isToBePromoted())) return [];
+  const role = voter ? 'voter' : await intendedRole(leader, id, signal);
+  if (role === 'non-voter') return [];
+  const problem =
+    role === 'voter'
+      ? `${id} is not a permanent non-voter, and ${voter ? 'counts' : 'will count'} towards the quorum. Once it is`
+      : `could not check that ${id} is a permanent non-voter: ` +
+        `${role === undefined ? 'the autopilot state could not be read' : 'autopilot does not report its role yet'}. If it becomes`;
   return [
-    `${id} has not joined as a permanent non-voter, and ${voter ? 'counts' : 'will count'} towards the quorum. ` +
-      'Once it is a voter, demote it ("demoteNode"). A node with retry_join needs retry_join_as_non_voter = true',
+    `${problem} a voter, demote it ("demoteNode"). A node with retry_join needs retry_join_as_non_voter = true`,
   ];
+}
+
+/** Returns the role that autopilot will give a non-voter, or `undefined` if the request fails. */
+function intendedRole(
+  leader: VaultClient,
+  id: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  return pollAtMost(
+    () =>
+      optionalRequest(
+        leader,
+        async (node, call) => {
+          const state = await node.raft.autopilot.state(call);
+          // Without autopilot, nothing promotes a node.
+          return state === undefined ? 'non-voter' : (state.servers[id]?.node_type ?? 'unlisted');
+        },
+        signal,
+      ),
+    role => role !== 'unlisted',
+    { clock: leader.clock, where: 'joinNode', timeoutMs: lagMs, intervalMs: 250, signal },
+  );
 }

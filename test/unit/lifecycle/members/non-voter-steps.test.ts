@@ -10,7 +10,9 @@ import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
-const advice = expect.stringMatching(/node4 has not joined as a permanent non-voter.*"demoteNode"/);
+const advice = expect.stringMatching(/node4 is not a permanent non-voter.*"demoteNode"/);
+const unchecked = expect.stringMatching(/could not check that node4 is a permanent non-voter.*"demoteNode"/);
+const denied = () => Response.json({ errors: ['permission denied'] }, { status: 403 });
 
 /** Three members and an empty node4. Each of `states` is the response to one read of the autopilot state. */
 function setup() {
@@ -67,12 +69,50 @@ it('joinNode with nonVoter waits for autopilot to list the node, and then warns 
   expect(warn.mock.calls).toEqual([[advice]]);
 });
 
-it('joinNode with nonVoter succeeds if the token may not read the autopilot state', async () => {
+it('joinNode with nonVoter succeeds, and warns that the role is unchecked, if the token may not read the autopilot state', async () => {
   const { vault, node, join, states, warn } = setup();
-  states.push(Response.json({ errors: ['permission denied'] }, { status: 403 }));
+  states.push(denied());
   expect(await joinNode(node, { ...join, member: vault })).toMatchObject({ node_id: 'node4', voter: false });
+  expect(warn.mock.calls).toEqual([[unchecked]]);
+});
+
+it('joinNode with nonVoter warns that the role is unchecked if autopilot does not list the node in time', async () => {
+  const { vault, node, join, states, warn } = setup();
+  const data = await vault.raft.autopilot.state();
+  states.push(...Array.from({ length: 100 }, () => Response.json({ data })));
+  await joinNode(node, { ...join, member: vault });
+  expect(warn.mock.calls).toEqual([[unchecked]]);
+});
+
+it('joinNode with nonVoter warns that the node is a voter even if the token may not read the autopilot state', async () => {
+  const { vault, node, join, states, warn } = setup();
+  await addNode(vault, node, { shares: join.shares });
+  states.push(denied());
+  await joinNode(node, { ...join, member: vault });
+  expect(warn.mock.calls).toEqual([[advice]]);
+});
+
+it('joinNode with nonVoter does not warn if autopilot is disabled, because nothing would promote the node', async () => {
+  const { vault, node, join, states, warn } = setup();
+  states.push(Response.json({ errors: [] }, { status: 404 }));
+  await joinNode(node, { ...join, member: vault });
   expect(states).toEqual([]);
   expect(warn).not.toHaveBeenCalled();
+});
+
+it('joinNode with nonVoter succeeds if the node has joined and the read of the autopilot state outlasts timeoutMs', async () => {
+  const { vault, node, join, states, warn } = setup();
+  await joinNode(node, { ...join, member: vault });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  states.push(new Response(new ReadableStream()));
+  const joined = joinNode(node, { ...join, member: vault }, { timeoutMs: 1000 });
+  await vi.waitFor(() => expect(states).toEqual([]));
+  await Promise.all([
+    expect(joined).resolves.toMatchObject({ voter: false }),
+    vi.advanceTimersByTimeAsync(10_000),
+  ]);
+  expect(warn.mock.calls).toEqual([[unchecked]]);
 });
 
 it('a rerun of a finished replaceNode with nonVoter fails, and advises calling addNode with nonVoter first', async () => {
