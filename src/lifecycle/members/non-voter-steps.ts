@@ -18,14 +18,17 @@ export async function nonVoterSteps(
 ): Promise<string[]> {
   const role = voter ? 'voter' : await intendedRole(leader, id, signal);
   if (role === 'non-voter') return [];
-  const problem =
-    role === 'voter'
-      ? `${id} is not a permanent non-voter, and ${voter ? 'counts' : 'will count'} towards the quorum. Once it is`
-      : `could not check that ${id} is a permanent non-voter: ` +
-        `${role === undefined ? 'the autopilot state could not be read' : 'autopilot does not report its role yet'}. If it becomes`;
-  return [
-    `${problem} a voter, demote it ("demoteNode"). A node with retry_join needs retry_join_as_non_voter = true`,
-  ];
+  const advice = 'demote it ("demoteNode"). A node with retry_join needs retry_join_as_non_voter = true';
+  if (voter) return [`${id} is not a permanent non-voter, and counts towards the quorum, so ${advice}`];
+  if (role === 'voter')
+    return [
+      `${id} is not a permanent non-voter, and will count towards the quorum. Once it is a voter, ${advice}`,
+    ];
+  const reason =
+    role === undefined
+      ? 'sys/storage/raft/autopilot/state could not be read'
+      : 'autopilot does not report its role yet';
+  return [`could not check that ${id} is a permanent non-voter: ${reason}. If it becomes a voter, ${advice}`];
 }
 
 /** Returns the role that autopilot will give a non-voter, or `undefined` if the request fails. */
