@@ -5,6 +5,7 @@ import {
   leaderPrefix,
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
+import { nonVotersRecord } from './role-changes.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 
@@ -29,7 +30,11 @@ export function restoreKeyRecords(): RecordSelection {
   // The records of namespaces follow the secrets, which need not be read if there is no namespace.
   let lastPrefix = 'core/';
   return {
-    includes: key => coreKeyRecords.includes(key) || key === raftTlsRecord || isNamespaceKeyring(key),
+    includes: key =>
+      coreKeyRecords.includes(key) ||
+      key === raftTlsRecord ||
+      key === nonVotersRecord ||
+      isNamespaceKeyring(key),
     isComplete(key: string): boolean {
       if (key.startsWith('core/namespaces/')) lastPrefix = 'namespaces/';
       return isPast(lastPrefix, key);

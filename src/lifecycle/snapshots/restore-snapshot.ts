@@ -3,7 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
-import { undefinedIfRejected } from '../../cluster/optional-request.ts';
+import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
@@ -28,6 +28,7 @@ import {
 } from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
+import { findRoleChanges } from './role-changes.ts';
 import { settleRestore, unconfirmedSteps } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
@@ -68,7 +69,7 @@ const where = 'restoreSnapshot';
  * reloaded without it. The report says whether it needs a restart or has to be replaced.
  *
  * OpenBao's list of permanent non-voters is restored too, so autopilot then promotes or demotes members to match
- * the snapshot. The report does not mention that.
+ * the snapshot. `nextSteps` says how to keep their roles, and no standby is reloaded if a voter would be demoted.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
@@ -134,15 +135,23 @@ async function restore(
   const replaced = findReplacedKeys(contents.keyRecords, clusterKeys?.records);
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
-  const unlisted = isOpenBao ? await unlistedStandbySteps(vault, leader, good.meta, signal) : [];
+  const configuration = isOpenBao
+    ? await optionalRequest(leader, (node, call) => node.raft.configuration(call), signal)
+    : undefined;
+  const unlisted = isOpenBao ? unlistedStandbySteps(vault, configuration?.servers, good.meta) : [];
+  const roles = isOpenBao
+    ? findRoleChanges(contents.keyRecords, clusterKeys?.records, configuration?.servers)
+    : { demoted: [], promoted: [] };
   // Shares that are verified now can unseal a node after the restore only if the snapshot has the same ones.
   const mayReload =
     isOpenBao && vault.nodes.length > 1 && compareKeyGenerations(shares.mark, shares.previousMark) === 'same';
-  // A reload of the standbys cannot replace a namespace's keyring in the leader.
-  const provenShares = mayReload && !replaced.namespaces ? options.shares : undefined;
+  // A reload of the standbys cannot replace a namespace's keyring in the leader. A demotion while a standby is
+  // sealed could lose the quorum.
+  const provenShares =
+    mayReload && !replaced.namespaces && roles.demoted.length === 0 ? options.shares : undefined;
   if (provenShares !== undefined) await verifyShares(vault, provenShares, signal);
 
-  const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, provenShares };
+  const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, roles, provenShares };
   try {
     const watcher = await send(target, open, good, options);
     const { nextSteps, ...outcome } = await settleRestore(restored, watcher, options);

@@ -8,6 +8,7 @@ import type { ReplacedKeys } from './replaced-keys.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import { type RestoredNode, type RestoreReport, stateOf, unconfirmedRestoreError } from './restore-report.ts';
 import { needsRestart, otherSealSteps, runningClusterSteps, sealedClusterSteps } from './restore-steps.ts';
+import { type RoleChanges, roleSteps } from './role-changes.ts';
 import { staleStandbys } from './stale-standbys.ts';
 import { untilApplied } from './until-applied.ts';
 import { untilProbed } from './until-probed.ts';
@@ -27,6 +28,7 @@ export interface Uploaded {
   readonly isOpenBao: boolean;
   /** The next steps for members that the client has no address of. */
   readonly unlisted: readonly string[];
+  readonly roles: RoleChanges;
   /** The caller's key shares, if they are known to unseal the restored cluster. */
   readonly provenShares: ShareSource | undefined;
 }
@@ -37,7 +39,7 @@ export async function settleRestore(
   watcher: ApplyWatcher,
   options: RestoreSnapshotOptions,
 ): Promise<Pick<RestoreReport, 'state' | 'leader' | 'nodes' | 'nextSteps'>> {
-  const { vault, address: leader, available, good, shares, isOpenBao, unlisted } = uploaded;
+  const { vault, address: leader, available, good, shares, isOpenBao, unlisted, roles } = uploaded;
   const { signal, timeoutMs = 120_000, probe } = options;
   const { outcome, view } = await untilApplied(watcher, {
     vault,
@@ -61,8 +63,8 @@ export async function settleRestore(
     const nodes = observed.map(
       (node): RestoredNode => (hasSameShares && node.state === 'applied' ? { ...node, state: 'away' } : node),
     );
-    const nextSteps = (hasSameShares ? sealedClusterSteps : otherSealSteps)({ ...known, nodes });
-    return { state: 'restart-needed', leader, nodes, nextSteps };
+    const unsealSteps = (hasSameShares ? sealedClusterSteps : otherSealSteps)({ ...known, nodes });
+    return { state: 'restart-needed', leader, nodes, nextSteps: [...unsealSteps, ...roleSteps(roles)] };
   }
 
   // A node reloads its policies and mounts when it applies a snapshot as the leader, and when it becomes the leader.
@@ -72,7 +74,7 @@ export async function settleRestore(
   const { problems, ...checked } = await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], signal);
   const result = { ...known, ...checked };
   const { nodes } = result;
-  const nextSteps = [...problems, ...runningClusterSteps(result, unlisted)];
+  const nextSteps = [...problems, ...roleSteps(roles), ...runningClusterSteps(result, unlisted)];
   for (const node of addressesInState('applied', nodes)) {
     const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
     // The error replaces the report, so it has to name the nodes that are sealed or stale.
@@ -85,12 +87,13 @@ export async function settleRestore(
 }
 
 /** Returns the steps that apply if a restore with an unknown outcome was applied by every available node. */
-export function unconfirmedSteps({ vault, available, shares, replaced, isOpenBao }: Uploaded): string[] {
+export function unconfirmedSteps(uploaded: Uploaded): string[] {
+  const { vault, available, shares, replaced, isOpenBao, roles } = uploaded;
   const nodes = vault.nodes.map(
     (address): RestoredNode => ({ address, state: available.includes(address) ? 'applied' : 'away' }),
   );
   const absent = addressesInState('away', nodes);
-  return runningClusterSteps({ nodes, absent, shares, replaced, isOpenBao }, []);
+  return [...roleSteps(roles), ...runningClusterSteps({ nodes, absent, shares, replaced, isOpenBao }, [])];
 }
 
 interface CheckedStandbys {

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
+import type { RaftServer } from '../../raft/routes.ts';
 
 export const staleReason =
   'OpenBao standbys keep the policies, mounts and identities from before a restore in memory, so until then they can grant permissions that the snapshot does not';
@@ -53,16 +54,17 @@ export function staleSteps(stale: readonly string[]): string[] {
   ];
 }
 
-/** Returns a step for the members that the client has no address of. Call it before the upload, while the token is valid. */
-export async function unlistedStandbySteps(
+/**
+ * Returns a step for the members that the client has no address of.
+ *
+ * @param members - `undefined` if the raft configuration cannot be read.
+ */
+export function unlistedStandbySteps(
   vault: VaultClient,
-  leader: VaultClient,
+  members: readonly RaftServer[] | undefined,
   snapshot: SnapshotMeta,
-  signal: AbortSignal | undefined,
-): Promise<string[]> {
-  const configuration = await optionalRequest(leader, (node, call) => node.raft.configuration(call), signal);
+): string[] {
   const known = vault.nodes.length;
-  const members = configuration?.servers;
   if ((members ?? snapshot.servers).length <= known) return [];
   const which =
     members === undefined

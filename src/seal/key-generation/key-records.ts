@@ -81,7 +81,8 @@ function bytesField(message: Uint8Array | undefined, number: number): Uint8Array
   return typeof value === 'object' ? value : undefined;
 }
 
-function jsonOf(record: Uint8Array | undefined): Readonly<Record<string, unknown>> {
+/** Parses a record. One that is missing or not JSON has no fields. */
+export function jsonOf(record: Uint8Array | undefined): Readonly<Record<string, unknown>> {
   try {
     return Object(JSON.parse(new TextDecoder().decode(record)));
   } catch {

@@ -1,0 +1,55 @@
+import type { RaftServer } from '../../raft/routes.ts';
+import { jsonOf } from '../../seal/key-generation/key-records.ts';
+
+type Records = ReadonlyMap<string, Uint8Array>;
+
+/** OpenBao's permanent non-voters, as the keys of an unencrypted JSON object. A restore replaces it. */
+export const nonVotersRecord = 'autopilot/non-voters';
+
+/** The IDs of the members whose role autopilot changes after a restore. */
+export interface RoleChanges {
+  readonly demoted: readonly string[];
+  readonly promoted: readonly string[];
+}
+
+/**
+ * Compares the permanent non-voters of a snapshot with those of the cluster.
+ *
+ * @param cluster - `undefined` if the cluster's records cannot be read. Only demotions are found then.
+ * @param members - `undefined` if the raft configuration cannot be read. Every listed ID counts as a voter then.
+ */
+export function findRoleChanges(
+  snapshot: Records,
+  cluster: Records | undefined,
+  members: readonly RaftServer[] | undefined,
+): RoleChanges {
+  const before = nonVoters(cluster);
+  const after = nonVoters(snapshot);
+  const isMember = (id: string): boolean => members?.some(({ node_id }) => node_id === id) ?? true;
+  const isVoter = (id: string): boolean =>
+    members?.some(({ node_id, voter }) => node_id === id && voter) ?? true;
+  return {
+    demoted: after.filter(id => !before.includes(id) && isVoter(id)),
+    promoted: before.filter(id => !after.includes(id) && isMember(id)),
+  };
+}
+
+/** `raft.promote` and `raft.demote` edit the list. `promoteNode` and `demoteNode` work only once autopilot has acted. */
+export function roleSteps({ demoted, promoted }: RoleChanges): string[] {
+  const steps: string[] = [];
+  if (demoted.length > 0)
+    steps.push(
+      `call "raft.promote" for ${demoted.join(', ')}, and wait until each votes: ` +
+        'autopilot demotes the permanent non-voters of the snapshot, and the remaining voters may be unable to spare a node',
+    );
+  if (promoted.length > 0)
+    steps.push(
+      `call "raft.demote" for ${promoted.join(', ')}, unless you want more voters: ` +
+        'autopilot promotes every member that is not a permanent non-voter in the snapshot',
+    );
+  return steps;
+}
+
+function nonVoters(records: Records | undefined): string[] {
+  return Object.keys(jsonOf(records?.get(nonVotersRecord)));
+}
