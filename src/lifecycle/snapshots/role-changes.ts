@@ -13,24 +13,22 @@ export interface RoleChanges {
 }
 
 /**
- * Compares the permanent non-voters of a snapshot with those of the cluster.
- *
- * @param cluster - `undefined` if the cluster's records cannot be read. Only demotions are found then.
- * @param members - `undefined` if the raft configuration cannot be read. Every listed ID counts as a voter then.
+ * Compares the permanent non-voters of a snapshot with the cluster's members. Only the cluster's own list tells a
+ * permanent non-voter from a new node that awaits its promotion. Each source stands in if the other cannot be read.
  */
 export function findRoleChanges(
   snapshot: Records,
   cluster: Records | undefined,
   members: readonly RaftServer[] | undefined,
 ): RoleChanges {
-  const before = nonVoters(cluster);
+  const memberOf = (id: string): RaftServer | undefined => members?.find(({ node_id }) => node_id === id);
   const after = nonVoters(snapshot);
-  const isMember = (id: string): boolean => members?.some(({ node_id }) => node_id === id) ?? true;
-  const isVoter = (id: string): boolean =>
-    members?.some(({ node_id, voter }) => node_id === id && voter) ?? true;
+  const before = cluster
+    ? nonVoters(cluster)
+    : (members ?? []).filter(({ voter }) => !voter).map(({ node_id }) => node_id);
   return {
-    demoted: after.filter(id => !before.includes(id) && isVoter(id)),
-    promoted: before.filter(id => !after.includes(id) && isMember(id)),
+    demoted: after.filter(id => (members ? memberOf(id)?.voter : !before.includes(id))),
+    promoted: before.filter(id => !after.includes(id) && (members === undefined || memberOf(id))),
   };
 }
 
@@ -50,6 +48,6 @@ export function roleSteps({ demoted, promoted }: RoleChanges): string[] {
   return steps;
 }
 
-function nonVoters(records: Records | undefined): string[] {
-  return Object.keys(jsonOf(records?.get(nonVotersRecord)));
+function nonVoters(records: Records): string[] {
+  return Object.keys(jsonOf(records.get(nonVotersRecord)));
 }

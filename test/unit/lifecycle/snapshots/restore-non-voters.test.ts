@@ -136,6 +136,20 @@ it('restoreSnapshot advises no promotion of a present non-voter that the snapsho
   expect((await restoreSnapshot(vault, snapshot)).nextSteps.join()).not.toContain('raft.promote');
 });
 
+it('restoreSnapshot advises a demotion of a non-voter that the snapshot does not list, if the token may not read snapshots', async () => {
+  const { vault, listing, denied } = await setup();
+  await demoteNode(vault, 'node3');
+  const snapshot = await listing('{}');
+  denied.push('GET /v1/sys/storage/raft/snapshot');
+  expect((await restoreSnapshot(vault, snapshot)).nextSteps[0]).toEqual(promotes('node3'));
+});
+
+it('findRoleChanges predicts the demotion of a voter that an earlier restore has already put on the list of non-voters', async () => {
+  const { servers } = await (await setup()).vault.raft.configuration();
+  const records = new Map([[record, Buffer.from('{"node2":true}')]]);
+  expect(findRoleChanges(records, records, servers)).toEqual({ demoted: ['node2'], promoted: [] });
+});
+
 it('findRoleChanges predicts no promotion for a removed member that the cluster still lists as a non-voter', async () => {
   const { servers } = await (await setup()).vault.raft.configuration();
   const cluster = new Map([[record, Buffer.from('{"removed":true,"node3":true}')]]);
