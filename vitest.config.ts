@@ -61,13 +61,7 @@ function unitProject(): TestProjectInlineConfiguration {
     test: {
       name: 'unit',
       include: ['test/**/*.test.ts'],
-      exclude: [
-        '**/node_modules/**',
-        'test/e2e/live/**',
-        'test/e2e/long/**',
-        'test/interop/libraries/**',
-        'test/compat/examples/**',
-      ],
+      exclude: ['**/node_modules/**', 'test/e2e/live/**', 'test/e2e/long/**', 'test/interop/libraries/**'],
       setupFiles: ['test/support/property-seed.ts'],
       maxWorkers: workers,
       execArgv,

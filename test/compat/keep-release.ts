@@ -1,12 +1,13 @@
 /**
  * Keeps what a release promises: `npm run build && npx tsx test/compat/keep-release.ts` writes its declarations, its
- * contract tests and recordings of its behaviour to `test/compat/VERSION`, and its examples to
- * `test/compat/examples/VERSION`. CONTRIBUTING.md says what to store beside them.
+ * examples, its contract tests and recordings of its behaviour to `test/compat/VERSION`. CONTRIBUTING.md says what to
+ * store beside them.
  */
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordBehaviour } from './behaviour/record.ts';
 import { collectContractTests } from './contract/collect.ts';
+import { collectExamples } from './examples.ts';
 import { type Declarations, declarationsIn, subpathsOf, valuesOf } from './public-api.ts';
 import { keptPath, lastRelease, root, writeFiles, writeKept } from './releases.ts';
 
@@ -21,17 +22,14 @@ const declarations: Declarations = {
   values: await valuesOf(subpaths, dist),
   files: declarationsIn(dist),
 };
+const examples = collectExamples(join(root, 'examples'));
 const ofLastReleaseOnly = {
   contract: await collectContractTests(root, subpaths),
   ...(await recordBehaviour(dist)),
 };
 
-for (const [name, value] of Object.entries({ declarations, ...ofLastReleaseOnly }))
+for (const [name, value] of Object.entries({ declarations, examples, ...ofLastReleaseOnly }))
   writeKept(version, name, value);
 for (const name of Object.keys(ofLastReleaseOnly)) rmSync(keptPath(lastRelease, `${name}.json.gz`));
 writeFiles(keptPath(version), { 'stored/expected.json': '{}\n' });
-cpSync(join(root, 'examples'), join(root, 'test/compat/examples', version), {
-  recursive: true,
-  filter: path => !/(?:node_modules|\.next|README\.md|vitest\.config\.ts)$/.test(path),
-});
 console.log(`kept ${version}; add samples of its new file formats to test/compat/${version}/stored`);

@@ -5,16 +5,7 @@ export const corrections: readonly {
   readonly test: string;
   readonly failsWith: string;
   readonly reason: string;
-}[] = [
-  'rekey-mishaps.contract.ts > a rekey that goes wrong > does not call the new shares void because a holder mistyped one',
-  'rekey.contract.ts > rekeyCluster > finds out what is valid when only the holders can read the new shares',
-].map(test => ({
-  test,
-  failsWith: 'verify them with rehearseShares',
-  reason:
-    'It reruns a finished rekey whose store cannot be read and has no check codes or mark. The same calls with ' +
-    'the two sets swapped reported "new" for the shares of a cancelled rekey, and "old" for dead ones.',
-}));
+}[] = [];
 
 /** Lines that no other build can be held to. They are replaced, so that the rest of their test still runs. */
 export const replacements: readonly {

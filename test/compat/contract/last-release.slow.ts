@@ -67,7 +67,7 @@ function install(project: string): void {
   });
   for (const name of ['package.json', 'dist'])
     cpSync(join(root, name), join(project, 'node_modules/@org/vault-lifecycle', name), { recursive: true });
-  for (const name of ['vitest', 'fast-check', 'zod'])
+  for (const name of ['vitest', 'esbuild', 'fast-check', 'zod'])
     symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name));
 }
 

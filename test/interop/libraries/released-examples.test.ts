@@ -3,29 +3,19 @@
  * `npm run starters -- --release VERSION`.
  */
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { createFakeCluster } from '../../../src/testing/index.ts';
+import { type Files, readKept, releases, root, writeFiles } from '../../compat/releases.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
 import { putLoad, startServiceOnFake } from '../../unit/node/certificates/tls-service.ts';
 
-const root = join(import.meta.dirname, '../../..');
-const kept = join(root, 'test/compat/examples');
-
 /** A project outside the repository, so that the name of the package leads to `dist/` and not to the sources. */
-function createProject(release: string): string {
+function createProject(examples: Files): string {
   const folder = createDoomedFolder();
-  cpSync(join(kept, release), join(folder, 'examples'), { recursive: true });
+  writeFiles(join(folder, 'examples'), examples);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   for (const name of ['package.json', 'dist']) {
     cpSync(join(root, name), join(folder, 'node_modules/@org/vault-lifecycle', name), { recursive: true });
@@ -54,13 +44,14 @@ async function listeningCluster() {
   return cluster.nodes.map(({ id }, index) => `${id}=${urls[index]}`);
 }
 
-describe.each(readdirSync(kept))('the examples of release %s', release => {
+describe.each(releases)('the examples of release %s', release => {
+  const examples = readKept<Files>(release, 'examples');
   let project: string;
   beforeEach(() => {
-    project = createProject(release);
+    project = createProject(examples);
     return () => removeDoomedFolder(project);
   });
-  const has = (name: string): boolean => existsSync(join(kept, release, name));
+  const has = (name: string): boolean => name in examples;
 
   /** Returns the output, after checking the exit code. */
   async function node(

@@ -7,13 +7,14 @@
  *     --otelcol FILE       also send the OpenTelemetry example's data to this collector binary
  *     --kubeconform FILE   also check the manifests with this binary
  *     --schemas PATTERN    its -schema-location, for machines without internet
- *     --release VERSION    run the projects of test/compat/examples/VERSION
+ *     --release VERSION    run the projects of that release
  *     --keep               keep the copies
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { readKept, writeFiles } from '../../compat/releases.ts';
 import { run } from '../../servers/run-command.ts';
 import { pack } from '../install/pack.ts';
 import { examples as today } from './starter-folders.ts';
@@ -30,15 +31,17 @@ const { values, positionals } = parseArgs({
     keep: { type: 'boolean' },
   },
 });
-const examples = values.release ? join(today, '../test/compat/examples', values.release) : today;
+const scratch = mkdtempSync(join(tmpdir(), 'starters-'));
+process.once('exit', () => values.keep || rmSync(scratch, { recursive: true }));
+if (values.keep) console.log(`the copies are in ${scratch}`);
+
+const examples = values.release ? join(scratch, values.release) : today;
+if (values.release) writeFiles(examples, readKept(values.release, 'examples'));
 const starters = readdirSync(examples).filter(name => existsSync(join(examples, name, 'package.json')));
 const unknown = positionals.filter(name => !starters.includes(name));
 if (unknown.length > 0) throw new Error(`no example ${unknown.join(', ')}; there are ${starters.join(', ')}`);
 
 const env = { NEXT_TELEMETRY_DISABLED: '1', npm_config_audit: 'false', npm_config_update_notifier: 'false' };
-const scratch = mkdtempSync(join(tmpdir(), 'starters-'));
-process.once('exit', () => values.keep || rmSync(scratch, { recursive: true }));
-if (values.keep) console.log(`the copies are in ${scratch}`);
 
 async function must(cwd: string, command: string, ...args: string[]): Promise<string> {
   const { code, output } = await run(command, args, { cwd, env });
