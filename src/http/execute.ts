@@ -4,8 +4,16 @@ import { sleep } from '../core/wait.ts';
 import { type Context, emit } from './context.ts';
 import { describeRequest } from './errors/describe-request.ts';
 import type { ResponseError } from './errors/error-from-response.ts';
+import { failureFromTransport } from './errors/failures.ts';
+import { type Hedge, startHedge } from './hedge.ts';
 import type { Call, Reply } from './request/call.ts';
-import { type PreparedRequest, prepare, type Sender } from './request/prepare.ts';
+import {
+  exchangeOf,
+  overwritesNothing,
+  type PreparedRequest,
+  prepare,
+  type Sender,
+} from './request/prepare.ts';
 import type { Attempt } from './retry/attempt.ts';
 import {
   mayAbandonAttempt,
@@ -16,22 +24,31 @@ import {
 } from './retry/next-step.ts';
 import { findLostResponse, reportedError } from './retry/outcome.ts';
 import type { Target } from './routing/target.ts';
+import type { Failover } from './routing/watch-stall.ts';
 import { sendAttempt } from './send-attempt.ts';
 
-const lookupsAndRenewals =
-  /^\/v1\/(?:(?:auth\/token|sys\/(?:leases|wrapping))\/(?:lookup|renew)|sys\/capabilities)/;
-const transitOperations = /^POST \/\{\+transit\}\/(?:encrypt|decrypt|rewrap|sign|verify|hmac)\//;
+/** Validates a request, and sends it. */
+export function execute(context: Context, call: Call, sender: Sender): Promise<Reply> {
+  try {
+    return makeAttempts(context, prepare(call, sender, context.options), [], 0);
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
 
 /**
  * Makes attempts until one succeeds or `nextStep` gives up. `nextStep` makes every decision, and this
  * function does the I/O.
  */
-export async function execute(context: Context, call: Call, sender: Sender): Promise<Reply> {
-  const { options } = context;
-  const request = prepare(call, sender, options);
-  const { authority, route } = request;
+async function makeAttempts(
+  context: Context,
+  request: PreparedRequest,
+  history: PastAttempt[],
+  attemptsBefore: number,
+): Promise<Reply> {
+  const { options, router } = context;
+  const { call, authority, route } = request;
   const { signal } = call;
-  const history: PastAttempt[] = [];
   const decide = (attempt: Attempt): Step => {
     const atMs = options.clock.monotonicMs();
     const step = nextStep(history, attempt, retryPolicy(context, request), atMs);
@@ -39,19 +56,33 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
     return step;
   };
   const isOnlyAttempt = request.repeat === 'never' || options.retry.attempts === 1;
-  const mayAbandon = (): boolean =>
-    overwritesNothing(request) && mayAbandonAttempt(history, retryPolicy(context, request));
 
   let token: string | undefined;
   const release = (): void => {
     if (token !== undefined) authority?.settled?.(token);
     token = undefined;
   };
-  // Status probes are left out, because they follow each other for as long as a node is silent.
+  let count = attemptsBefore;
+  let hedge: Hedge | undefined;
+  const failover: Failover = {
+    isAllowed: isUnsent =>
+      hedge === undefined &&
+      (isUnsent || (!request.isNodeLocal && overwritesNothing(request))) &&
+      mayAbandonAttempt(history, retryPolicy(context, request), isUnsent),
+    hedge(node, reason, abandon) {
+      const error = failureFromTransport(reason, exchangeOf(request, node, count));
+      decide({ applied: 'maybe', cause: 'abandoned', error });
+      release();
+      emit(options, { type: 'retry', route, attempt: count, delayMs: 0, code: error.code });
+      hedge = startHedge(request, copy => makeAttempts(context, copy, [...history], count), abandon);
+    },
+  };
+  // Status probes are left out, because they follow each other for as long as a node is overdue.
   const letExit = isBackground(signal) && !request.isPinned ? keepProcessAliveBriefly() : undefined;
+  router.prober.countRequests(1);
   try {
     let redirect: Target | undefined;
-    for (let count = 0; ; ) {
+    for (;;) {
       // A redirect belongs to the attempt that led to it, and takes no other use of the token.
       if (redirect === undefined) {
         count++;
@@ -59,9 +90,13 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
         token = typeof current === 'object' ? await current : current;
       }
       const sentToken = token;
-      const next = { request, token, count, history, isOnlyAttempt, redirect, mayAbandon };
+      const next = { request, token, count, history, isOnlyAttempt, redirect, failover };
       const outcome = await sendAttempt(context, next);
       if (!('applied' in outcome)) return outcome;
+      if (hedge !== undefined) {
+        if (outcome.cause === 'final') throw outcome.error;
+        return await hedge.reply;
+      }
       ({ redirect } = outcome);
       if (redirect === undefined) release();
 
@@ -86,13 +121,15 @@ export async function execute(context: Context, call: Call, sender: Sender): Pro
       const body = step.verify ? await findLostResponse(call, history) : undefined;
       if (body !== undefined) return recoveredReply(request, body);
       if (step.do === 'throw') {
-        context.router.gaveUp(outcome);
+        router.gaveUp(outcome);
         throw step.error;
       }
     }
   } catch (error) {
     throw isVaultError(error) ? reportedError(error, history, request) : error;
   } finally {
+    hedge?.cancel();
+    router.prober.countRequests(-1);
     letExit?.();
     release();
   }
@@ -117,12 +154,4 @@ function retryPolicy({ options, router }: Context, request: PreparedRequest): Re
 
 function recoveredReply({ origins }: PreparedRequest, body: unknown): Reply {
   return { status: 200, body, stream: undefined, node: origins[0] as string, header: () => undefined };
-}
-
-/**
- * Returns whether a request is harmless if it is processed late, as by a node that resumes after a freeze. Being
- * idempotent is not enough, because a late write would undo a newer one.
- */
-function overwritesNothing({ writes, path, route }: PreparedRequest): boolean {
-  return !writes || lookupsAndRenewals.test(path) || transitOperations.test(route);
 }

@@ -26,6 +26,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
       onStall: request.onStall,
+      firstStallMs: request.firstStallMs,
       abort: reason => controller.abort(reason),
     });
     timer.refresh();

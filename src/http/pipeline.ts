@@ -1,16 +1,14 @@
-import { backgroundController } from '../core/background.ts';
 import type { Context, PipelineOptions } from './context.ts';
 import { errorFromResponse } from './errors/error-from-response.ts';
 import { execute } from './execute.ts';
 import type { Call, Reply } from './request/call.ts';
 import type { Sender } from './request/prepare.ts';
 import { Consistency } from './routing/consistency.ts';
-import type { ProbeOptions } from './routing/node-probes.ts';
+import { briefWaitMs, type ProbeRequest } from './routing/probe.ts';
 import { Router } from './routing/router.ts';
 import type { Transport } from './transport.ts';
 
-/** A healthy node reports its own status in less time. */
-const statusTimeoutMs = 2000;
+const probeTimeoutMs = 10_000;
 
 /** Sends the requests of a client, and of the clients derived from it, to the nodes of one cluster. */
 export class Pipeline implements Context {
@@ -19,8 +17,8 @@ export class Pipeline implements Context {
 
   constructor(options: PipelineOptions, consistency: Consistency = new Consistency(options.clock)) {
     this.options = options;
-    this.router = new Router(options.origins, options.clock, consistency, (route, origin, probe) =>
-      this.#readStatus(route, origin, probe),
+    this.router = new Router(options.origins, options.clock, consistency, (...probe) =>
+      this.#readStatus(...probe),
     );
   }
 
@@ -46,26 +44,22 @@ export class Pipeline implements Context {
   }
 
   /** Reads the status of one node for the router. This emits no events, and causes no failover. */
-  async #readStatus(route: string, origin: string, probe: ProbeOptions): Promise<unknown> {
+  async #readStatus(probe: ProbeRequest, signal: AbortSignal, onStall: () => void): Promise<unknown> {
+    const { route, origin } = probe;
     const transport: Transport = async request => {
-      const response = await this.options.transport(
-        probe.isSuspect ? { ...request, skipsQueue: true } : request,
-      );
-      this.router.responded(request.origin);
+      const response = await this.options.transport({
+        ...request,
+        skipsQueue: true,
+        onStall,
+        firstStallMs: briefWaitMs,
+      });
+      this.router.responded(this.router.node(request.origin));
       return response;
     };
     const options = { ...this.options, transport, onEvent: undefined };
-    const timeoutMs = Math.min(probe.timeoutMs ?? statusTimeoutMs, options.timeoutMs);
+    const timeoutMs = Math.min(probe.timeoutMs ?? probeTimeoutMs, options.timeoutMs);
     const accept = route === 'GET /sys/health' ? isNodeStateStatus : undefined;
-    const call = {
-      route,
-      origins: [origin],
-      repeat: 'never',
-      timeoutMs,
-      accept,
-      // A request that waits for a probe keeps the process alive itself.
-      signal: probe.signal ?? backgroundController().signal,
-    } as const;
+    const call = { route, origins: [origin], repeat: 'never', timeoutMs, accept, signal } as const;
     const { status, body } = await new Pipeline(options).send(call);
     if (status < 300 || 'version' in Object(body)) return body;
     // The body is not a health status, so the status code came from a rate limit or a gateway, which use the

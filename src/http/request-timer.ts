@@ -1,9 +1,10 @@
 import { isBackground } from '../core/background.ts';
 import { maxTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
-import { type OnStall, stallMs, TransportTimeout } from './transport.ts';
+import { stallMs, type TransportRequest, TransportTimeout } from './transport.ts';
 
-export interface RequestTimerOptions {
+export interface RequestTimerOptions
+  extends Pick<TransportRequest, 'onStall' | 'firstStallMs' | 'onUnsentAbort'> {
   /** The idle timeout in milliseconds: the longest time without progress. */
   readonly timeoutMs: number | undefined;
   /** The overall timeout in milliseconds. It applies until `clearDeadline` is called. */
@@ -11,7 +12,6 @@ export interface RequestTimerOptions {
   readonly signal: AbortSignal | undefined;
   /** Called once, after a timeout or when the caller aborts. */
   readonly abort: (reason: unknown) => void;
-  readonly onStall?: OnStall | undefined;
   /** Returns whether nothing was sent yet. */
   readonly isUnsent?: () => boolean;
 }
@@ -27,12 +27,18 @@ export class RequestTimer {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lastProgressMs = 0;
   #deadlineMs: number | undefined;
+  #stallMs: number;
   #stopped = false;
 
   constructor(options: RequestTimerOptions) {
     this.#options = options;
     const { signal } = options;
-    if (signal !== undefined) this.#unsubscribe = onAbort(signal, () => this.end(signal.reason));
+    this.#stallMs = options.firstStallMs ?? stallMs;
+    if (signal === undefined) return;
+    this.#unsubscribe = onAbort(signal, () => {
+      if (options.isUnsent?.()) options.onUnsentAbort?.();
+      this.end(signal.reason);
+    });
   }
 
   /**
@@ -79,7 +85,7 @@ export class RequestTimer {
     const never = Number.POSITIVE_INFINITY;
     const { timeoutMs = never, totalTimeoutMs = never, onStall } = this.#options;
     this.#deadlineMs ??= nowMs + totalTimeoutMs;
-    const stallAtMs = onStall === undefined ? never : nowMs + stallMs;
+    const stallAtMs = onStall === undefined ? never : nowMs + this.#stallMs;
     const atMs = Math.min(this.#lastProgressMs + timeoutMs, this.#deadlineMs, stallAtMs);
     // The timer runs even without a limit. It keeps the process alive while the request waits for a connection
     // that background work is using.
@@ -96,9 +102,11 @@ export class RequestTimer {
     else if (nowMs >= (this.#deadlineMs as number))
       this.end(new TransportTimeout(totalTimeoutMs, isUnsent?.(), 'complete response'));
     else {
-      this.#schedule(nowMs);
       // Timers can fire a millisecond early.
-      if (nowMs + 1 >= this.#lastProgressMs + stallMs) onStall?.(reason => this.end(reason));
+      const isStalled = nowMs + 1 >= this.#lastProgressMs + this.#stallMs;
+      if (isStalled) this.#stallMs = stallMs;
+      this.#schedule(nowMs);
+      if (isStalled) onStall?.(reason => this.end(reason), isUnsent);
     }
   }
 }

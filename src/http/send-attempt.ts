@@ -9,17 +9,17 @@ import { alwaysRedirects } from './request/node-routes.ts';
 import { exchangeOf, headersOf, type PreparedRequest, transportRequest } from './request/prepare.ts';
 import { readResponse } from './response/read-response.ts';
 import { type Attempt, classifyAttempt } from './retry/attempt.ts';
+import type { Choice } from './routing/choose-route.ts';
 import { followRedirect, isRedirect, RedirectRefusedError } from './routing/redirects.ts';
-import type { Choice } from './routing/router.ts';
 import { noForwarding, type Target } from './routing/target.ts';
+import type { Failover } from './routing/watch-stall.ts';
 
 /** One attempt that is about to be made. */
 export interface NextAttempt extends Choice {
   readonly token: string | undefined;
   /** Where a redirect has led. Otherwise the router chooses the node. */
   readonly redirect: Target | undefined;
-  /** Returns whether the request would be retried if this attempt were abandoned. */
-  readonly mayAbandon: () => boolean;
+  readonly failover: Failover;
 }
 
 /** What became of an attempt that was routed and did not succeed. */
@@ -40,8 +40,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const { request, token, count } = next;
   const { call, route } = request;
   const { signal } = call;
-  let node = router.nodes.current(request.origins);
-  let responsesBefore = router.nodes.responses(node);
+  const current = router.current(request);
   let target: Target;
   let headers: Readonly<Record<string, string>>;
   try {
@@ -50,36 +49,43 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     headers = mergeHeaders(options.headers, headersOf(request, token, target.headers));
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    if (error.code === 'ABORTED') router.unanswered(request, node, responsesBefore);
-    router.foundNoTarget(request, error, node);
+    router.foundNoTarget(request, error, current);
     return classifyAttempt(error);
   }
 
-  node = target.origin;
-  responsesBefore = router.nodes.responses(node);
+  const node = target.origin;
+  const state = router.node(node);
+  const responsesBefore = state.responses;
+  const watch = router.watch(request, target, next.failover);
   const exchange = exchangeOf(request, node, count);
   const isObserved = options.onEvent !== undefined;
   const startedMs = isObserved ? options.clock.monotonicMs() : 0;
   let status: number | undefined;
   let redirect: Target | undefined;
   let inTransport = false;
+  let unsentAbort: VaultError | undefined;
+  const onUnsentAbort =
+    signal &&
+    ((): void => {
+      unsentAbort = abortedBeforeSending(signal, exchange);
+    });
   try {
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
-    const sent = transportRequest(request, target, headers, router.watch(request, node, next.mayAbandon));
+    const sent = transportRequest(request, target, headers, { onStall: watch?.onStall, onUnsentAbort });
     inTransport = true;
     const response = await options.transport(sent);
     ({ status } = response);
     const isSuccess = status >= 200 && status < 300;
     const text = isSuccess && call.expect === 'stream' ? undefined : await response.text();
     inTransport = false;
-    router.responded(node);
+    router.responded(state);
     if (isRedirect(status)) {
       const mayBeElection = status === 307 && !asksForRedirect(context, request);
       const to = { location: response.header('location'), mayBeElection };
       const followed = followRedirect(exchange, target, to, options.origins);
-      const isSilent = router.nodes.isSilent(followed.origin);
-      if (!isSilent) redirect = followed;
-      const problem = isSilent ? 'which does not respond' : 'instead of serving the request';
+      const isOutdated = router.isFormerLeader(followed.origin, node);
+      if (!isOutdated) redirect = followed;
+      const problem = isOutdated ? 'which does not respond' : 'instead of serving the request';
       throw electionError(exchange, `${node} redirects to ${followed.origin}, ${problem}`);
     }
     const received = { response, text, exchange, headers };
@@ -92,11 +98,13 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     if (result instanceof Error) throw result;
     return result;
   } catch (thrown) {
-    const error = inTransport ? failureFromTransport(thrown, exchange, signal) : thrown;
+    const error = inTransport ? (unsentAbort ?? failureFromTransport(thrown, exchange, signal)) : thrown;
     if (!isVaultError(error)) throw error;
-    if (inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT'))
-      router.unanswered(request, node, responsesBefore);
+    const isUnanswered = inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT');
+    if (isUnanswered && state.responses === responsesBefore) router.unanswered(request, state);
     return recordFailure(context, next, { error, target, headers, status, redirect, startedMs });
+  } finally {
+    watch?.stop();
   }
 }
 

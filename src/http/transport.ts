@@ -32,14 +32,18 @@ export interface TransportRequest {
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
   /** @internal Called after each `stallMs` without progress. A transport may ignore this. */
   readonly onStall?: OnStall | undefined;
+  /** @internal The time until the first call of `onStall`, if it is shorter than `stallMs`. */
+  readonly firstStallMs?: number | undefined;
+  /** @internal Called if `signal` aborts the request before any of it was sent. A transport may ignore this. */
+  readonly onUnsentAbort?: (() => void) | undefined;
   /** @internal True if the request must not wait for a connection of a full pool. */
   readonly skipsQueue?: boolean | undefined;
   /** @internal Requests a dedicated connection, and is told when it ends. A transport may ignore this. */
   readonly connectionWatch?: ConnectionWatch | undefined;
 }
 
-/** Receives a function that ends the request with the given error. */
-export type OnStall = (abandon: (reason: Error) => void) => void;
+/** Receives a function that ends the request with the given error, and one that tells whether nothing was sent yet. */
+export type OnStall = (abandon: (reason: Error) => void, isUnsent?: () => boolean) => void;
 
 /** A healthy node serves most requests in far less time. */
 export const stallMs = 500;
@@ -97,6 +101,12 @@ export class TransportTimeout extends Error {
 export class TransportAbandoned extends Error {
   override readonly name = 'TransportAbandoned';
   readonly code = 'TRANSPORT_TIMEOUT';
+  readonly unsent: boolean;
+
+  constructor(evidence: string, unsent: boolean) {
+    super(`no ${unsent ? 'connection' : 'response'}, while ${evidence}`);
+    this.unsent = unsent;
+  }
 }
 
 /** A transport throws this if a response has more than `maxTextBytes`. */

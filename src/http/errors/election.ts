@@ -16,17 +16,24 @@ export function electionError(
   return new RequestFailedError('NO_ACTIVE_NODE', message, details);
 }
 
+/** Returns the error for an attempt that needs the active node, and was not sent because there is none. */
+export function noActiveNode(exchange: Exchange, origins: readonly string[]): RequestFailedError {
+  const problem = `none of ${origins.join(', ')} is active; an election is under way, or too few nodes are unsealed`;
+  const details = { ...exchange, unsent: true, retryable: true };
+  return new RequestFailedError('NO_ACTIVE_NODE', `${describeRequest(exchange)}: ${problem}`, details);
+}
+
 /**
  * Until there is a new leader, standbys pass requests on to the old one, which may be down or sealed. Returns
  * `NO_ACTIVE_NODE` for such a failure, and any other error as it is.
  */
 export function explainFormerLeader(error: VaultError, exchange: Exchange, target: Target): VaultError {
-  const { start, origin, redirects, search } = target;
+  const { start, origin, redirects, isElection } = target;
   const isSealed = error instanceof ResponseError && error.code === 'SEALED' && error.status === 503;
   if (isSealed && origin !== start)
     return electionError(exchange, `${start} redirects to ${origin}, which is sealed`, { cause: error });
-  // The search has just seen an unsealed node, which relays the response of a leader that is sealing itself.
-  if (isSealed && search?.result?.is === 'missing')
+  // A probe has just seen an unsealed node, which relays the response of a leader that is sealing itself.
+  if (isSealed && isElection)
     return electionError(exchange, 'the last active node is sealed', { cause: error });
   if (redirects > 0 && error instanceof RequestFailedError && error.unsent && error.retryable) {
     const problem = `${start} redirects to ${origin}, which cannot be reached`;

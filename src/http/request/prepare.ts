@@ -3,7 +3,7 @@ import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
 import type { Exchange } from '../errors/describe-request.ts';
-import type { OnStall, TransportRequest } from '../transport.ts';
+import type { TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
 import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
 import { checkOptions, type OptionRules } from './check-options.ts';
@@ -163,6 +163,18 @@ function namespaceFor(writes: boolean, path: string, namespace: string): string 
   return !writes && isRootRoute(path) ? '' : namespace;
 }
 
+const lookupsAndRenewals =
+  /^\/v1\/(?:(?:auth\/token|sys\/(?:leases|wrapping))\/(?:lookup|renew)|sys\/capabilities)/;
+const transitOperations = /^POST \/\{\+transit\}\/(?:encrypt|decrypt|rewrap|sign|verify|hmac)\//;
+
+/**
+ * Returns whether a request is harmless if it is processed late, as by a node that resumes after a freeze. Being
+ * idempotent is not enough, because a late write would undo a newer one.
+ */
+export function overwritesNothing({ writes, path, route }: PreparedRequest): boolean {
+  return !writes || lookupsAndRenewals.test(path) || transitOperations.test(route);
+}
+
 /** Returns the details of an attempt for its errors. */
 export function exchangeOf(
   { route, call, isRead }: PreparedRequest,
@@ -196,7 +208,7 @@ export function transportRequest(
   request: PreparedRequest,
   { origin, path }: Pick<TransportRequest, 'origin' | 'path'>,
   headers: TransportRequest['headers'],
-  onStall: OnStall | undefined,
+  { onStall, onUnsentAbort }: Pick<TransportRequest, 'onStall' | 'onUnsentAbort'>,
 ): TransportRequest {
   const { call } = request;
   return {
@@ -213,6 +225,7 @@ export function transportRequest(
     onCertificate: call.onCertificate,
     connectionWatch: call.connectionWatch,
     onStall,
+    onUnsentAbort,
   };
 }
 

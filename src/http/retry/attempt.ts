@@ -38,7 +38,7 @@ type Cause =
   | 'redirected'
   /** The node that the client took for the active one redirects to an unknown address. */
   | 'not-active'
-  /** The client ended the attempt, because its node or the leader has stopped responding. */
+  /** The client has turned to another node, because the response was overdue. */
   | 'abandoned'
   /** The cluster has no active node. */
   | 'election'

@@ -105,12 +105,17 @@ export function nextStep(
 
 /**
  * Returns whether an attempt may be ended before its timeout, in favour of another node. A request that is not
- * idempotent keeps waiting, because its response may still come.
+ * idempotent keeps waiting once it was sent, because its response may still come.
  */
-export function mayAbandonAttempt(history: readonly PastAttempt[], policy: RetryPolicy): boolean {
+export function mayAbandonAttempt(
+  history: readonly PastAttempt[],
+  policy: RetryPolicy,
+  isUnsent: boolean,
+): boolean {
   const abandoned = history.filter(({ cause }) => cause === 'abandoned').length;
   const hasRetry = retriesIn(history).length + 1 < policy.retry.attempts;
-  return policy.repeat === 'safe' && hasRetry && abandoned < policy.nodes;
+  const mayRetry = policy.repeat === 'safe' || (policy.repeat === 'unsent' && isUnsent);
+  return mayRetry && hasRetry && abandoned < policy.nodes;
 }
 
 function retriesIn(history: readonly PastAttempt[]): readonly PastAttempt[] {

@@ -1,54 +1,108 @@
-import type { ActiveNode } from './active-node.ts';
+import { overwritesNothing, type PreparedRequest } from '../request/prepare.ts';
+import type { Attempt } from '../retry/attempt.ts';
+import { delayMsOf, isMuchSlower, type NodeState } from './node-state.ts';
+import { briefWaitMs, longWaitMs } from './probe.ts';
 
-/** What is known when the node for an attempt is chosen. */
-export interface Situation {
-  /** False if the request must go to the current node: it is the only one, or the request is about it. */
-  readonly hasChoice: boolean;
-  /** True if the request must not be lost at a node that fails, because it is not idempotent. */
-  readonly isAtRisk: boolean;
-  /** True if standbys only forward requests, as Vault's do. Those of OpenBao serve some of them. */
-  readonly standbysForward: boolean;
-  /** True if the current node has left an attempt unanswered. */
-  readonly isSuspect: boolean;
-  /** True if an earlier attempt met a sealed or frozen node, which the current one may forward to. */
-  readonly metFailedNode: boolean;
-  /** True if the node that reports itself as active has already turned this request away. */
-  readonly failedAtActive: boolean;
-  /** True unless the current node has reported its role, and has responded recently. */
-  readonly isUnchecked: boolean;
-  /** True if the current node's version decides whether it may respond, and has not been queried yet. */
-  readonly isUnidentified: boolean;
-  /** True if a standby could respond with older data than the request accepts. */
-  readonly needsActive: boolean;
-  /** The result of a search for the active node, or `undefined` if this attempt has none yet. */
-  readonly active: ActiveNode['is'] | undefined;
+/** An attempt for which a node is being chosen. */
+export interface Choice {
+  readonly request: PreparedRequest;
+  readonly count: number;
+  /** The earlier attempts of the request. */
+  readonly history: readonly Attempt[];
+  /** True if the request is never retried. */
+  readonly isOnlyAttempt: boolean;
 }
 
-export type Route =
-  | 'send-to-current'
-  | 'send-to-active'
-  /** Query the current node's role, and choose again. */
-  | 'check'
-  /** Query the current node's version, and choose again. */
-  | 'identify'
-  /** Search for the active node, and choose again. */
-  | 'find-active'
-  /** Send nothing: no node can serve the request until there is a leader. */
-  | 'await-election';
+/** What is known about the nodes of a client. */
+export interface Cluster {
+  readonly nodes: readonly NodeState[];
+  /** True if a node has identified itself as Vault. */
+  readonly isVault: boolean;
+  /** True if a standby of Vault Enterprise has reported that it serves reads itself. */
+  readonly hasPerformanceStandby: boolean;
+  readonly searchedAtMs: number;
+  /** The time of the first search since the leader last changed or failed. */
+  readonly stableSinceMs: number;
+}
 
-/** Decides where an attempt goes, or what must be found out first. */
-export function chooseRoute(situation: Situation): Route {
-  const { hasChoice, isAtRisk, isSuspect, isUnchecked, isUnidentified, needsActive, active } = situation;
-  if (!hasChoice) return isUnidentified ? 'identify' : 'send-to-current';
-  // A standby that fails to forward a request leaves its outcome unknown.
-  const avoidsForwarding = situation.metFailedNode || (isAtRisk && situation.standbysForward);
-  const avoidsCurrent = isSuspect || (avoidsForwarding && !situation.failedAtActive);
-  if (active === undefined) {
-    if (avoidsCurrent || (needsActive && !isUnidentified)) return 'find-active';
-    if (isAtRisk && isUnchecked) return 'check';
-  }
-  if (active === 'frozen') return 'await-election';
-  if (active === 'found') return avoidsCurrent || needsActive ? 'send-to-active' : 'send-to-current';
-  if (isUnidentified) return 'identify';
-  return needsActive && active === 'missing' ? 'await-election' : 'send-to-current';
+export function activeOf({ nodes }: Cluster): NodeState | undefined {
+  return nodes.find(({ role }) => role === 'active');
+}
+
+/** Returns the standby that responds soonest. */
+export function standbyOf({ nodes }: Cluster): NodeState | undefined {
+  return nodes.filter(({ role }) => role === 'standby').sort((a, b) => delayMsOf(a) - delayMsOf(b))[0];
+}
+
+/** Returns the active node if this attempt is better off there, although a standby could serve it. */
+export function preferredActive(
+  cluster: Cluster,
+  { request, history, isOnlyAttempt }: Choice,
+): NodeState | undefined {
+  // The current node may forward to the one that is sealed or frozen.
+  const metFailedNode = history.at(-1)?.cause === 'sealed' || history.some(one => one.cause === 'abandoned');
+  // A standby that fails to forward a write leaves its outcome unknown. A read only saves the detour, so it needs a
+  // retry in case the leader is gone.
+  const skipsStandby =
+    cluster.isVault &&
+    request.reads !== 'any' &&
+    (isAtRisk(request) || (!cluster.hasPerformanceStandby && !isOnlyAttempt && overwritesNothing(request)));
+  const active = metFailedNode || skipsStandby ? activeOf(cluster) : undefined;
+  return active === undefined || hasFailedAt(active, history) ? undefined : active;
+}
+
+/**
+ * Returns the node for a request that any node may serve. That is `preferred`, unless another one has proved to be
+ * better: being overdue rules out no node.
+ */
+export function chooseNode(cluster: Cluster, preferred: NodeState, request: PreparedRequest): NodeState {
+  const isDown = preferred.role === 'down';
+  if (!isDown && delayMsOf(preferred) === 0) return preferred;
+  const isBetter = (other: NodeState): boolean => isDown || isMuchSlower(preferred, other);
+  const active = activeOf(cluster);
+  if (active !== undefined && isBetter(active)) return active;
+  if (preferred.via?.role === 'standby' && isBetter(preferred.via)) return preferred.via;
+  const standby = standbyOf(cluster);
+  const mayLeave = isDown || delayMsOf(preferred) >= leaveForStandbyMs(cluster, request);
+  return mayLeave && standby !== undefined && isBetter(standby) ? standby : preferred;
+}
+
+/** Returns from which delay on a standby gets the requests of a node that may be the leader. */
+function leaveForStandbyMs({ isVault }: Cluster, request: PreparedRequest): number {
+  // A request that a standby of Vault forwards to a frozen leader keeps it from taking over, for up to this time.
+  if (isVault) return 30_000;
+  // A standby of OpenBao redirects a write if the leader is replaced, but may serve a read with older data.
+  return overwritesNothing(request) && request.repeat === 'safe' ? longWaitMs : briefWaitMs;
+}
+
+/**
+ * Returns the node for a request that a standby could serve with stale data, or `undefined` if the request must wait
+ * for a leader.
+ */
+export function chooseLeader(cluster: Cluster, current: NodeState): NodeState | undefined {
+  const active = activeOf(cluster);
+  if (active !== undefined) return active;
+  const { nodes } = cluster;
+  const named = nodes.filter(({ role }) => role === 'standby').map(({ leader }) => leader);
+  if (named.length === 0) return current;
+  // A leader that is slow, rate limited or behind a gateway may not have reported itself.
+  const others = nodes.filter(({ role }) => role !== 'standby');
+  const listed = others.find(({ role, origin }) => role === 'unknown' && named.includes(origin));
+  if (listed !== undefined) return listed;
+  if (named.every(leader => leader === '' || nodes.some(({ origin }) => origin === leader))) return undefined;
+  // The client knows the leader by another name than the standbys do, or not at all.
+  if (others.length === 1 && others[0]?.role === 'unknown') return others[0];
+  return others.some(({ role, overdueMs }) => role === 'down' || overdueMs > 0) ? undefined : current;
+}
+
+/** Returns whether a request must not be lost at a node that fails, because it is not idempotent. */
+export function isAtRisk({ repeat, reads }: PreparedRequest): boolean {
+  return repeat !== 'safe' && reads !== 'any';
+}
+
+function hasFailedAt({ origin }: NodeState, history: readonly Attempt[]): boolean {
+  return history.some(
+    ({ cause, error }) =>
+      error.node === origin && ['sealed', 'unreachable', 'gateway', 'unmocked'].includes(cause),
+  );
 }

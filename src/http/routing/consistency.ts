@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Reads } from '../request/call.ts';
 import { EnterpriseIndex } from './enterprise-index.ts';
-import type { NodeInfo } from './node-probes.ts';
+import type { NodeInfo } from './node-state.ts';
 import {
   forwardingIndex,
   headersForIndex,

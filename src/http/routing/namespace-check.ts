@@ -1,55 +1,45 @@
 import { describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { RequestFailedError } from '../errors/failures.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
-import type { Facts, NodeProbes } from './node-probes.ts';
+import { infoOf } from './identify-node.ts';
+import { briefWaitMs, longWaitMs, type Probe, untilAny } from './probe.ts';
 
 /**
- * Rejects requests to a namespace if the server does not support namespaces. The community edition of Vault
- * ignores the namespace header and would use the root namespace instead.
+ * Returns true if the cluster has namespaces, and false if that is unknown. The community edition of Vault ignores
+ * the namespace header and would use the root namespace instead.
+ *
+ * If no node responds to the check, a read proceeds. A write does not, because it could overwrite a secret in the
+ * root namespace.
+ *
+ * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` if the cluster has no namespaces, or, for a write, the
+ *   error that prevented the check. Nothing was sent.
  */
-export class NamespaceCheck {
-  /** True once it is known that the cluster has namespaces. */
-  passed = false;
-
-  /**
-   * If no node responds to the check, a read proceeds. A write does not, because it could overwrite a secret
-   * in the root namespace.
-   *
-   * @throws {@link RequestFailedError} `UNSUPPORTED_BY_SERVER` if the cluster has no namespaces, or, for a
-   *   write, the error that prevented the check. Nothing was sent.
-   */
-  async check(probes: NodeProbes, { origins, writes }: PreparedRequest, exchange: Exchange): Promise<void> {
-    const first = await probes.facts(exchange.node);
+export async function checkNamespaces(
+  probeHealth: (origin: string) => Probe,
+  { origins, writes }: PreparedRequest,
+  exchange: Exchange,
+): Promise<boolean> {
+  const first = probeHealth(exchange.node);
+  const probes = [first];
+  const isReported = (): boolean => probes.some(({ body }) => body !== undefined);
+  await first.within(origins.length > 1 ? briefWaitMs : longWaitMs);
+  if (!isReported() && !first.isBlocked) {
     // The first node is queried again too, because behind a load balancer the next connection can reach
     // another node.
-    const responses = first === 'unanswered' ? await untilOneReports(probes, origins) : [first];
-    if (responses.some(facts => typeof facts === 'object' && facts.edition === 'community')) {
-      const message =
-        `${describeRequest(exchange)}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
-        'use the root instead; nothing was sent. Use a client without a namespace';
-      throw new RequestFailedError('UNSUPPORTED_BY_SERVER', message, {
-        ...exchange,
-        unsent: true,
-        retryable: false,
-      });
-    }
-    this.passed ||= responses.some(facts => typeof facts === 'object');
-    const cause = probes.lastHealthError;
-    if (cause !== undefined && writes && responses.every(facts => facts === 'unanswered')) {
-      const message = `${describeRequest(exchange)}: nothing was sent, because no node reported whether it supports namespaces: ${cause.message}`;
-      const { code, retryable } = cause;
-      throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable, cause });
-    }
+    probes.push(...origins.map(probeHealth));
+    await untilAny(probes, probe => probe.within(longWaitMs), isReported);
   }
-}
-
-/** Returns the first report, without waiting for a node that is frozen, or else what became of each probe. */
-async function untilOneReports(probes: NodeProbes, origins: readonly string[]): Promise<readonly Facts[]> {
-  const pending = origins.map(origin => probes.facts(origin));
-  const reports = pending.map(async probe => {
-    const facts = await probe;
-    if (typeof facts !== 'object') throw new Error(facts);
-    return [facts];
-  });
-  return await Promise.any(reports).catch(() => Promise.all(pending));
+  const mayProceed = (): boolean => !writes || isReported() || probes.some(({ isBlocked }) => isBlocked);
+  if (!mayProceed()) await untilAny(probes, ({ done }) => done, mayProceed);
+  const details = { ...exchange, unsent: true };
+  if (probes.some(probe => infoOf(probe)?.edition === 'community')) {
+    const message =
+      `${describeRequest(exchange)}: ${exchange.node} is the community edition of Vault, which has no namespaces and would ` +
+      'use the root instead; nothing was sent. Use a client without a namespace';
+    throw new RequestFailedError('UNSUPPORTED_BY_SERVER', message, { ...details, retryable: false });
+  }
+  const cause = probes.findLast(({ error }) => error !== undefined)?.error;
+  if (cause === undefined || mayProceed()) return isReported();
+  const message = `${describeRequest(exchange)}: nothing was sent, because no node reported whether it supports namespaces: ${cause.message}`;
+  throw new RequestFailedError(cause.code, message, { ...details, retryable: cause.retryable, cause });
 }

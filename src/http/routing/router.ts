@@ -3,61 +3,65 @@ import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
 import { waitForBackground } from '../../core/wait.ts';
 import { describeRequest } from '../errors/describe-request.ts';
+import { noActiveNode } from '../errors/election.ts';
 import { lacksEncryptionKey } from '../errors/error-from-response.ts';
-import { RequestFailedError } from '../errors/failures.ts';
 import { isGatewayFailure } from '../errors/intermediary.ts';
 import { exchangeOf, type PreparedRequest } from '../request/prepare.ts';
 import type { Attempt } from '../retry/attempt.ts';
-import type { OnStall, TransportResponse } from '../transport.ts';
-import { ActiveNodeCache, type Search } from './active-node-cache.ts';
-import { chooseRoute, type Situation } from './choose-route.ts';
+import { stallMs, type TransportResponse } from '../transport.ts';
+import { activeOf, type Choice, chooseLeader, chooseNode, preferredActive } from './choose-route.ts';
+import { chooseSearch, mayImprove, type Search } from './choose-search.ts';
 import { type Consistency, noRequirement, type Requirement } from './consistency.ts';
-import { NamespaceCheck } from './namespace-check.ts';
-import { type NodeInfo, NodeProbes, type QueryNode } from './node-probes.ts';
-import { NodeStates } from './node-states.ts';
+import { currentInfo, identify, needsIdentity, probeOnce } from './identify-node.ts';
+import { LeaderTracker } from './leader-tracker.ts';
+import { checkNamespaces } from './namespace-check.ts';
+import { isMuchSlower, type NodeState, observe, unknownNode } from './node-state.ts';
+import { longWaitMs, type Probe, Prober, type QueryNode } from './probe.ts';
 import { noForwarding, type Target } from './target.ts';
-import { watchStall } from './watch-stall.ts';
-
-/** An attempt for which a node is being chosen. */
-export interface Choice {
-  readonly request: PreparedRequest;
-  readonly count: number;
-  /** The earlier attempts of the request. */
-  readonly history: readonly Attempt[];
-  /** True if the request is never retried. */
-  readonly isOnlyAttempt: boolean;
-}
+import { type Failover, type StallWatch, watchStall } from './watch-stall.ts';
 
 /** What has been looked up for one attempt so far. */
 interface LookedUp {
-  readonly isChecked?: boolean;
   readonly isIdentified?: boolean;
   readonly search?: Search;
 }
 
-/**
- * Finds the node for each attempt, and learns from its outcome. `chooseRoute` makes the decision, and this class
- * gathers what that needs.
- */
+/** Finds the node for each attempt, and learns from its outcome. */
 export class Router {
   readonly consistency: Consistency;
-  readonly nodes: NodeStates;
+  readonly prober: Prober;
   /** True after the first response: at least one address is right. */
   hasResponded = false;
   /** True from a successful request until one ends with `SEALED`. */
   #isServing = false;
+  #hasNamespaces = false;
+  /** Counts the failovers. The current node is the one at this position, modulo the number of addresses. */
+  #turn = 0;
   readonly #origins: readonly string[];
-  readonly #probes: NodeProbes;
-  readonly #active: ActiveNodeCache;
-  readonly #namespaces = new NamespaceCheck();
+  readonly #clock: Clock;
+  readonly #nodes = new Map<string, NodeState>();
+  readonly #tracker: LeaderTracker;
 
   constructor(origins: readonly string[], clock: Clock, consistency: Consistency, queryNode: QueryNode) {
-    const probes = new NodeProbes(queryNode);
     this.#origins = origins;
+    this.#clock = clock;
     this.consistency = consistency;
-    this.nodes = new NodeStates(origins, clock);
-    this.#probes = probes;
-    this.#active = new ActiveNodeCache(origins, clock, { consistency, probes, nodes: this.nodes });
+    this.prober = new Prober(queryNode);
+    this.#tracker = new LeaderTracker(origins.map(this.node, this), clock, this.prober, consistency);
+  }
+
+  node(origin: string): NodeState {
+    let node = this.#nodes.get(origin);
+    if (node === undefined) {
+      node = unknownNode(origin);
+      this.#nodes.set(origin, node);
+    }
+    return node;
+  }
+
+  /** Only a failed request of the caller changes this, because operations such as unsealing must stay with one node. */
+  current({ origins }: PreparedRequest): NodeState {
+    return this.node(origins[this.#turn % origins.length] as string);
   }
 
   /**
@@ -68,6 +72,12 @@ export class Router {
     return this.#isServing && !isNodeLocal && origins.length === 1 && origins === this.#origins;
   }
 
+  /** Returns whether a node is overdue, and another one than `standby`, which redirects to it, is active. */
+  isFormerLeader(origin: string, standby: string): boolean {
+    const active = activeOf(this.#tracker)?.origin ?? origin;
+    return this.node(origin).overdueMs > 0 && active !== origin && active !== standby;
+  }
+
   /**
    * Returns where an attempt goes. In the usual case, that needs no request, and the result is not a promise.
    *
@@ -76,77 +86,86 @@ export class Router {
    */
   findTarget(choice: Choice): Target | Promise<Target> {
     const { request, count } = choice;
-    if (request.namespace === '' || request.isNodeLocal || this.#namespaces.passed)
+    if (request.namespace === '' || request.isNodeLocal || this.#hasNamespaces)
       return this.#route(choice, {});
-    const exchange = exchangeOf(request, this.nodes.current(request.origins), count);
-    return this.#routeAfter(this.#namespaces.check(this.#probes, request, exchange), choice, {});
+    const options = { timeoutMs: request.writes ? request.timeoutMs : undefined };
+    const probe = (origin: string): Probe => probeOnce(this.prober, this.node(origin), 'health', options);
+    const exchange = exchangeOf(request, this.current(request).origin, count);
+    const checked = checkNamespaces(probe, request, exchange).then(hasNamespaces => {
+      this.#hasNamespaces ||= hasNamespaces;
+    });
+    return this.#routeAfter(checked, choice, {});
   }
 
-  /** Returns the listener for an attempt that stalls, if the client has another node to turn to. */
-  watch(request: PreparedRequest, origin: string, mayAbandon: () => boolean): OnStall | undefined {
-    return this.#hasChoice(request) ? watchStall(origin, this.nodes, this.#active, mayAbandon) : undefined;
+  /** Returns the watch for an attempt that stalls, if the client has another node to turn to. */
+  watch(request: PreparedRequest, target: Target, failover: Failover): StallWatch | undefined {
+    if (!this.#hasNodes(request) || (request.isNodeLocal && request.writes)) return undefined;
+    const tracker = this.#tracker;
+    const node = this.node(target.origin);
+    const needsLeader = target.needsLeader || target.redirects > 0;
+    const chooseOther = (): NodeState | undefined =>
+      needsLeader ? activeOf(tracker) : chooseNode(tracker, node, request);
+    return watchStall(tracker, this.#clock, node, chooseOther, failover);
   }
 
   /** Call this when {@link findTarget} has thrown. `node` was the current one. */
-  foundNoTarget({ origins }: PreparedRequest, error: VaultError, node: string): void {
-    if (isNodeFailure(error)) this.nodes.failOver(origins, node);
+  foundNoTarget(request: PreparedRequest, error: VaultError, node: NodeState): void {
+    if (isNodeFailure(error)) this.#failOver(request, node.origin);
   }
 
-  /**
-   * Call this when an attempt was aborted or has timed out. That counts only if its node has sent nothing else.
-   *
-   * @param responsesBefore - The number of that node's responses when the attempt began.
-   */
-  unanswered(request: PreparedRequest, origin: string, responsesBefore: number): void {
-    if (this.nodes.responses(origin) !== responsesBefore) return;
-    const { origins, isStatusRead } = request;
-    if (this.#hasChoice(request)) this.#suspect(origin);
-    if (!isStatusRead || origins.length === 1) return;
-    // A request about a node cannot go around it, so the client fails over once a probe has timed out too.
-    void this.#probes.leader(origin, { isSuspect: true }).then(view => {
-      if (view === 'timed-out') this.nodes.failOver(origins, origin);
+  /** Call this when an attempt was aborted or has timed out, and its node has sent nothing since it began. */
+  unanswered(request: PreparedRequest, node: NodeState): void {
+    if (!this.#hasNodes(request) || (request.isNodeLocal && !request.isStatusRead)) return;
+    // The deadline may have been very short, so this only tips the choice until the probes respond.
+    observe(node, { is: 'overdue', forMs: 1 });
+    this.#tracker.poll();
+    if (!request.isStatusRead) return;
+    // A request about a node cannot go around it, so the client fails over if the probe stays overdue too.
+    void node.probes.leader?.within(longWaitMs).then(() => {
+      if (node.overdueMs > stallMs && this.#tracker.nodes.some(other => isMuchSlower(node, other)))
+        this.#failOver(request, node.origin);
     });
   }
 
   /** Call this for each response to an attempt or a probe, whatever its status. */
-  responded(origin: string): void {
+  responded(node: NodeState): void {
     this.hasResponded = true;
-    this.nodes.responded(origin);
+    if (this.#origins.length > 1) observe(node, { is: 'response', atMs: this.#clock.monotonicMs() });
   }
 
   /** Call this after a successful request. Later requests must see what it wrote. */
   succeeded(request: PreparedRequest, target: Target, response: TransportResponse, body: unknown): void {
     const { writes, isNodeLocal } = request;
-    const { origin, index, search } = target;
-    const needsRecentData = this.#needsRecentData(request);
+    const { origin, index } = target;
     this.#isServing ||= !isNodeLocal;
-    if (needsRecentData || search !== undefined || request.namespace !== '') this.#probes.requestSucceeded();
     if (writes ? !isNodeLocal : createdSomething(body)) {
-      // Only the node that was active during the write is certain to have it.
-      if (search?.result?.is === 'found' && search.result.origin === origin) search.writeCount++;
+      if (target.headers?.[noForwarding] !== undefined) observe(this.node(origin), { is: 'write' });
       this.consistency.recordWrite(origin, this.#origins, response.header('x-vault-index'), index);
-    } else if (needsRecentData) {
+    } else if (this.#needsRecentData(request)) {
       this.consistency.recordRead(origin, response.header('x-vault-index'), index);
     }
   }
 
   /** Call this after an attempt that was sent has failed, or was redirected. */
   failed(request: PreparedRequest, { applied, cause, error }: Attempt, { origin, start }: Target): void {
+    const node = this.node(origin);
     if (cause === 'forwarding-disabled') this.consistency.mayRequestForwarding = false;
     if (request.writes && !request.isNodeLocal && applied !== 'no')
       this.consistency.recordWriteWithoutIndex(start, this.#origins);
-    if (cause === 'redirected' || cause === 'not-active') {
-      this.#active.forget();
-      return;
+    const isRedirected = cause === 'redirected' || cause === 'not-active';
+    const hasFailed = !isRedirected && (cause === 'election' || isNodeFailure(error));
+    // A timeout says nothing about the role of a node.
+    if (node.role === 'active' && (isRedirected || (hasFailed && error.code !== 'TIMEOUT'))) {
+      observe(node, { is: 'role-outdated' });
+      // Reads keep the backoff, or a load balancer among the addresses would cause a search for most of them.
+      if (hasFailed || request.repeat !== 'safe') this.#tracker.resetBackoff();
     }
+    if (isRedirected) return;
     // A gateway that rejects ordinary requests too may have blocked the probes only temporarily, so their
     // results are discarded.
-    if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') this.#probes.forget(origin);
-    if (cause !== 'election' && !isNodeFailure(error)) return;
-    this.#probes.forget(origin);
-    // An attempt is abandoned because of the last search, so that is up to date.
-    if (cause !== 'abandoned') this.#active.forget();
-    this.nodes.failOver(request.origins, start);
+    if (hasFailed || error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED')
+      observe(node, { is: 'info-outdated' });
+    if (hasFailed) this.#failOver(request, start);
   }
 
   /** Call this with the last attempt of a request that has failed. */
@@ -155,63 +174,55 @@ export class Router {
   }
 
   #route(choice: Choice, lookedUp: LookedUp): Target | Promise<Target> {
-    const { request, history } = choice;
-    const { search } = lookedUp;
-    const hasChoice = this.#hasChoice(request);
-    const origin =
-      search?.result?.is === 'missing' ? search.result.origin : this.nodes.current(request.origins);
-    const requirement = this.#requirement(request, origin);
-    const isAtRisk = request.repeat !== 'safe' && request.reads !== 'any';
-    const situation: Situation = {
-      hasChoice,
-      isAtRisk,
-      standbysForward: this.#probes.isVault,
-      isSuspect: this.nodes.isSuspect(origin),
-      metFailedNode: metFailedNode(history),
-      failedAtActive: search?.result?.is === 'found' && hasFailedAt(search.result.origin, history),
-      isUnchecked: hasChoice && isAtRisk && lookedUp.isChecked !== true && !this.nodes.isChecked(origin),
-      isUnidentified: lookedUp.isIdentified !== true && this.#needsIdentity(choice, origin),
-      needsActive: !requirement.isMetByStandby,
-      active: search?.result?.is,
-    };
-    switch (chooseRoute(situation)) {
-      case 'send-to-current':
-        return targetOf(request, origin, requirement.headers, requirement, search);
-      case 'send-to-active':
-        return this.#targetAtActive(choice, search as Search);
-      case 'check':
-        return this.#routeAfter(this.#check(origin), choice, { ...lookedUp, isChecked: true });
-      case 'identify':
-        return this.#routeAfter(this.#identify(request, origin), choice, { ...lookedUp, isIdentified: true });
-      case 'find-active': {
-        const next = { ...lookedUp, search: this.#searchFor(choice, situation) };
-        if (next.search.result !== undefined) return this.#route(choice, next);
-        return this.#routeAfter(next.search.done, choice, next);
-      }
-      case 'await-election':
-        throw noActiveNode(choice, origin);
+    const { request, history, count } = choice;
+    const tracker = this.#tracker;
+    const current = this.current(request);
+    const hasChoice = this.#hasNodes(request) && !request.isNodeLocal;
+    const active = hasChoice ? preferredActive(tracker, choice) : undefined;
+    const preferred = active ?? current;
+    const usual = hasChoice ? chooseNode(tracker, preferred, request) : current;
+    if (
+      !lookedUp.isIdentified &&
+      this.#needsRecentData(request) &&
+      needsIdentity(this.consistency, choice, usual)
+    ) {
+      const identified = identify(this.prober, this.consistency, request, usual);
+      return this.#routeAfter(identified, choice, { ...lookedUp, isIdentified: true });
     }
-  }
+    if (!hasChoice) return this.#targetAt(current, request, {});
 
-  /** Returns an earlier search for the active node if this attempt can rely on it, and otherwise starts one. */
-  #searchFor({ request, history, isOnlyAttempt }: Choice, situation: Situation): Search {
-    const { isAtRisk, standbysForward, needsActive } = situation;
-    // The node that an earlier search found may have stepped down, and then serves its own copy of the data.
-    const ownWrites = needsActive || !standbysForward;
-    const needsNew = (ownWrites && request.reads === 'leader') || (isAtRisk && isOnlyAttempt);
-    const needs = { recent: isAtRisk, ownWrites, isRetry: history.length > 0 };
-    return (needsNew ? undefined : this.#active.usable(needs)) ?? this.#active.confirm();
-  }
+    const nowMs = this.#clock.monotonicMs();
+    const needsLeader = !this.#requirement(request, usual).isMetByStandby;
+    const leader = chooseLeader(tracker, current);
+    const node = needsLeader ? leader : usual;
+    const search = chooseSearch(
+      tracker,
+      choice,
+      node,
+      needsLeader ? this.consistency.writeCount : undefined,
+      nowMs,
+    );
+    if (search !== undefined && lookedUp.search !== search && (!lookedUp.search || search === 'consistency'))
+      return this.#routeAfter(tracker.search(node, search), choice, { ...lookedUp, search });
+    if (node === undefined) throw noActiveNode(exchangeOf(request, current.origin, count), request.origins);
 
-  async #check(origin: string): Promise<void> {
-    if (!(await this.#active.check(origin))) this.#suspect(origin);
-  }
+    // No request waits for these probes. A client that sends a single read has no use for them.
+    if (node.overdueMs > 0) tracker.poll();
+    else if (this.#isServing && mayImprove(tracker, choice, preferred, nowMs))
+      void tracker.search(preferred, 'node');
+    // The request after a write needs the version of an OpenBao node, and that may have become slow by then.
+    const isOpenBao = !tracker.isVault && node.leader !== undefined;
+    if (isOpenBao && request.writes && request.reads !== 'any' && !needsLeader && !node.probes.health)
+      probeOnce(this.prober, node, 'health');
 
-  /** Makes the next request search for the active node, which also probes this one. */
-  #suspect(origin: string): void {
-    if (this.nodes.isSuspect(origin)) return;
-    this.nodes.markSuspect(origin);
-    this.#active.forget();
+    const isLeader = needsLeader
+      ? node.role === 'active' || node !== current
+      : tracker.isVault && node === active;
+    // An address that has just been found active and still redirects is that of a load balancer. The standbys
+    // behind it must be allowed to forward.
+    const isDirect = isLeader && history.every(({ cause }) => cause !== 'not-active');
+    const isElection = leader === undefined && (history.length > 0 || lookedUp.search !== undefined);
+    return this.#targetAt(node, request, { isDirect, needsLeader, isElection });
   }
 
   async #routeAfter(lookup: Promise<unknown>, choice: Choice, lookedUp: LookedUp): Promise<Target> {
@@ -220,93 +231,49 @@ export class Router {
     return await this.#route(choice, lookedUp);
   }
 
-  #targetAtActive({ request, history }: Choice, search: Search): Target {
-    const { origin } = search.result as { readonly origin: string };
-    const requirement = this.#requirement(request, origin);
-    const { headers } = requirement;
-    // An address that has just been found active and still redirects is that of a load balancer. The standbys
-    // behind it must be allowed to forward.
-    const allowsForwarding = history.some(({ cause }) => cause === 'not-active');
-    const all = allowsForwarding ? headers : { ...headers, [noForwarding]: 'true' };
-    return targetOf(request, origin, all, requirement, search);
+  #targetAt(
+    node: NodeState,
+    request: PreparedRequest,
+    { isDirect = false, needsLeader = false, isElection = false },
+  ): Target {
+    const { origin } = node;
+    const { headers: required, index } = this.#requirement(request, node);
+    const headers = isDirect ? { [noForwarding]: 'true', ...required } : required;
+    return {
+      origin,
+      path: request.path,
+      start: origin,
+      redirects: 0,
+      headers,
+      index,
+      needsLeader,
+      isElection,
+    };
   }
 
-  #requirement(request: PreparedRequest, origin: string): Requirement {
+  #requirement(request: PreparedRequest, node: NodeState): Requirement {
     if (!this.#needsRecentData(request)) return noRequirement;
-    const facts = this.#factsOf(request, origin);
-    return this.consistency.requirement(origin, request, facts, this.#probes.isVault);
+    // Behind a load balancer, the failure of one node does not outdate what another has reported.
+    const info = request.origins.length === 1 ? node.info : currentInfo(node);
+    return this.consistency.requirement(node.origin, request, info, this.#tracker.isVault);
   }
 
-  /** Behind a load balancer, the failure of one node does not outdate what another has reported. */
-  #factsOf({ origins }: PreparedRequest, origin: string): NodeInfo | undefined {
-    return origins.length === 1 ? this.#probes.lastFacts(origin) : this.#probes.knownFacts(origin);
-  }
-
-  #needsIdentity({ request, history }: Choice, origin: string): boolean {
-    if (!this.#needsRecentData(request)) return false;
-    // Probes between attempts would take the turns of the other nodes at a round-robin load balancer, so that
-    // every retry could reach the node that failed.
-    const facts = history.length > 0 ? this.#factsOf(request, origin) : this.#probes.knownFacts(origin);
-    if (facts !== undefined) return this.#needsStorage(request, facts);
-    return this.consistency.dependsOnNode(origin, request.origins, request.reads);
-  }
-
-  /** The index that makes a standby forward depends on the storage backend, which a write would reveal. */
-  #needsStorage({ reads }: PreparedRequest, { obeysIndex, cluster }: NodeInfo): boolean {
-    if (reads !== 'leader' || !obeysIndex) return false;
-    return cluster !== undefined && !this.consistency.knowsStorageOf(cluster);
-  }
-
-  async #identify(request: PreparedRequest, origin: string): Promise<void> {
-    const probes = this.#probes;
-    const pendingFacts = probes.facts(origin);
-    // Both probes are sent at once, so that a slow link delays the request only once.
-    const pendingStorage = request.reads === 'leader' ? probes.storage(origin) : undefined;
-    let facts = await pendingFacts;
-    // If only the health probe has failed, a load balancer may have sent it to a node that is down or sealed.
-    const isUnknown = facts !== 'blocked' && request.origins.length === 1 && !probes.lastFacts(origin);
-    if (isUnknown && (await pendingStorage) !== undefined) facts = await probes.facts(origin);
-    if (typeof facts !== 'object' || facts.cluster === undefined) return;
-    const storage = this.#needsStorage(request, facts) ? await pendingStorage : undefined;
-    if (storage !== undefined) this.consistency.recordStorage(facts.cluster, storage);
+  /** If `origin` is still the current node, makes it the next one that is not overdue. */
+  #failOver(request: PreparedRequest, origin: string): void {
+    const { length } = request.origins;
+    if (length === 1 || this.current(request).origin !== origin) return;
+    this.#turn++;
+    for (let left = length - 2; left > 0 && this.current(request).overdueMs > stallMs; left--) this.#turn++;
   }
 
   #needsRecentData({ reads }: PreparedRequest): boolean {
     return reads === 'leader' || (reads === 'own-writes' && this.consistency.writeCount > 0);
   }
 
-  /** Returns whether the client may send this request to any of several nodes. */
-  #hasChoice({ origins, isNodeLocal }: PreparedRequest): boolean {
-    return origins.length > 1 && origins === this.#origins && !isNodeLocal;
+  /** Returns whether the request has the client's own addresses, and more than one. */
+  #hasNodes({ origins }: PreparedRequest): boolean {
+    return origins.length > 1 && origins === this.#origins;
   }
-}
-
-function metFailedNode(history: readonly Attempt[]): boolean {
-  return history.at(-1)?.cause === 'sealed' || history.some(({ cause }) => cause === 'abandoned');
-}
-
-function hasFailedAt(origin: string, history: readonly Attempt[]): boolean {
-  return history.some(
-    ({ cause, error }) =>
-      error.node === origin && (cause === 'sealed' || cause === 'unreachable' || cause === 'gateway'),
-  );
-}
-
-function targetOf(
-  { path }: PreparedRequest,
-  origin: string,
-  headers: Target['headers'],
-  { index }: Requirement,
-  search: Search | undefined,
-): Target {
-  return { origin, path, start: origin, redirects: 0, headers, index, search };
-}
-
-function noActiveNode({ request, count }: Choice, node: string): RequestFailedError {
-  const exchange = exchangeOf(request, node, count);
-  const problem = `none of ${request.origins.join(', ')} is active; an election is under way, or too few nodes are unsealed`;
-  const details = { ...exchange, unsent: true, retryable: true };
-  return new RequestFailedError('NO_ACTIVE_NODE', `${describeRequest(exchange)}: ${problem}`, details);
 }
 
 /** Returns whether the next request should go to another node. */

@@ -1,4 +1,3 @@
-import type { Search } from './active-node-cache.ts';
 import type { Requirement } from './consistency.ts';
 
 /** Makes a standby redirect a request instead of forwarding it. Its redirect then proves that nothing was applied. */
@@ -12,6 +11,8 @@ export interface Target extends Pick<Requirement, 'headers' | 'index'> {
   readonly start: string;
   /** The number of redirects that led to `origin`. */
   readonly redirects: number;
-  /** The search for the active node that the router relied on, if any. */
-  readonly search: Search | undefined;
+  /** True if a standby could serve stale data in place of this node. */
+  readonly needsLeader: boolean;
+  /** True if a node is known to be unsealed, and none to be active. */
+  readonly isElection: boolean;
 }

@@ -1,46 +1,80 @@
-import { type OnStall, TransportAbandoned } from '../transport.ts';
-import type { ActiveNodeCache } from './active-node-cache.ts';
-import type { NodeStates } from './node-states.ts';
+import type { Clock } from '../../core/clock.ts';
+import { type OnStall, stallMs, TransportAbandoned } from '../transport.ts';
+import { standbyOf } from './choose-route.ts';
+import type { LeaderTracker } from './leader-tracker.ts';
+import { isMuchSlower, type NodeState } from './node-state.ts';
+
+/** What the loop of attempts can do about one that is overdue. */
+export interface Failover {
+  /** Returns whether the request may go to another node before this attempt has ended. */
+  isAllowed(isUnsent: boolean): boolean;
+  /** Starts the next attempt beside this one. `abandon` ends this one. */
+  hedge(node: string, reason: Error, abandon: () => void): void;
+}
+
+export interface StallWatch {
+  readonly onStall: OnStall;
+  /** Call this when the attempt has ended. */
+  stop(): void;
+}
 
 /**
- * Returns the listener for an attempt whose response is overdue. A frozen node accepts requests and never
- * responds, so only probes tell it from a slow request.
+ * Watches an attempt at `node`. A frozen node looks like a slow one, so the request goes elsewhere only on the word
+ * of another node, and an attempt that was sent keeps running beside the next one.
  *
- * The attempt is abandoned if its node responds to nothing, not even a probe, while another node reports
- * itself as active. It is also abandoned if it may be what keeps a standby from taking over.
- *
- * @param mayAbandon - Returns whether the request may be left behind, and would be retried.
+ * @param chooseOther - Returns the node that the request would go to now.
  */
 export function watchStall(
-  origin: string,
-  nodes: NodeStates,
-  cache: ActiveNodeCache,
-  mayAbandon: () => boolean,
-): OnStall {
-  let responses = nodes.responses(origin);
-  let lastSearch = cache.lastQueryOfAll;
+  tracker: LeaderTracker,
+  clock: Clock,
+  node: NodeState,
+  chooseOther: () => NodeState | undefined,
+  failover: Failover,
+): StallWatch {
+  let { responses } = node;
+  /** Since when the node has sent nothing, and how many stalls the transport has reported in that time. */
+  let sinceMs = 0;
   let stalls = 0;
-  /** The number of intervals in a row in which the node has sent nothing. */
-  let silentFor = 0;
-  return abandon => {
-    stalls++;
-    silentFor = nodes.responses(origin) === responses ? silentFor + 1 : 0;
-    responses = nodes.responses(origin);
-    if (silentFor > 0) nodes.markSuspect(origin);
-    else if (stalls === 1) return;
-    // All stalled requests share one search per interval.
-    const shared = cache.lastQueryOfAll;
-    lastSearch = shared === undefined || shared === lastSearch ? cache.queryAll() : shared;
-    void lastSearch.done.then(active => {
-      // The node has had one interval to respond to the previous search.
-      const isSilent = silentFor > 1 && nodes.responses(origin) === responses;
-      const hasSuccessor = isSilent && active.is === 'found' && active.origin !== origin;
-      // If only this node is silent, it is the leader. That may just be overloaded, and the attempt blocks no standby.
-      const mayBlock =
-        active.is === 'frozen' ? active.silent.some(one => one !== origin) : active.is === 'silent';
-      if (!(hasSuccessor || mayBlock) || !mayAbandon()) return;
-      const evidence = hasSuccessor ? `${active.origin} is active` : 'no node reports itself as active';
-      abandon(new TransportAbandoned(`no response, while ${evidence}`));
-    });
+  let attempt: Parameters<OnStall> | undefined;
+
+  const decide = (): void => {
+    if (attempt === undefined || stalls < 2 || node.responses !== responses) return;
+    const [abandon, checkUnsent] = attempt;
+    const isUnsent = checkUnsent?.() === true;
+    if (!failover.isAllowed(isUnsent)) return;
+    const isWitness = (other: NodeState | undefined): other is NodeState =>
+      other !== undefined && other.respondedAtMs >= sinceMs && isMuchSlower(node, other);
+    const reason = (evidence: string): Error => new TransportAbandoned(evidence, isUnsent);
+
+    const other = chooseOther();
+    if (isWitness(other)) {
+      const error = reason(`${other.origin} ${other.role === 'active' ? 'is active' : 'responds'}`);
+      if (isUnsent) abandon(error);
+      else failover.hedge(node.origin, error, () => abandon(error));
+      return;
+    }
+    // A standby of Vault cannot take over until the requests that it has forwarded to the former leader end.
+    const standby = standbyOf(tracker);
+    if (tracker.isVault && node.role === 'standby' && isWitness(standby) && standby.leader !== node.leader)
+      abandon(reason(`${standby.origin} reports an election`));
+  };
+
+  return {
+    onStall(...current) {
+      attempt = current;
+      stalls = node.responses === responses ? stalls + 1 : 0;
+      ({ responses } = node);
+      if (stalls === 0) return;
+      const intervalStartMs = clock.monotonicMs() - stallMs;
+      if (stalls === 1) sinceMs = intervalStartMs;
+      // No backoff ends on the frozen clock of a test.
+      else if (sinceMs === intervalStartMs) tracker.resetBackoff();
+      tracker.listeners.add(decide);
+      tracker.poll();
+      decide();
+    },
+    stop() {
+      if (attempt !== undefined) tracker.listeners.delete(decide);
+    },
   };
 }

@@ -79,6 +79,8 @@ function send(
       totalTimeoutMs: request.totalTimeoutMs,
       signal,
       onStall: request.onStall,
+      firstStallMs: request.firstStallMs,
+      onUnsentAbort: request.onUnsentAbort,
       abort: reason => {
         if (!isUnsent()) expiry.recordUnanswered(reason, responsesBefore);
         // A queued request would emit its error only once it gets a connection, so this rejects directly.

@@ -1,5 +1,5 @@
 import { onAbort } from '../../core/on-abort.ts';
-import type { OnStall, Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
+import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { WireResponse } from '../wire/message.ts';
 import { networkError } from './fetch.ts';
@@ -15,7 +15,7 @@ export function fakeTransport(harness: Harness): Transport {
   const connections = new WatchedConnections(harness);
   return async request => {
     harness.life.check('transport');
-    const { origin, method, path, signal, timeoutMs, onStall, connectionWatch } = request;
+    const { origin, method, path, signal, timeoutMs, connectionWatch } = request;
     if (signal?.aborted) throw signal.reason;
     const node = harness.nodeAt(origin);
     if (node === undefined) throw networkError('ECONNREFUSED', new URL(origin));
@@ -29,7 +29,7 @@ export function fakeTransport(harness: Harness): Transport {
     };
     let limit: Limit | undefined;
     const startLimit = (limitMs: number): AbortSignal => {
-      limit = new Limit(limitMs, signal, onStall);
+      limit = new Limit(limitMs, request);
       return limit.signal;
     };
     try {
@@ -113,11 +113,15 @@ class FakeResponse implements TransportResponse {
 class Limit {
   readonly #controller = new AbortController();
   readonly #timer: ReturnType<typeof setTimeout>;
-  readonly #stalls: ReturnType<typeof setInterval> | undefined;
+  #stalls: ReturnType<typeof setTimeout> | undefined;
   readonly #unlisten: (() => void) | undefined;
 
-  constructor(timeoutMs: number, signal: AbortSignal | undefined, onStall: OnStall | undefined) {
-    this.#stalls = onStall && setInterval(() => onStall(reason => this.#controller.abort(reason)), stallMs);
+  constructor(timeoutMs: number, { signal, onStall, firstStallMs = stallMs }: TransportRequest) {
+    const stalled = (): void => {
+      this.#stalls = setTimeout(stalled, stallMs);
+      onStall?.(reason => this.#controller.abort(reason));
+    };
+    this.#stalls = onStall && setTimeout(stalled, firstStallMs);
     if (signal?.aborted) this.#controller.abort(signal.reason);
     this.#unlisten = signal && onAbort(signal, () => this.#controller.abort(signal.reason));
     this.#timer = setTimeout(() => {
@@ -134,7 +138,7 @@ class Limit {
 
   stop(): void {
     clearTimeout(this.#timer);
-    clearInterval(this.#stalls);
+    clearTimeout(this.#stalls);
     this.#unlisten?.();
   }
 }

@@ -53,7 +53,7 @@ test('after an implicit sys/ lookup (KV version, leader) has timed out, later KV
   hangs = true;
   await kv.delete('app');
   const limits = sent.filter(({ path }) => path.startsWith('/v1/sys/')).map(({ timeoutMs }) => timeoutMs);
-  expect(new Set(limits)).toEqual(new Set([500, 1000, 2000]));
+  expect(new Set(limits)).toEqual(new Set([1000, 10_000]));
 });
 
 test('clients from withToken, withReads and withNamespace share one KV version lookup per mount and namespace', async () => {

@@ -1,36 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { appRole, openSession, type VaultClient } from '../../../src/index.ts';
 import { wrappedSecretId } from '../../../src/session/methods/index.ts';
-import { type ScriptedCluster as Cluster, one, scriptedCluster, three, two } from './scripted-cluster.ts';
+import { one, podIp, scriptedCluster, three, two } from './scripted-cluster.ts';
 import { networkError } from './scripted-transport.ts';
+import { deadline, outcome, read, write } from './timed-calls.ts';
 
-type Options = Parameters<VaultClient['read']>[2];
-
-const read = (vault: VaultClient, options?: Options) => vault.read<{ node: string }>('kv/a', {}, options);
-const write = (vault: VaultClient, options?: Options) => vault.write<{ node: string }>('kv/a', {}, options);
-const podIp = (origin: string) => origin.replace('node', '10.0.0.');
 const login = appRole({ roleId: 'role', secretId: 'secret' });
-
-/** Advances the clock until a call settles. Returns the node that served it, or its error code, and its duration. */
-async function outcome({ clock }: Cluster, call: Promise<unknown>) {
-  const startMs = clock.monotonicMs();
-  let ended: { result: string; afterMs: number; error?: Error } | undefined;
-  const end = (result: string, error?: Error) => {
-    ended = { result, afterMs: clock.monotonicMs() - startMs, ...(error && { error }) };
-  };
-  call.then(
-    value => end(Object(value).data?.node ?? 'ok'),
-    error => end(error.code, error),
-  );
-  await clock.advanceUntil(() => ended !== undefined, 300_000, 250);
-  return ended!;
-}
-
-function deadline({ clock }: Cluster, ms: number) {
-  const controller = new AbortController();
-  clock.schedule(ms, () => controller.abort(new DOMException('deadline', 'TimeoutError')));
-  return { signal: controller.signal };
-}
 
 describe('failover from a frozen node', () => {
   test('a read at a frozen standby fails over within a second, and later reads avoid that standby', async () => {
@@ -42,11 +17,11 @@ describe('failover from a frozen node', () => {
     expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 0 });
   });
 
-  test('a read at a frozen leader fails over within half a second after a new leader is elected', async () => {
+  test('a read at a frozen leader fails over within 1.5 s after a new leader is elected', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.clock.schedule(7100, () => cluster.elect(two));
-    expect(await outcome(cluster, read(cluster.client()))).toEqual({ result: two, afterMs: 7500 });
+    expect(await outcome(cluster, read(cluster.client()))).toEqual({ result: two, afterMs: 8000 });
   });
 
   test("if a read's deadline expires before the freeze is detected, the next read goes to another node", async () => {
@@ -61,13 +36,14 @@ describe('failover from a frozen node', () => {
     });
   });
 
-  test('after all nodes were frozen, a read with a 100 ms deadline reaches the new leader', async () => {
+  test('after all nodes were frozen, the second read with a 100 ms deadline reaches the new leader', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client();
     Object.assign(cluster.states, { [one]: 'frozen', [two]: 'frozen', [three]: 'frozen' });
     for (let call = 0; call < 2; call++) await outcome(cluster, read(vault, deadline(cluster, 100)));
-    await cluster.clock.advance(3000);
+    await cluster.clock.advance(10_000);
     cluster.elect(three);
+    await outcome(cluster, read(vault, deadline(cluster, 100)));
     expect((await outcome(cluster, read(vault, deadline(cluster, 100)))).result).toBe(three);
   });
 
@@ -101,7 +77,7 @@ describe('failover from a frozen node', () => {
     },
   );
 
-  test("a client with reads: 'leader' follows a later election, instead of staying at the node that it failed over to", async () => {
+  test("a client with reads: 'leader' demands forwarding from the node that it failed over to, which may have stepped down since", async () => {
     const cluster = scriptedCluster('openbao');
     cluster.override = ({ path }) =>
       path.endsWith('seal-status') ? { body: { storage_type: 'raft' } } : undefined;
@@ -111,9 +87,9 @@ describe('failover from a frozen node', () => {
     await outcome(cluster, read(vault, deadline(cluster, 100)));
     await read(vault);
     cluster.elect(three);
-    cluster.requested();
     await read(vault);
-    expect(cluster.requested()).toEqual([three]);
+    expect(cluster.sent.at(-1)?.headers).toHaveProperty('X-Vault-Inconsistent', 'forward-active-node');
+    expect(cluster.sent.at(-1)?.headers).not.toHaveProperty('X-Vault-No-Request-Forwarding');
   });
 
   test('after a read has missed its deadline, the next read goes to a standby even if no leader is found', async () => {
@@ -123,15 +99,15 @@ describe('failover from a frozen node', () => {
       origin === two && path === '/v1/kv/a' ? { body: { request_id: 'id', data: { node: two } } } : undefined;
     const vault = cluster.client();
     await outcome(cluster, read(vault, deadline(cluster, 100)));
-    expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 2000 });
+    expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 2500 });
   });
 
   test('a hanging probe of the server version delays only the first read after a write', async () => {
     const cluster = scriptedCluster('openbao');
     const vault = cluster.client({ address: two });
-    await write(vault);
+    await write(vault, { repeat: 'safe' });
     cluster.states[two] = 'frozen';
-    expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 2000 });
+    expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 400 });
     expect(await outcome(cluster, read(vault))).toEqual({ result: one, afterMs: 0 });
   });
 
@@ -158,23 +134,36 @@ describe('failover from a frozen node', () => {
       cluster.elect(three);
       await cluster.clock.advance(10_000);
       cluster.requested();
-      expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 500 });
-      expect(await outcome(cluster, write(idle))).toEqual({ result: three, afterMs: 500 });
+      expect(await outcome(cluster, write(cluster.client()))).toEqual({ result: three, afterMs: 200 });
+      expect(await outcome(cluster, write(idle))).toEqual({ result: three, afterMs: 200 });
       expect(cluster.requested()).toEqual([three, three]);
     },
   );
 
-  test.each(['vault', 'openbao'] as const)(
-    'on %s, a write waits for the election instead of following a redirect to the frozen leader',
-    async product => {
-      const cluster = scriptedCluster(product);
-      cluster.states[one] = 'frozen';
-      cluster.clock.schedule(12_000, () => cluster.elect(two));
-      const { result, afterMs } = await outcome(cluster, write(cluster.client()));
-      expect([result, cluster.requested().includes(one)]).toEqual([two, false]);
-      expect(afterMs).toBeLessThanOrEqual(13_000);
-    },
-  );
+  test('on OpenBao, a write goes to a standby while the leader is overdue, and follows its redirect to the next leader', async () => {
+    const cluster = scriptedCluster('openbao');
+    cluster.states[one] = 'frozen';
+    cluster.delayMs = ({ origin, method }) => (origin === two && method === 'POST' ? 12_000 : 0);
+    cluster.override = ({ origin, method, path }) =>
+      origin === two && method === 'POST'
+        ? { status: 307, headers: { location: cluster.leader + path } }
+        : undefined;
+    cluster.clock.schedule(12_000, () => cluster.elect(three));
+    await outcome(cluster, write(cluster.client()));
+    expect(cluster.requested()).toEqual([two, three]);
+  });
+
+  test.each([
+    ['does not follow a redirect to an overdue node while another one is active', true, three],
+    ['follows a redirect to an overdue node that may still be the leader', false, one],
+  ])('a write %s', async (_, isReplaced, result) => {
+    const cluster = scriptedCluster('openbao');
+    cluster.delayMs = ({ origin, method }) => (origin === one ? 8000 : method === 'POST' ? 1000 : 0);
+    cluster.override = ({ origin, method, path }) =>
+      origin === two && method === 'POST' ? { status: 307, headers: { location: one + path } } : undefined;
+    if (isReplaced) cluster.elect(three);
+    expect(await outcome(cluster, write(cluster.client({ address: two })))).toMatchObject({ result });
+  });
 
   test('a write that was already sent waits for its timeout, because the response may still arrive', async () => {
     const cluster = scriptedCluster();
@@ -191,14 +180,6 @@ describe('failover from a frozen node', () => {
     cluster.states[one] = 'frozen';
     const ended = await outcome(cluster, write(cluster.client(), deadline(cluster, 100)));
     expect([ended.result, ended.afterMs, cluster.requested()]).toEqual(['ABORTED', 100, []]);
-  });
-
-  test('sys.leader() avoids the frozen leader after a write has failed with NO_ACTIVE_NODE', async () => {
-    const cluster = scriptedCluster();
-    const vault = cluster.client({ retry: { attempts: 1 } });
-    cluster.states[one] = 'frozen';
-    expect((await outcome(cluster, write(vault))).result).toBe('NO_ACTIVE_NODE');
-    expect(await outcome(cluster, vault.sys.leader())).toEqual({ result: 'ok', afterMs: 0 });
   });
 
   test('a write goes straight to the new leader if a read has stalled at the old one since the last leader lookup', async () => {
@@ -261,59 +242,34 @@ describe('when a Vault standby forwards to a frozen leader', () => {
     const cluster = frozenLeader();
     const { result, afterMs } = await outcome(cluster, read(cluster.client({ address: two })));
     expect([result, cluster.requested()]).toEqual([three, [two, three]]);
-    expect(afterMs).toBeLessThanOrEqual(13_500);
+    expect(afterMs).toBeLessThanOrEqual(15_000);
   });
 
-  test('the client abandons a read at the standby even if no node responds to probes', async () => {
-    const cluster = frozenLeader();
-    const reading = outcome(cluster, read(cluster.client({ address: two })));
-    Object.assign(cluster.states, { [two]: 'frozen', [three]: 'frozen' });
-    await cluster.clock.advance(3000);
+  test('the client abandons a read that keeps the standby from taking over, once the other standby names a new leader', async () => {
+    const cluster = scriptedCluster();
+    cluster.holdsForwarded = true;
+    cluster.states[one] = 'frozen';
+    const reading = read(cluster.client({ address: two }));
+    await cluster.clock.advance(12_000);
+    expect(cluster.abandoned).toEqual([]);
+    cluster.elect(two);
+    await cluster.clock.advance(4000);
     expect(cluster.abandoned).toEqual([two]);
-    await reading;
+    expect((await outcome(cluster, reading)).error).toBeUndefined();
   });
 
-  test('the client abandons a read at the standby if only another standby responds to probes', async () => {
-    const cluster = frozenLeader();
-    cluster.states[two] = 'frozen';
-    const reading = outcome(cluster, read(cluster.client({ address: two })));
-    await cluster.clock.advance(3000);
-    expect(cluster.abandoned).toEqual([two]);
-    await reading;
+  test('a client that knows the leader sends no read to a standby', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    await write(vault);
+    cluster.holdsForwarded = true;
+    cluster.states[one] = 'frozen';
+    cluster.clock.schedule(25_000, () => cluster.elect(three));
+    await outcome(cluster, read(vault));
+    expect(cluster.requested()).toEqual([one, one, three]);
   });
 
-  test('a write with no retries left throws NO_ACTIVE_NODE, and is safe to send again', async () => {
-    const cluster = frozenLeader();
-    const { error } = await outcome(cluster, write(cluster.client({ address: two, retry: { attempts: 1 } })));
-    expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', unsent: true, retryable: true });
-  });
-
-  test('once a probe of the leader has timed out, the next write with no retries throws NO_ACTIVE_NODE after only 500 ms', async () => {
-    const cluster = frozenLeader();
-    cluster.states[three] = 'down';
-    const vault = cluster.client({ address: two, retry: { attempts: 1 } });
-    await outcome(cluster, write(vault));
-    // The remaining delay is that of the quick probe that the standby fails to forward.
-    expect(await outcome(cluster, write(vault))).toMatchObject({ result: 'NO_ACTIVE_NODE', afterMs: 500 });
-  });
-
-  test("a write succeeds at the leader once it has recovered, even if the leader's probe is slow and all standbys are down", async () => {
-    const cluster = frozenLeader();
-    const vault = cluster.client({ address: two, retry: { attempts: 1 } });
-    await outcome(cluster, write(vault));
-    Object.assign(cluster.states, { [one]: 'active', [two]: 'down', [three]: 'down' });
-    cluster.override = ({ origin, path }) =>
-      origin === one && path === '/v1/sys/leader'
-        ? new Promise(resolve =>
-            cluster.clock.schedule(100, () =>
-              resolve({ body: { is_self: true, performance_standby: false } }),
-            ),
-          )
-        : undefined;
-    expect(await outcome(cluster, write(vault))).toEqual({ result: one, afterMs: 100 });
-  });
-
-  test('a write goes to the standby if a forwarded probe gets a 403, which shows that forwarding works', async () => {
+  test('a read goes to the standby if a forwarded probe gets a 403, which shows that forwarding works', async () => {
     const cluster = scriptedCluster();
     cluster.states[one] = 'frozen';
     cluster.override = ({ origin, path }) => {
@@ -322,13 +278,7 @@ describe('when a Vault standby forwards to a frozen leader', () => {
         ? { body: { request_id: 'id', data: { node: two } } }
         : undefined;
     };
-    expect((await outcome(cluster, write(cluster.client({ address: two })))).result).toBe(two);
-  });
-
-  test('a write waits for the new leader, and is never sent to the standby', async () => {
-    const cluster = frozenLeader();
-    await outcome(cluster, write(cluster.client({ address: two })));
-    expect(cluster.requested()).toEqual([three]);
+    expect((await outcome(cluster, read(cluster.client()))).result).toBe(two);
   });
 
   test('a write goes to the standby if the standby can reach the leader although the client cannot', async () => {
@@ -340,7 +290,7 @@ describe('when a Vault standby forwards to a frozen leader', () => {
         : undefined;
     expect(await outcome(cluster, write(cluster.client({ address: two })))).toEqual({
       result: two,
-      afterMs: 2000,
+      afterMs: 200,
     });
   });
 });
@@ -429,10 +379,11 @@ test('a read fails over to the third node after a 502 from the leader and a seal
 test('a read after a forwarded write goes to the new leader, not to the former one, which may lack the write', async () => {
   const cluster = scriptedCluster('openbao');
   const vault = cluster.client({ address: two });
-  // The missed deadline makes the write search for the active node.
+  // The missed deadline makes the client search for the active node.
   cluster.states[two] = 'frozen';
   await outcome(cluster, read(vault, deadline(cluster, 100)));
   cluster.states[two] = 'standby';
+  await vault.sys.leader();
   cluster.requested();
   cluster.override = ({ method }) => {
     if (method !== 'POST') return undefined;
@@ -636,15 +587,14 @@ describe('a redirect to an address that is not among the configured nodes', () =
 });
 
 describe('a request that is not idempotent', () => {
-  test("goes to Vault's active node, and an idempotent one stays at the standby", async () => {
+  test("goes to Vault's active node, and an idempotent write stays at the standby", async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two });
     await write(vault);
     await vault.read('database/creds/app');
     await write(vault, { repeat: 'safe' });
-    await read(vault);
-    expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(4);
-    expect(cluster.requested()).toEqual([one, one, two, two]);
+    expect(cluster.sent.filter(({ path }) => path === '/v1/sys/leader')).toHaveLength(3);
+    expect(cluster.requested()).toEqual([one, one, two]);
   });
 
   test('stays at a standby of OpenBao, which may serve it itself', async () => {

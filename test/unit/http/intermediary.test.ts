@@ -58,7 +58,8 @@ describe.each([
     const { get, sent, clock } = open([page, secret], { nodes: [two] });
     await get();
     await get();
-    expect([sent.map(({ origin }) => origin), clock.delays]).toEqual([[one, two, two], []]);
+    const reads = sent.filter(({ path }) => path !== '/v1/sys/leader');
+    expect([reads.map(({ origin }) => origin), clock.delays]).toEqual([[one, two, two], []]);
   });
 
   test('a health check fails over too', async () => {

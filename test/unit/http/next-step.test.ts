@@ -233,17 +233,20 @@ describe.each<[string, Partial<RetryPolicy>, [string, string][]]>([
   );
 });
 
-it.each<[string, boolean, string, Partial<RetryPolicy>]>([
+it.each<[string, boolean, string, Partial<RetryPolicy> & { isUnsent?: true }]>([
   ['a read', true, '', {}],
   ['a write', false, '', { repeat: 'unsent' }],
-  ["a request with repeat: 'never'", false, '', { repeat: 'never' }],
+  ['a write that is still unsent', true, '', { repeat: 'unsent', isUnsent: true }],
+  ["a request with repeat: 'never'", false, '', { repeat: 'never', isUnsent: true }],
   ['the last attempt of a read', false, 'refused', { retry: { ...retry, attempts: 2 } }],
   ['a read that was abandoned at every node', false, 'abandoned abandoned', {}],
 ])(
   'mayAbandonAttempt, which allows failover from a stalled attempt, for %s returns %s',
-  (_, expected, names, policy) => {
+  (_, expected, names, { isUnsent = false, ...policy }) => {
     const history = (names ? named(names) : []).map(one => ({ ...one, step: 'fail-over', atMs: 0 }) as const);
-    expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy })).toBe(expected);
+    expect(mayAbandonAttempt(history, { ...write, repeat: 'safe', nodes: 2, ...policy }, isUnsent)).toBe(
+      expected,
+    );
   },
 );
 

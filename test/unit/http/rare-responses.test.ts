@@ -6,7 +6,7 @@ import { RequestTimer } from '../../../src/http/request-timer.ts';
 import { type ListResponse, paginate } from '../../../src/http/response/paginate.ts';
 import { Consistency } from '../../../src/http/routing/consistency.ts';
 import { EnterpriseIndex } from '../../../src/http/routing/enterprise-index.ts';
-import { NodeProbes, type QueryNode } from '../../../src/http/routing/node-probes.ts';
+import { Prober } from '../../../src/http/routing/probe.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -53,24 +53,6 @@ describe('a list under a pagination limit', () => {
     });
     expect((await failure(list)).code).toBe('SEALED');
   });
-});
-
-it('after a sys/leader probe times out, NodeProbes.leader() returns "unanswered" immediately, until a background probe succeeds', async () => {
-  const view = { is_self: true };
-  const queryNode = vi
-    .fn<QueryNode>()
-    .mockRejectedValueOnce(new VaultError('TIMEOUT', 'no response'))
-    .mockResolvedValue(view);
-  const probes = new NodeProbes(queryNode);
-  await probes.leader(address);
-  probes.requestSucceeded();
-  expect(await Promise.all([probes.leader(address), probes.leader(address)])).toEqual([
-    'unanswered',
-    'unanswered',
-  ]);
-  expect(queryNode).toHaveBeenCalledTimes(2);
-  await new Promise(setImmediate);
-  expect(await probes.leader(address)).toBe(view);
 });
 
 it('EnterpriseIndex adds the highest valid X-Vault-Index of past writes to the request headers for one minute', async () => {
@@ -149,9 +131,13 @@ it('wrapping.wrap rejects conflicting ttl and wrapTtl, and sends nothing', async
   expect(transport.sent).toEqual([]);
 });
 
-it('NodeProbes returns "unanswered" instead of throwing if a probe throws', async () => {
-  const probes = new NodeProbes(vi.fn<QueryNode>().mockRejectedValue(new RangeError('a bug')));
-  expect(await probes.leader(address)).toBe('unanswered');
+it('a probe ends without a result, instead of throwing, if its query throws', async () => {
+  const probe = new Prober(() => Promise.reject(new RangeError('a bug'))).send({
+    route: 'GET /sys/leader',
+    origin: address,
+  });
+  await probe.done;
+  expect(probe).toMatchObject({ isPending: false, body: undefined, isBlocked: false });
 });
 
 it("an error thrown by header() of a custom transport's response is rethrown without a retry", async () => {

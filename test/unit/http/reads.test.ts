@@ -59,6 +59,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     await vault.withToken('other').withNamespace('').kv1('kv').write('b', {});
     expect(sent()).toEqual([
       [one, 'GET /kv/a'],
+      [one, 'GET /sys/leader'],
       [one, 'POST /kv/a'],
       [one, 'GET /sys/health'],
       [one, 'GET /kv/a', 'a 7'],
@@ -275,8 +276,9 @@ describe('read-your-writes with a server that returns no X-Vault-Index', () => {
     await vault.kv1('kv').read('b');
     expect(sent()).toEqual([
       [one, 'GET /kv/a'],
+      [one, 'GET /sys/leader'],
       [one, 'POST /kv/a'],
-      ...leaderProbes,
+      [two, 'GET /sys/leader'],
       [two, 'GET /kv/a', 'stays'],
       [two, 'POST /kv/b', 'stays'],
       [two, 'GET /kv/b', 'stays'],
@@ -297,7 +299,7 @@ describe('read-your-writes with a server that returns no X-Vault-Index', () => {
       [two, 'GET /kv/a', 'stays'],
       [two, 'POST /kv/a', 'stays'],
       [three, 'POST /kv/a', 'stays'],
-      ...leaderProbes,
+      ...[two, one, three].map(node => [node, 'GET /sys/leader']),
       [three, 'GET /kv/a', 'stays'],
     ]);
   });
@@ -412,7 +414,7 @@ test('an active node whose gateway blocks sys/leader is found through the standb
   expect(sent().at(-1)).toEqual([two, 'GET /kv/a', 'stays']);
 });
 
-test('on Vault, whose standbys forward everything, the client looks up the leader once and stays at its standby', async () => {
+test('on Vault, whose standbys forward everything, the client looks up the leader once and sends its reads there', async () => {
   const { vault, sent } = open(({ origin, path }) =>
     path === '/v1/sys/leader'
       ? { body: { ha_enabled: true, is_self: origin === two, performance_standby: false } }
@@ -425,9 +427,9 @@ test('on Vault, whose standbys forward everything, the client looks up the leade
   expect(sent()).toEqual([
     [one, 'POST /kv/a'],
     ...leaderProbes,
-    [one, 'GET /kv/a'],
+    [two, 'GET /kv/a', 'stays'],
     [one, 'POST /kv/b'],
-    [one, 'GET /kv/b'],
+    [two, 'GET /kv/b', 'stays'],
   ]);
 });
 
@@ -499,9 +501,11 @@ describe('withReads', () => {
     const body = { version: '1.21.0', performance_standby: false, data: {} };
     const { vault, sent } = open(() => ({ body }), { reads: 'leader' });
     await vault.kv1('kv').read('a');
-    sent();
-    await vault.kv1('kv').read('a');
-    expect(sent()).toEqual([[one, 'GET /kv/a']]);
+    expect(sent()).toEqual([
+      [one, 'GET /sys/health'],
+      [one, 'GET /sys/seal-status'],
+      [one, 'GET /kv/a'],
+    ]);
   });
 
   test('rejects an unknown mode', () => {

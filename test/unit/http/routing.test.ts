@@ -1,7 +1,5 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
-import { VaultError } from '../../../src/core/errors.ts';
-import { NodeProbes, type QueryNode, quickProbeMs } from '../../../src/http/routing/node-probes.ts';
 import { manualClock } from './manual-clock.ts';
 import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
 
@@ -74,48 +72,5 @@ describe('a write to a namespace, which needs a sys/health check for namespace s
     const { vault } = open([login, login, community]);
     await expect(write(vault)).rejects.toMatchObject({ code: 'REDIRECT_REFUSED' });
     await expect(write(vault)).rejects.toMatchObject(rejected);
-  });
-});
-
-describe('NodeProbes, which stops waiting for sys/leader probes that hang,', () => {
-  const view = { ha_enabled: true, is_self: true };
-  const timeout = new VaultError('TIMEOUT', 'no response');
-  const failingOnce = (error: Error) =>
-    new NodeProbes(vi.fn<QueryNode>().mockRejectedValueOnce(error).mockResolvedValue(view));
-
-  test.each([
-    ['a broken connection', new VaultError('NETWORK', 'reset'), {}],
-    ['the timeout of a quick probe', timeout, { timeoutMs: quickProbeMs }],
-  ])('still waits for the next sys/leader probe after %s', async (_, error, options) => {
-    const probes = failingOnce(error);
-    await probes.leader(one, options);
-    probes.requestSucceeded();
-    expect(await probes.leader(one)).toBe(view);
-  });
-
-  test('still waits for the next sys/leader probe if one node timed out while another responded', async () => {
-    const probes = new NodeProbes(async (_, origin) => {
-      if (origin === two) return view;
-      await new Promise(setImmediate);
-      throw timeout;
-    });
-    await Promise.all([probes.leader(one), probes.leader(two)]);
-    probes.requestSucceeded();
-    expect(await probes.leader(two)).toBe(view);
-  });
-
-  test('keeps probing sys/leader in the background after timeouts, and returns results again once a probe succeeds', async () => {
-    const queryNode = vi.fn<QueryNode>().mockRejectedValue(timeout);
-    const probes = new NodeProbes(queryNode);
-    const poll = async () => {
-      const result = await probes.leader(one);
-      await new Promise(setImmediate);
-      return result;
-    };
-    await poll();
-    probes.requestSucceeded();
-    await poll();
-    queryNode.mockResolvedValue(view);
-    expect([await poll(), await poll()]).toEqual(['unanswered', view]);
   });
 });

@@ -12,7 +12,11 @@ export const one = 'http://node1:8200';
 export const two = 'http://node2:8200';
 export const three = 'http://node3:8200';
 
-type State = 'active' | 'standby' | 'sealed' | 'down' | 'frozen';
+/** Returns an `api_addr` that the client does not know. */
+export const podIp = (origin: string): string => origin.replace('node', '10.0.0.');
+
+/** A `vanished` node drops packets, so that no connection to it is established. */
+type State = 'active' | 'standby' | 'sealed' | 'down' | 'frozen' | 'vanished';
 
 export interface ScriptedCluster {
   readonly clock: VirtualClock;
@@ -23,7 +27,12 @@ export interface ScriptedCluster {
   advertised(origin: string): string;
   /** How long the active node takes for a request of the caller. */
   servesAfterMs: number;
-  /** Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. */
+  /** Returns how long the network delays a request or a probe. */
+  delayMs(request: TransportRequest): number;
+  /**
+   * Whether a standby holds a request that it forwards to a frozen leader, instead of redirecting it. After an election,
+   * a standby of Vault then responds to nothing until that request has ended.
+   */
   holdsForwarded: boolean;
   /** Replaces the response of a node. */
   override(request: TransportRequest): ScriptedResponse | Promise<ScriptedResponse> | undefined;
@@ -43,12 +52,14 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): Scripte
   const ofProduct = product === 'vault' ? { performance_standby: false } : { cluster_id: 'a' };
   const index = { 'x-vault-index': btoa('{"cluster":"a","value":"7"}') };
   const clock = new VirtualClock();
+  const held = new Set<{ origin: string; leader: string }>();
   const cluster: ScriptedCluster = {
     clock,
     states: { [one]: 'active', [two]: 'standby', [three]: 'standby' },
     leader: one,
     advertised: origin => origin,
     servesAfterMs: 0,
+    delayMs: () => 0,
     holdsForwarded: false,
     override: () => undefined,
     abandoned: [],
@@ -74,31 +85,38 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): Scripte
       }),
   };
 
-  function wait(request: TransportRequest, forMs: number): Promise<void> {
-    const { timeoutMs = 0, signal, onStall } = request;
+  function wait(request: TransportRequest, forMs: number, isUnsent = false): Promise<void> {
+    const { timeoutMs = 0, signal, onStall, firstStallMs = stallMs } = request;
     const cancels: (() => void)[] = [];
     return new Promise<void>((resolve, reject) => {
       const stall = () => {
         cancels.push(clock.schedule(stallMs, stall));
-        onStall?.(reason => {
-          if (!cluster.abandoned.includes(request.origin)) cluster.abandoned.push(request.origin);
-          reject(reason);
-        });
+        onStall?.(
+          reason => {
+            if (!cluster.abandoned.includes(request.origin)) cluster.abandoned.push(request.origin);
+            reject(reason);
+          },
+          () => isUnsent,
+        );
       };
-      cancels.push(clock.schedule(stallMs, stall), clock.schedule(forMs, resolve));
-      cancels.push(clock.schedule(timeoutMs, () => reject(new TransportTimeout(timeoutMs))));
+      cancels.push(clock.schedule(firstStallMs, stall), clock.schedule(forMs, resolve));
+      cancels.push(clock.schedule(timeoutMs, () => reject(new TransportTimeout(timeoutMs, isUnsent))));
       signal?.addEventListener('abort', () => reject(signal.reason));
     }).finally(() => cancels.map(cancel => cancel()));
   }
 
   async function respond(request: TransportRequest): Promise<ScriptedResponse | Error> {
     const { origin, path, headers } = request;
-    const state = cluster.states[origin];
+    const delayMs = cluster.delayMs(request);
+    if (delayMs > 0) await wait(request, delayMs);
+    const isBlocked = [...held].some(one => one.origin === origin && one.leader !== cluster.leader);
+    const state = isBlocked ? 'frozen' : cluster.states[origin];
     const leader_address = cluster.advertised(cluster.leader);
     const replaced = cluster.override(request);
     if (replaced !== undefined) return await replaced;
     if (state === undefined || state === 'down') return networkError('ECONNREFUSED', 'connect');
-    if (state === 'frozen') await wait(request, Number.POSITIVE_INFINITY);
+    if (state === 'frozen' || state === 'vanished')
+      await wait(request, Number.POSITIVE_INFINITY, state === 'vanished');
     if (state === 'sealed') return sealed;
     if (path === '/v1/sys/leader')
       return {
@@ -111,8 +129,11 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): Scripte
       mayForward &&
       cluster.holdsForwarded &&
       cluster.states[cluster.leader] === 'frozen'
-    )
-      await wait(request, Number.POSITIVE_INFINITY);
+    ) {
+      const forwarded = { origin, leader: cluster.leader };
+      held.add(forwarded);
+      await wait(request, Number.POSITIVE_INFINITY).finally(() => held.delete(forwarded));
+    }
     if (state === 'standby' && !(mayForward && cluster.states[cluster.leader] === 'active'))
       return { status: 307, headers: { location: leader_address + path } };
     if (cluster.servesAfterMs > 0) await wait(request, cluster.servesAfterMs);

@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import { describe, expect, test } from 'vitest';
+import { type AddressInfo, createServer } from 'node:net';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
@@ -68,10 +70,47 @@ test('in a fake cluster, a read fails over from a paused standby before its time
   expect((await vault.send({ route: 'GET /sys/mounts' })).node).toBe(active);
 });
 
-test('the probe of a frozen node is aborted once the active node is found, so that the process can exit', async () => {
+test('the probe of a frozen node is aborted once the client is idle, so that the process can exit', async () => {
   const cluster = scriptedCluster();
   cluster.states[three] = 'frozen';
   await cluster.client({ address: two }).write('kv/a');
   const probe = cluster.sent.find(({ origin }) => origin === three);
   await expect.poll(() => probe?.signal?.aborted, { timeout: 20_000 }).toBe(true);
+});
+
+describe.each(transports)('over %s', (_, options) => {
+  /** Returns the https address of a port that accepts connections, and never completes a handshake. */
+  async function withoutHandshake(onConnection = () => {}): Promise<string> {
+    const server = createServer(socket => {
+      socket.on('error', () => {}).resume();
+      onConnection();
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
+  test('a write fails over from a node that does not complete the TLS handshake', async () => {
+    const active = await loopback((_, response) => void response.end('{"is_self":true}'));
+    const transport = nodeTransport(options);
+    const vault = new VaultClient({
+      address: await withoutHandshake(),
+      nodes: [active.origin],
+      transport,
+      timeoutMs: 600_000,
+    });
+    expect((await vault.send({ route: 'DELETE /kv/a', repeat: 'safe' })).node).toBe(active.origin);
+  });
+
+  test.each([
+    ['during the handshake', true],
+    ['after the server has received it', false],
+  ])('a write that is aborted %s has unsent: %s', async (_, unsent) => {
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    const address = unsent ? await withoutHandshake(abort) : (await loopback(abort)).origin;
+    const vault = new VaultClient({ address, transport: nodeTransport(options) });
+    const writing = vault.write('kv/a', {}, { signal: controller.signal });
+    await expect(writing).rejects.toMatchObject({ code: 'ABORTED', unsent });
+  });
 });

@@ -48,6 +48,8 @@ export class Exchange {
       totalTimeoutMs,
       signal,
       onStall,
+      firstStallMs: request.firstStallMs,
+      onUnsentAbort: request.onUnsentAbort,
       abort: reason => {
         waiter.reject(reason);
         waiter.pool.cancel(this, reason);

@@ -1,0 +1,106 @@
+/** Finds out the edition, version and storage backend of a node, which decide whether it may serve a request. */
+import { compareVersions } from '../../core/compare-versions.ts';
+import type { PreparedRequest } from '../request/prepare.ts';
+import type { Choice } from './choose-route.ts';
+import type { Consistency } from './consistency.ts';
+import { type NodeInfo, type NodeState, observe } from './node-state.ts';
+import { briefWaitMs, longWaitMs, type Probe, type ProbeRequest, type Prober } from './probe.ts';
+import type { Storage } from './server-index.ts';
+
+/** The fields of `GET /sys/health` and `GET /sys/seal-status` that are used here. */
+interface Status {
+  readonly sealed?: boolean;
+  readonly version?: string;
+  readonly cluster_id?: string;
+  readonly storage_type?: string;
+  /** Only Vault sends it. */
+  readonly performance_standby?: boolean;
+  /** Vault 1.16 and later. */
+  readonly enterprise?: boolean;
+}
+
+const routes = { health: 'GET /sys/health', storage: 'GET /sys/seal-status' } as const;
+
+export function needsIdentity(
+  consistency: Consistency,
+  { request, history }: Choice,
+  node: NodeState,
+): boolean {
+  const { origins, reads } = request;
+  // Probes between attempts would take the turns of the other nodes at a round-robin load balancer, so that
+  // every retry could reach the node that failed.
+  const info = history.length > 0 && origins.length === 1 ? node.info : currentInfo(node);
+  if (info === undefined) return !node.isBusy && consistency.dependsOnNode(node.origin, origins, reads);
+  // The index that makes a standby forward depends on the storage backend, which a write would reveal.
+  const { obeysIndex, cluster } = info;
+  return reads === 'leader' && obeysIndex && cluster !== undefined && !consistency.knowsStorageOf(cluster);
+}
+
+export async function identify(
+  prober: Prober,
+  consistency: Consistency,
+  { origins, reads }: PreparedRequest,
+  node: NodeState,
+): Promise<void> {
+  // Until a node is identified, a client that has several uses the active one.
+  const limitMs = origins.length > 1 ? briefWaitMs : longWaitMs;
+  const health = probeOnce(prober, node, 'health');
+  const sealStatus = reads === 'leader' ? probeOnce(prober, node, 'storage') : undefined;
+  await health.within(limitMs);
+  if (node.info?.obeysIndex ?? !health.isBlocked) await sealStatus?.within(limitMs);
+  const storage = storageOf(sealStatus);
+  if (storage === undefined) return;
+  // If only the health probe has failed, a load balancer may have sent it to a node that is down or sealed.
+  if (node.info === undefined && origins.length === 1)
+    await probeOnce(prober, node, 'health', { expectedMs: 0 }).within(limitMs);
+  const { obeysIndex, cluster } = node.info ?? {};
+  if (obeysIndex && cluster !== undefined) consistency.recordStorage(cluster, storage);
+}
+
+/** Returns the last probe of this kind if its result holds, or is not yet long in coming. Otherwise sends one. */
+export function probeOnce(
+  prober: Prober,
+  node: NodeState,
+  kind: keyof typeof routes,
+  options?: Pick<ProbeRequest, 'timeoutMs' | 'expectedMs'>,
+): Probe {
+  const last = node.probes[kind];
+  if (last !== undefined && (last.isPending ? last.waitedMs < longWaitMs : isFinal(last))) return last;
+  const expectedMs = last?.error?.code === 'TIMEOUT' ? longWaitMs : last?.waitedMs;
+  node.probes[kind] = prober.send(
+    { route: routes[kind], origin: node.origin, expectedMs, ...options },
+    probe => {
+      if (!isFinal(probe)) return;
+      node.probes[kind] = probe;
+      const info = kind === 'health' ? infoOf(probe) : undefined;
+      if (info !== undefined) observe(node, { is: 'info', info });
+    },
+  );
+  return node.probes[kind];
+}
+
+/** Returns whether there is no reason to send this probe again. A sealed node does not report its cluster. */
+export function isFinal(probe: Probe | undefined): boolean {
+  const status = probe?.body as Status | undefined;
+  return probe?.isBlocked === true || (status !== undefined && !status.sealed);
+}
+
+/** Returns what a node has reported about itself since it last failed. */
+export function currentInfo({ probes: { health }, info }: NodeState): NodeInfo | undefined {
+  return isFinal(health) && !health?.isBlocked ? info : undefined;
+}
+
+export function infoOf(health: Probe): NodeInfo | undefined {
+  if (health.body === undefined) return undefined;
+  const { version, cluster_id: cluster, performance_standby, enterprise } = health.body as Status;
+  if (performance_standby !== undefined) {
+    const edition = (enterprise ?? String(version).includes('+ent')) ? 'enterprise' : 'community';
+    return { edition, cluster, obeysIndex: false };
+  }
+  return { edition: 'openbao', cluster, obeysIndex: compareVersions(String(version), '2.7') >= 0 };
+}
+
+function storageOf(probe: Probe | undefined): Storage | undefined {
+  const type = (probe?.body as Status | undefined)?.storage_type;
+  return type === undefined || type === 'raft' || type === 'postgresql' ? type : 'other';
+}

@@ -1,0 +1,140 @@
+import { backgroundController } from '../../core/background.ts';
+import { systemClock } from '../../core/clock.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { isBlocked } from '../errors/intermediary.ts';
+import { stallMs } from '../transport.ts';
+
+/** How long a request waits for a probe that only helps to choose its node. After that, the probe is overdue. */
+export const briefWaitMs = 200;
+
+/** How long a request waits for a probe without which it may read the wrong data. */
+export const longWaitMs = 2000;
+
+export type WaitMs = typeof briefWaitMs | typeof longWaitMs;
+
+export interface ProbeRequest {
+  readonly route: string;
+  readonly origin: string;
+  /** Default 10 s. A probe outlasts the wait for it, so that later requests profit from a slow response. */
+  readonly timeoutMs?: number | undefined;
+  /** How long the last such probe took. No request waits for a probe that is expected to come too late. */
+  readonly expectedMs?: number | undefined;
+  /** Called while the response is overdue, with the time that has passed since the last call. */
+  readonly onOverdue?: (forMs: number) => void;
+}
+
+/** Sends one request without a token, and returns the response body. */
+export type QueryNode = (request: ProbeRequest, signal: AbortSignal, onStall: () => void) => Promise<unknown>;
+
+/** A status request that the client sends on its own. It never throws, so it cannot fail the caller's request. */
+export class Probe<Body = unknown> {
+  readonly done: Promise<void>;
+  isPending = true;
+  /** How long it has been waiting, in the steps in which a transport reports a stall. 0 for a timely response. */
+  waitedMs = 0;
+  body: Body | undefined;
+  error: VaultError | undefined;
+  /** True if a gateway or a mock blocks its path. */
+  isBlocked = false;
+  readonly #request: ProbeRequest;
+  readonly #waiting = new Map<() => void, WaitMs>();
+
+  constructor(query: QueryNode, request: ProbeRequest, signal: AbortSignal, onDone: () => void) {
+    this.#request = request;
+    // A transport may ignore `onStall`, so a timer takes its place until it is called.
+    const withoutTransport = (): void => {
+      cancel = systemClock.schedule(stallMs, withoutTransport);
+      this.#stalled(stallMs);
+    };
+    let cancel = systemClock.schedule(stallMs, withoutTransport);
+    const onStall = (): void => {
+      cancel();
+      this.#stalled(this.waitedMs === 0 ? briefWaitMs : stallMs);
+    };
+    this.done = this.#record(query(request, signal, onStall)).then(() => {
+      cancel();
+      this.isPending = false;
+      onDone();
+      for (const resolve of this.#waiting.keys()) resolve();
+      this.#waiting.clear();
+    });
+  }
+
+  /** Resolves when the probe has ended, or is this old. */
+  async within(limitMs: WaitMs): Promise<void> {
+    if (this.isPending && Math.max(this.waitedMs, this.#request.expectedMs ?? 0) < limitMs)
+      await new Promise<void>(resolve => this.#waiting.set(resolve, limitMs));
+  }
+
+  async #record(response: Promise<unknown>): Promise<void> {
+    try {
+      this.body = ((await response) ?? undefined) as Body | undefined;
+      this.isBlocked = this.body === undefined;
+    } catch (error) {
+      if (!isVaultError(error)) return;
+      this.error = error;
+      this.isBlocked = isBlocked(error) || error.code === 'INVALID_REQUEST';
+    }
+  }
+
+  #stalled(forMs: number): void {
+    this.waitedMs += forMs;
+    this.#request.onOverdue?.(forMs);
+    for (const [resolve, limitMs] of this.#waiting) if (this.waitedMs >= limitMs) resolve();
+  }
+}
+
+/** How long probes outlast the last request of a client. Like a timeout, this is in real time. */
+const lingerMs = 1000;
+
+/** Sends probes, and aborts them once the client is idle, because a connection attempt keeps the process alive. */
+export class Prober {
+  readonly #query: QueryNode;
+  readonly #pending = new Set<AbortController>();
+  #requests = 0;
+  #cancelAbort: (() => void) | undefined;
+
+  constructor(query: QueryNode) {
+    this.#query = query;
+  }
+
+  /** @param onDone - Called before any request that waits for the probe continues. */
+  send<Body>(request: ProbeRequest, onDone?: (probe: Probe<Body>) => void): Probe<Body> {
+    const controller = backgroundController();
+    this.#pending.add(controller);
+    this.countRequests(0);
+    const probe: Probe<Body> = new Probe(this.#query, request, controller.signal, () => {
+      this.#pending.delete(controller);
+      this.countRequests(0);
+      onDone?.(probe);
+    });
+    return probe;
+  }
+
+  /** Call this with 1 when a request of the caller begins, and with -1 when it ends. */
+  countRequests(change: number): void {
+    this.#requests += change;
+    if (this.#requests > 0 || this.#pending.size === 0) {
+      this.#cancelAbort?.();
+      this.#cancelAbort = undefined;
+      return;
+    }
+    this.#cancelAbort ??= systemClock.schedule(lingerMs, () => {
+      this.#cancelAbort = undefined;
+      for (const controller of this.#pending) controller.abort();
+    });
+  }
+}
+
+/** Waits for these probes, but only until `isEnough` returns true. */
+export function untilAny(
+  probes: readonly Probe[],
+  wait: (probe: Probe) => Promise<void>,
+  isEnough: () => boolean,
+): Promise<void> {
+  return new Promise(resolve => {
+    let left = probes.length;
+    if (left === 0 || isEnough()) resolve();
+    for (const probe of probes) void wait(probe).then(() => (--left === 0 || isEnough()) && resolve());
+  });
+}

@@ -1,0 +1,222 @@
+import { describe, expect, test } from 'vitest';
+import type { TransportRequest } from '../../../src/http/transport.ts';
+import { one, podIp, type ScriptedCluster, scriptedCluster, three, two } from './scripted-cluster.ts';
+import { deadline, outcome, read, write } from './timed-calls.ts';
+
+const isStatus = ({ path }: TransportRequest) => /sys\/(?:leader|health|seal-status)/.test(path);
+const probesOf = ({ sent }: ScriptedCluster) => sent.filter(({ path }) => path.startsWith('/v1/sys/')).length;
+const rateLimited = { status: 429, body: { errors: ['rate limit quota exceeded'] } };
+
+const slowParts: Record<string, (request: TransportRequest) => boolean> = {
+  'the leader': request => request.origin === one || !isStatus(request),
+  'a standby': ({ origin }) => origin === two,
+  'every link': () => true,
+  'the link to the leader': ({ origin }) => origin === one,
+  'the operation': ({ path }) => path === '/v1/kv/a',
+};
+
+describe.each(['vault', 'openbao'] as const)('on %s', product => {
+  const rows = Object.keys(slowParts).flatMap(part =>
+    [600, 3000, 8000].flatMap(ms => [one, two].map(address => [part, ms, address] as const)),
+  );
+  test.each(rows)(
+    'if %s takes %i ms, a client of %s fails no call, and soon sends each once and at most one probe a second',
+    async (part, ms, address) => {
+      const cluster = scriptedCluster(product);
+      const { clock } = cluster;
+      const vault = cluster.client({ address });
+      await write(vault);
+      cluster.delayMs = request => (slowParts[part]!(request) ? ms : 0);
+      const failures: unknown[] = [];
+      for (let second = 0; second < 30; second++) {
+        if (second === 10) cluster.sent.length = 0;
+        (second % 2 ? write : read)(vault, deadline(cluster, ms + 450)).catch(error => failures.push(error));
+        await clock.advance(1000);
+      }
+      expect(probesOf(cluster)).toBeLessThanOrEqual(20);
+      await clock.advance(10_000);
+      expect([failures, cluster.requested().length]).toEqual([[], 20]);
+    },
+  );
+
+  test('probes delay the first write of a client on a slow link by 400 ms, and the next one not at all', async () => {
+    const cluster = scriptedCluster(product);
+    cluster.delayMs = () => 3000;
+    const vault = cluster.client({ address: two });
+    expect((await outcome(cluster, write(vault))).afterMs).toBe(3400);
+    await outcome(cluster, read(vault));
+    await cluster.clock.advance(10_000);
+    expect((await outcome(cluster, write(vault))).afterMs).toBe(3000);
+  });
+});
+
+test('a write to a namespace waits for a slow check of the edition', async () => {
+  const cluster = scriptedCluster('openbao');
+  cluster.delayMs = () => 12_000;
+  const vault = cluster.client({ namespace: 'team', retry: { attempts: 1 } });
+  expect((await outcome(cluster, write(vault))).result).toBe(one);
+});
+
+describe('a read that is hedged, because its standby is much slower than the leader,', () => {
+  function slowStandby(leaderMs: number) {
+    const cluster = scriptedCluster('openbao');
+    cluster.delayMs = request => (request.origin === two ? 3000 : isStatus(request) ? 0 : leaderMs);
+    return { cluster, vault: cluster.client({ address: two }) };
+  }
+
+  test('returns the response of the standby if that comes first, and aborts the other attempt', async () => {
+    const { cluster, vault } = slowStandby(2900);
+    expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 3000 });
+    const hedged = cluster.sent.findLast(request => !isStatus(request));
+    expect([hedged?.origin, hedged?.signal?.aborted]).toEqual([one, true]);
+  });
+
+  test.each([
+    ['keeps waiting for the standby if the leader fails', one, 500, 0, { result: two, afterMs: 3000 }],
+    ['keeps waiting for the leader if the standby fails', two, 500, 5000, { result: one, afterMs: 6000 }],
+    ['ends with the 404 of the leader', one, 404, 0, { result: 'NOT_FOUND', afterMs: 1000 }],
+    ['ends with the 404 of the standby', two, 404, 5000, { result: 'NOT_FOUND', afterMs: 3000 }],
+  ])('%s', async (_, origin, status, leaderMs, expected) => {
+    const { cluster, vault } = slowStandby(leaderMs);
+    cluster.override = request =>
+      request.origin === origin && !isStatus(request) ? { status, body: { errors: [] } } : undefined;
+    expect(await outcome(cluster, read(vault))).toMatchObject(expected);
+  });
+
+  test('ends both attempts at its deadline', async () => {
+    const { cluster, vault } = slowStandby(5000);
+    const ended = await outcome(cluster, read(vault, deadline(cluster, 2000)));
+    expect(ended).toMatchObject({ result: 'ABORTED', afterMs: 2000 });
+    expect(cluster.sent.filter(sent => !isStatus(sent)).map(sent => sent.signal?.aborted)).toEqual([
+      true,
+      true,
+    ]);
+  });
+});
+
+test('reads return to a standby of OpenBao once it is no longer slow', async () => {
+  const cluster = scriptedCluster('openbao');
+  const vault = cluster.client({ address: two });
+  await read(vault);
+  cluster.delayMs = ({ origin }) => (origin === two ? 600 : 0);
+  await outcome(cluster, read(vault));
+  expect((await outcome(cluster, read(vault))).result).toBe(one);
+  cluster.delayMs = () => 0;
+  await cluster.clock.advance(5000);
+  await outcome(cluster, read(vault));
+  expect((await outcome(cluster, read(vault))).result).toBe(two);
+});
+
+describe.each([
+  ['their api_addr', (origin: string) => origin],
+  ['other names', podIp],
+])(
+  'on OpenBao without X-Vault-Index, with nodes known by %s, reads after a write go to a leader',
+  (_, names) => {
+    test.each([
+      ['whose probes are rate limited', rateLimited, 0],
+      ['that is slow', undefined, 8000],
+    ])('%s', async (_, probeResponse, ms) => {
+      const cluster = scriptedCluster('openbao');
+      cluster.advertised = names;
+      cluster.delayMs = ({ origin }) => (origin === one ? ms : 0);
+      cluster.override = ({ origin, path }) => {
+        if (path === '/v1/sys/leader') return origin === one ? probeResponse : undefined;
+        return { body: { request_id: 'id', version: '2.6.2', data: { node: origin } } };
+      };
+      const vault = cluster.client({ address: two });
+      await write(vault);
+      for (let count = 0; count < 100; count++)
+        expect((await outcome(cluster, read(vault, deadline(cluster, ms + 450)))).result).toBe(one);
+      expect(probesOf(cluster)).toBeLessThan(20 + cluster.clock.monotonicMs() / 1000);
+    });
+  },
+);
+
+describe('reads of a client whose address is a standby of Vault', () => {
+  async function nodesOf(cluster: ScriptedCluster, vault = cluster.client({ address: two }), count = 3) {
+    const nodes: string[] = [];
+    while (nodes.length < count) nodes.push((await outcome(cluster, read(vault))).result);
+    return nodes;
+  }
+
+  test('go to the leader once it is found, and follow a step-down', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    expect(await nodesOf(cluster, vault)).toEqual([two, two, one]);
+    cluster.elect(three);
+    expect(await nodesOf(cluster, vault)).toEqual([three, two, three]);
+  });
+
+  test("stay there with withNode, with reads: 'any', and without retries", async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    const withoutRetries = cluster.client({ address: two, retry: { attempts: 1 } });
+    await Promise.all([write(vault), write(withoutRetries)]);
+    for (const client of [vault.withNode(two), vault.withReads('any'), withoutRetries])
+      expect(await nodesOf(cluster, client)).toEqual([two, two, two]);
+  });
+
+  test('stay there if it is a performance standby', async () => {
+    const cluster = scriptedCluster();
+    cluster.override = ({ origin, path }) =>
+      origin === two && path === '/v1/sys/leader'
+        ? { body: { is_self: false, performance_standby: true } }
+        : undefined;
+    expect(await nodesOf(cluster)).toEqual([two, two, two]);
+  });
+
+  test('stay there if the leader is not among the nodes, and the search for it backs off', async () => {
+    const cluster = scriptedCluster();
+    const nodes = await nodesOf(cluster, cluster.client({ address: two, nodes: [three] }), 240);
+    expect(new Set(nodes)).toEqual(new Set([two]));
+    expect(probesOf(cluster)).toBeLessThanOrEqual(20);
+  });
+
+  test('return there within a second if only this client can no longer reach the leader, and so do writes', async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    await nodesOf(cluster, vault);
+    cluster.delayMs = ({ origin }) => (origin === one ? Number.POSITIVE_INFINITY : 0);
+    expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 1000 });
+    for (const call of [write, read, write, read]) {
+      expect(await outcome(cluster, call(vault))).toEqual({ result: two, afterMs: 0 });
+      await cluster.clock.advance(20_000);
+    }
+  });
+});
+
+describe('a request that has no connection yet', () => {
+  async function vanishedStandby() {
+    const cluster = scriptedCluster('openbao');
+    const vault = cluster.client({ address: two });
+    await outcome(cluster, write(vault));
+    cluster.states[two] = 'vanished';
+    return { cluster, vault };
+  }
+
+  test.each([
+    ['POST /kv/a', 'unsent'],
+    ['DELETE /kv/a', 'safe'],
+    ['GET /sys/health', 'safe'],
+  ] as const)('fails over within a second: %s', async (route, repeat) => {
+    const { cluster, vault } = await vanishedStandby();
+    expect(await outcome(cluster, vault.send({ route, repeat }))).toEqual({ result: 'ok', afterMs: 1000 });
+  });
+
+  test('stays with its node if it would seal another one', async () => {
+    const { cluster, vault } = await vanishedStandby();
+    const ended = await outcome(cluster, vault.sys.seal(deadline(cluster, 20_000)));
+    expect([ended.result, cluster.abandoned]).toEqual(['ABORTED', []]);
+  });
+
+  test('is still unsent if the next node rejects it', async () => {
+    const { cluster, vault } = await vanishedStandby();
+    cluster.override = ({ origin, method }) =>
+      origin !== two && method === 'POST' ? rateLimited : undefined;
+    expect((await outcome(cluster, write(vault))).error).toMatchObject({
+      code: 'RATE_LIMITED',
+      unsent: true,
+    });
+  });
+});
