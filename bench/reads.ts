@@ -5,12 +5,19 @@
 //     --rounds 5      how often each figure is measured; the table has the medians
 //     --ms 1000       the length of a round
 //     --beside FOLDER another checkout of this package, built: both its transports are measured in the same rounds
+//     --standby       three nodes: the package gets all addresses with a standby first, and node:http(s) only that standby
 import { writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { VaultClient } from '../src/index.ts';
-import { flavorIdOf, initAndUnseal, type ServerCluster, startCluster } from '../test/servers/index.ts';
+import {
+  flavorIdOf,
+  initAndUnseal,
+  type ServerCluster,
+  startCluster,
+  waitUntil,
+} from '../test/servers/index.ts';
 import { contestants as all, type Contestant, type Place, startReader } from './http/contestants.ts';
 import { inTurns, medians, printRow } from './http/table.ts';
 
@@ -20,6 +27,7 @@ const { values: options } = parseArgs({
     rounds: { type: 'string', default: '5' },
     ms: { type: 'string', default: '1000' },
     beside: { type: 'string' },
+    standby: { type: 'boolean', default: false },
   },
 });
 const [flavor, rounds, forMs] = [flavorIdOf(options.server), Number(options.rounds), Number(options.ms)];
@@ -31,10 +39,11 @@ const contestants = [
     : transportsOf(basename(resolve(options.beside)), resolve(options.beside))),
 ];
 
-printRow([`${flavor}, Node ${process.versions.node}`, ...contestants.map(({ name }) => name)]);
+const servers = options.standby ? `${flavor}, 3 nodes, standby first` : flavor;
+printRow([`${servers}, Node ${process.versions.node}`, ...contestants.map(({ name }) => name)]);
 printRow(['---', ...contestants.map(() => '--:')]);
 for (const tls of [false, true]) {
-  await using cluster = await startCluster({ flavor, tls });
+  await using cluster = await startCluster({ flavor, tls, nodes: options.standby ? 3 : 1 });
   const place = await prepare(cluster);
   const readers = await Promise.all(contestants.map(each => startReader(each, place)));
   for (const reader of readers) await reader.run({ atOnce: 64, forMs: 3 * forMs });
@@ -55,19 +64,27 @@ function transportsOf(name: string, folder: string): Contestant[] {
   ];
 }
 
-/** One node with integrated storage, one secret, and a token that may only read it. */
+/** A cluster with integrated storage, one secret, and a token that may only read it. */
 async function prepare(cluster: ServerCluster): Promise<Place> {
   const { first, caPem: ca, folder } = cluster;
-  const { address } = first;
-  const root = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken, tls: { ca } });
+  const root = new VaultClient({
+    address: first.address,
+    token: (await initAndUnseal(cluster)).rootToken,
+    tls: { ca },
+  });
   await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
   await root.kv('secret').write('app', { username: 'app', password: 'correct horse battery staple' });
   await root.sys.policies.write('app', 'path "secret/data/app" { capabilities = ["read"] }');
   const { client_token: TOKEN } = await root.auth.token.create({ policies: ['app'] });
-  if (ca === undefined) return { address, env: { TOKEN } };
+  // The first node is the leader, so it goes last.
+  const [address = first.address, ...others] = cluster.nodes.map(node => node.address).reverse();
+  const reader = new VaultClient({ address, token: TOKEN, tls: { ca } });
+  await waitUntil('the first address serves the secret', () => reader.kv('secret').get('app'));
+  const env = { TOKEN, ...(others.length > 0 && { NODES: others.join(',') }) };
+  if (ca === undefined) return { address, env };
   const file = join(folder, 'ca.pem');
   writeFileSync(file, ca);
-  return { address, env: { TOKEN, NODE_EXTRA_CA_CERTS: file } };
+  return { address, env: { ...env, NODE_EXTRA_CA_CERTS: file } };
 }
 
 function printCompared(what: string, [bare = Number.NaN, ...others]: readonly number[]): void {

@@ -34,7 +34,10 @@ export interface Reader {
   stop(): void;
 }
 
-/** A server, and the variables that make Node trust it. `TOKEN` is the token to read with. */
+/**
+ * A server, and the variables that make Node trust it. `TOKEN` is the token to read with, and `NODES` has the
+ * comma-separated addresses of the other nodes, if any.
+ */
 export interface Place {
   readonly address: string;
   readonly env: Readonly<Record<string, string>>;

@@ -9,6 +9,7 @@ const { nodeTransport } = query.has('useNodeHttp') ? await load('node/index.js')
 
 export function open(address, token) {
   const transport = nodeTransport?.({ useNodeHttp: true });
-  const kv = new VaultClient({ address, token, transport }).kv('secret');
+  const nodes = process.env.NODES?.split(',');
+  const kv = new VaultClient({ address, nodes, token, transport }).kv('secret');
   return () => kv.get('app');
 }
