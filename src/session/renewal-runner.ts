@@ -1,7 +1,7 @@
 import { completeLogin } from '../auth/mfa.ts';
-import { backgroundController } from '../core/background.ts';
 import { clockJumps } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
+import { priorityController } from '../core/priority.ts';
 import { classifyLogin, classifyRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../renewal/event.ts';
@@ -238,7 +238,7 @@ export class RenewalRunner {
     reason: LoginReason,
     send: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
-    const controller = backgroundController();
+    const controller = priorityController('session');
     const { signal } = controller;
     this.#operation = controller;
     try {
@@ -290,7 +290,7 @@ export class RenewalRunner {
 
   async #lookUp(serial: number): Promise<void> {
     const token = this.tokens.bySerial(serial);
-    const controller = backgroundController();
+    const controller = priorityController('session');
     const { signal } = controller;
     let end: TokenLookup['end'] = () => {};
     const alive = new Promise<boolean | undefined>(resolve => {

@@ -1,5 +1,5 @@
-import { backgroundController } from '../core/background.ts';
 import { isVaultError } from '../core/errors.ts';
+import { priorityController } from '../core/priority.ts';
 import { checkToken } from '../http/request/headers.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { Requester } from '../routes.ts';
@@ -119,7 +119,7 @@ export class SessionTokens {
     this.#byText.delete(token.text);
     if (!token.revocable) return;
     token.revocable = false;
-    const controller = backgroundController();
+    const controller = priorityController('session');
     const revocation = this.#sendRevocation(token, controller.signal);
     this.#revocations.set(controller, revocation);
     await revocation;

@@ -31,14 +31,17 @@ export function grantOf(where: string, granted: GrantedToken, sentMs: number): G
   };
 }
 
-/** Returns the client for a login method. Its requests bypass the cache of an agent or proxy. */
+/**
+ * Returns the client for a login method. Its requests bypass the cache of an agent or proxy, and have priority
+ * even if the method does not pass on the session's signal.
+ */
 export function loginClient(base: Requester): Requester {
   const request = base.request.bind(base) as (route: string, options: object) => unknown;
   return {
     request: ((route: string, options?: object) =>
-      request(route, uncached(options ?? {}))) as Requester['request'],
+      request(route, uncached({ ...options, skipsQueue: true }))) as Requester['request'],
     // The state machine retries logins with its own backoff, to which the client's delays would be added.
-    send: call => base.send(uncached({ retryWaits: false, ...call })),
+    send: call => base.send(uncached({ retryWaits: false, ...call, skipsQueue: true })),
   };
 }
 

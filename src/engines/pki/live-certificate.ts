@@ -5,6 +5,7 @@ import { type Clock, dateOf } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { priorityController } from '../../core/priority.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
 import { classifyRenewal } from '../../renewal/classify-failure.ts';
@@ -249,7 +250,8 @@ export class LiveCertificate implements CertificateHandle {
 
   /** Never throws: a failure is an event for the state machine. */
   async #issue(work: number): Promise<void> {
-    this.#attempt = backgroundController();
+    // The first certificate is the caller's own request, and thousands of those must not delay a replacement.
+    this.#attempt = this.#state.lastSerial === 0 ? backgroundController() : priorityController('renewal');
     const { signal } = this.#attempt;
     const binding = this.#tokens?.bind() ?? noBinding;
     try {

@@ -224,6 +224,7 @@ export function transportRequest(
     totalTimeoutMs: request.totalTimeoutMs,
     onCertificate: call.onCertificate,
     connectionWatch: call.connectionWatch,
+    skipsQueue: call.skipsQueue,
     onStall,
     onUnsentAbort,
   };

@@ -38,6 +38,11 @@ export class NodeAgent {
     this.#agent.prependListener('free', (socket: Socket) => this.#closeIfExpired(socket));
   }
 
+  /** True if a new request would have to wait for another one to end. */
+  get isFull(): boolean {
+    return (this.#agent.sockets['node']?.length ?? 0) >= this.#agent.maxSockets;
+  }
+
   request({ protocol, hostname, port, socketPath, method, path, headers }: RequestOptions): ClientRequest {
     const agent = this.#agent;
     this.#closeExpiredUpToNext();

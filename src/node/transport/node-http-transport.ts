@@ -14,13 +14,14 @@ import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { ConnectionObserver } from './connection-observer.ts';
 import type { Destination } from './destination.ts';
 import { NodeAgent } from './node-agent.ts';
+import { withSparePools } from './spare-pools.ts';
 import { readTextBody } from './text-body.ts';
 import { Upload } from './upload.ts';
 import { userAgent } from './user-agent.ts';
 
-/** The `node:http` request options for a node, and its connection pool. */
+/** The `node:http` request options for a node, and its connection pools. */
 interface Target {
-  readonly agent: NodeAgent;
+  readonly agentFor: (request: TransportRequest) => NodeAgent;
   readonly expiry: ConnectionExpiry;
   readonly protocol: string;
   readonly host: string;
@@ -47,7 +48,8 @@ export function nodeHttpTransport(destination: Destination, observer?: Connectio
   const { origin, address, proxy, expiry } = destination;
   const { secure, host, port, socketPath, authority } = address;
   const protocol = secure ? 'https:' : 'http:';
-  const target = { agent: new NodeAgent(destination), expiry, protocol, socketPath, authority };
+  const agentFor = withSparePools(() => new NodeAgent(destination));
+  const target = { agentFor, expiry, protocol, socketPath, authority };
   const resolvedTarget: Target =
     !secure && proxy !== undefined
       ? { ...target, ...proxy, prefix: origin }
@@ -64,7 +66,8 @@ function send(
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const upload = Upload.of(body);
-    const { agent, expiry, protocol, host, port, socketPath, prefix } = target;
+    const agent = target.agentFor(request);
+    const { expiry, protocol, host, port, socketPath, prefix } = target;
     const path = prefix + request.path;
     const headers = headersOf(request, target);
     const outgoing = agent.request({ protocol, hostname: host, port, socketPath, method, path, headers });

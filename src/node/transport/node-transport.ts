@@ -6,7 +6,12 @@ import { socketTransport } from './socket-transport.ts';
 
 export interface NodeTransportOptions {
   readonly tls?: TlsOptions | undefined;
-  /** The maximum number of open connections to one node. Default 256. */
+  /**
+   * The maximum number of connections to one node for your requests. Default 256.
+   *
+   * While all of them are busy, the client's own work uses up to three spare pools, each with the same limit:
+   * one for sessions and leader probes, one to renew leases and certificates, and one to revoke leases.
+   */
   readonly maxSockets?: number | undefined;
   /**
    * The URL of a proxy, such as `http://user:password@proxy.example:3128`, or a function that returns the

@@ -22,7 +22,6 @@ interface SocketOptions {
 export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
   const settings = tlsSettings(tls);
   const pools = new Map<string, Transport>();
-  const sparePools = new Map<string, Transport>();
   const watched = new WeakMap<ConnectionWatch, Transport>();
   const transportTo = (origin: string, observer?: ConnectionObserver): Transport => {
     const address = parseNodeAddress(origin);
@@ -58,11 +57,10 @@ export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }:
       watched.set(watch, dedicated);
       return dedicated(request);
     }
-    const transports = request.skipsQueue ? sparePools : pools;
-    let transport = transports.get(request.origin);
+    let transport = pools.get(request.origin);
     if (transport === undefined) {
       transport = transportTo(request.origin);
-      transports.set(request.origin, transport);
+      pools.set(request.origin, transport);
     }
     return transport(request);
   });

@@ -1,9 +1,10 @@
 import { publish } from '#platform';
-import { backgroundController, inForeground } from '../../core/background.ts';
+import { inForeground } from '../../core/background.ts';
 import { clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { priorityController } from '../../core/priority.ts';
 import { addCleanup } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
@@ -39,7 +40,7 @@ export class LeaseKeeper implements LeaseHost {
   readonly #waiting: (() => Promise<void>)[] = [];
   readonly #stops: (() => void)[] = [];
   /** Aborts the revocations while the set is closing. */
-  readonly #giveUp = backgroundController();
+  readonly #giveUp = priorityController('revocation');
   /** The revocations that are running or queued. */
   readonly #revocations = new Set<Promise<void>>();
   #onRevoked: (() => void) | undefined;
@@ -182,7 +183,7 @@ export class LeaseKeeper implements LeaseHost {
   }
 
   async revoke(leaseId: string): Promise<void> {
-    const { signal } = this.#hasEnded ? backgroundController() : this.#giveUp;
+    const { signal } = this.#hasEnded ? priorityController('revocation') : this.#giveUp;
     await revokeLease(this.vault, leaseId, signal, this.#lastToken);
     this.#onRevoked?.();
   }

@@ -1,6 +1,6 @@
-import { backgroundController } from '../../core/background.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { priorityController } from '../../core/priority.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { type Grant, lifetimeOf } from '../../renewal/state.ts';
 import type { Requester } from '../../routes.ts';
@@ -40,7 +40,7 @@ export function isInvalidLeaseError(error: unknown): boolean {
 
 /** Looks up whether a lease has expired or was revoked. Returns false unless the server confirms that. */
 export function isLeaseInvalid(vault: Requester, lease_id: string): Promise<boolean> {
-  const { signal } = backgroundController();
+  const { signal } = priorityController('renewal');
   const call = { body: { lease_id }, repeat: 'safe', retryWaits: false, timeoutMs: 10_000, signal } as const;
   return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isInvalidLeaseError);
 }

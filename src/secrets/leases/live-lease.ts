@@ -1,6 +1,7 @@
-import { backgroundController, inForeground } from '../../core/background.ts';
+import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { priorityController } from '../../core/priority.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { approvalOf } from '../../http/errors/approval-pending.ts';
 import { uncached } from '../../http/request/uncached.ts';
@@ -297,7 +298,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
 
   async #issueAgain(work: number): Promise<void> {
     if (this.#stopped || this.#state.work?.id !== work) return;
-    this.#controller = backgroundController();
+    this.#controller = priorityController('renewal');
     const { signal } = this.#controller;
     try {
       const { version, grant } = await this.#request({ signal });
@@ -314,7 +315,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
 
   async #renew(work: number): Promise<void> {
     if (this.#stopped || this.#state.work?.id !== work) return;
-    this.#controller = backgroundController();
+    this.#controller = priorityController('renewal');
     const { signal } = this.#controller;
     const { config, vault } = this.#host;
     const sentMs = this.#host.nowMs();

@@ -28,6 +28,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       body = '',
       timeoutMs?: number,
       signal?: AbortSignal,
+      skipsQueue = false,
     ): Promise<number> => {
       const response = await transport({
         origin,
@@ -37,6 +38,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
         body,
         timeoutMs,
         signal,
+        skipsQueue,
         streams: false,
       });
       await response.text();
@@ -104,6 +106,18 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     const [sealed, second, third] = await Promise.all([send(503), send(), send()]);
     expect(second).not.toBe(sealed);
     expect(third).toBe(second);
+  });
+
+  test('the ordinary and the spare connections to an address expire together', async () => {
+    const { send, hold } = await connect({ maxSockets: 1 });
+    const skipQueue = (status: number) => send(status, '', undefined, undefined, true);
+    const release = await hold(1);
+    await skipQueue(503);
+    const spare = await skipQueue(200);
+    expect(await release()).not.toContain(await send(503));
+    const releaseAgain = await hold(1);
+    expect(await skipQueue(200)).not.toBe(spare);
+    await releaseAgain();
   });
 
   test('a busy connection is replaced at its maximum age', async () => {

@@ -1,5 +1,6 @@
 import type { Transport } from '../../../http/transport.ts';
 import type { Destination } from '../destination.ts';
+import { withSparePools } from '../spare-pools.ts';
 import { dialTo } from './dial.ts';
 import { Exchange } from './exchange.ts';
 import { Pool } from './pool.ts';
@@ -11,13 +12,13 @@ import { writeRequest } from './write-request.ts';
  */
 export function http1Transport(destination: Destination, fallback: Transport): Transport {
   const { address, settings, maxSockets, proxy, expiry } = destination;
-  let pool: Pool | undefined;
+  const poolFor = withSparePools(() => new Pool(dialTo(address, settings, proxy), maxSockets, expiry));
   return request => {
     const bytes = request.streams === false ? writeRequest(request, address) : undefined;
     if (bytes === undefined) return fallback(request);
     return new Promise((resolve, reject) => {
       request.signal?.throwIfAborted();
-      pool ??= new Pool(dialTo(address, settings, proxy), maxSockets, expiry);
+      const pool = poolFor(request);
       pool.send(new Exchange(bytes, request, { resolve, reject, pool }));
     });
   };

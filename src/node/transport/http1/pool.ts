@@ -44,6 +44,11 @@ export class Pool implements ConnectionOwner {
     this.#maxSockets = maxSockets;
   }
 
+  /** True if a new request would have to wait for another one to end. */
+  get isFull(): boolean {
+    return this.#count - this.#idle.length - this.#spare.size >= this.#maxSockets;
+  }
+
   /** Sends a request over an idle connection, or over the first one that becomes available. */
   send(exchange: Exchange): void {
     while (this.#idle.at(-1)?.hasExpired()) this.#idle.pop()?.close();
@@ -105,7 +110,8 @@ export class Pool implements ConnectionOwner {
     if (at >= 0) this.#idle.splice(at, 1);
     const exchange = connection.reservedFor;
     if (exchange !== undefined && this.#waiting.get(exchange) === connection) {
-      this.#waiting.delete(exchange);
+      // A request that has to wait again keeps its place, or a renewal would end up behind a later backlog.
+      if (!connection.isOpen || this.#idle.length > 0) this.#waiting.delete(exchange);
       if (connection.isOpen) this.send(exchange);
       else exchange.fail(reason);
     }
