@@ -20,6 +20,8 @@ export interface ResponseErrorFields {
   readonly request?: string | undefined;
   /** @internal What looks wrong about the input, from `suspectInput`. It precedes any other advice. */
   readonly hint?: string | undefined;
+  /** @internal True if the body ends with a newline, as every error that a server encodes does. */
+  readonly hasServerEncoding?: boolean | undefined;
 }
 
 /**
@@ -42,6 +44,8 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
   declare readonly request: string | undefined;
   /** @internal */
   declare readonly hint: string | undefined;
+  /** @internal */
+  declare readonly hasServerEncoding: boolean | undefined;
 
   constructor(
     code: VaultErrorCode,
@@ -66,7 +70,11 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
     this.attempts = fields.attempts;
     this.retryAfterMs = fields.retryAfterMs;
     this.unsent = traits.unsent ?? false;
-    Object.defineProperties(this, { request: { value: fields.request }, hint: { value: fields.hint } });
+    Object.defineProperties(this, {
+      request: { value: fields.request },
+      hint: { value: fields.hint },
+      hasServerEncoding: { value: fields.hasServerEncoding },
+    });
   }
 
   override toJSON(): Record<string, unknown> {

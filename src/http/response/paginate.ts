@@ -2,7 +2,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { amendError } from '../errors/amend-error.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
-import { isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
+import { isBlocked, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
 
@@ -135,8 +135,12 @@ function mayRejectPaging(error: unknown): error is VaultError {
   if (!isVaultError(error)) return false;
   if (error.code === 'PERMISSION_DENIED' || mayBeFromMock(error)) return true;
   if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') return true;
-  // A server gives a reason in its `errors` list.
-  return error.code === 'INVALID_REQUEST' && (error as ResponseError).errors.length === 0;
+  if (error.code !== 'INVALID_REQUEST' && !isBlocked(error)) return false;
+  const { errors = [], warnings = [], hasServerEncoding } = error as Partial<ResponseError>;
+  // A server gives a reason for a 400.
+  if (error.code === 'INVALID_REQUEST' && errors.length === 0) return true;
+  // A server's own rejection is final, and a second request would take another use of the token.
+  return hasServerEncoding === false && warnings.length === 0;
 }
 
 async function unlessRejected(page: Promise<ListResponse>): Promise<ListResponse | undefined> {

@@ -76,6 +76,7 @@ export function readResponse(request: PreparedRequest, received: Received, clock
     status,
     errors: redact(rawErrors, headers, call.body, credentialParameters(call)),
     warnings,
+    hasServerEncoding: text?.endsWith('\n'),
     requestId: stringOf(body, 'request_id'),
     retryAfterMs: parseRetryAfter(response.header('retry-after'), clock.nowMs()),
   };

@@ -2,6 +2,9 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { type ListResponse, type PageQuery, paginate } from '../../../src/http/response/paginate.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { scriptedTransport } from './scripted-transport.ts';
 
 /** A list under a `pagination_limit`. It compares `after` with the stored names, and returns them as `show` spells them. */
 function limited(stored: readonly string[], most: number, show = (name: string) => name) {
@@ -39,4 +42,41 @@ it('paginate returns all keys or throws, even if the server pages by stored name
     }),
   );
   expect(statuses.size).toBe(2);
+});
+
+const address = 'http://node1:8200';
+const listed = { body: { request_id: 'id', data: { keys: ['db', 'mail'] } } };
+
+it.each([
+  [404, ['no mock for /v1/kv?list=true&limit=-1']],
+  [404, ['no handler for route "kv?list=true&limit=-1"']],
+  [404, []],
+  [404, ['not found']],
+  [400, ['bad request']],
+  [405, ['the limit parameter is not allowed']],
+  [400, ['unknown parameter: "limit"']],
+])('a list is retried without its limit after a %d with the errors %j', async (status, errors) => {
+  const transport = scriptedTransport(({ path }) =>
+    path === '/v1/kv?list=true' ? listed : { status, body: { errors } },
+  );
+  expect((await new VaultClient({ address, transport }).list('kv')).data.keys).toEqual(['db', 'mail']);
+});
+
+it.each([
+  [404, []],
+  [404, ['no handler for route "parameters/limit"']],
+  [400, ['limit exceeded']],
+])('a list that gets a %d with the errors %j from a server is sent once', async (status, errors) => {
+  const transport = scriptedTransport({ status, body: `${JSON.stringify({ errors })}\n` }, listed);
+  await Promise.allSettled([new VaultClient({ address, transport }).list('kv')]);
+  expect(transport.sent).toHaveLength(1);
+});
+
+it('an empty list takes one use of a token', async () => {
+  const { url, transport, keys } = createFakeVault({ seed: 7 });
+  const root = new VaultClient({ address: url, transport, token: keys.root });
+  const { auth } = await root.write('auth/token/create', { num_uses: 5 });
+  const vault = root.withToken(auth?.client_token);
+  expect((await vault.list('secret/metadata/none')).data.keys).toEqual([]);
+  expect((await vault.auth.token.lookupSelf()).num_uses).toBe(3);
 });
