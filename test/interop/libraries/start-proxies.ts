@@ -4,7 +4,13 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../servers/free-port.ts';
-import { plainRequest, type ServerCluster, serverAvailable, waitUntil } from '../../servers/index.ts';
+import {
+  type FlavorId,
+  plainRequest,
+  type ServerCluster,
+  serverAvailable,
+  waitUntil,
+} from '../../servers/index.ts';
 import { StopPolling } from '../../servers/wait-until.ts';
 
 export interface RunningProxy extends AsyncDisposable {
@@ -53,21 +59,31 @@ export function startHaproxy(
 }
 
 export function startBaoProxy(cluster: ServerCluster, balancer: RunningProxy): Promise<RunningProxy> {
-  const bao = serverAvailable('openbao-2.7.2');
-  if (!bao.ok) throw new Error(bao.reason);
+  return startAgent(cluster, balancer, 'openbao-2.7.2', 'proxy');
+}
+
+/** Starts the `agent` or `proxy` command of a server's binary, in front of a load balancer. */
+export function startAgent(
+  cluster: ServerCluster,
+  balancer: RunningProxy,
+  flavor: FlavorId,
+  command: 'agent' | 'proxy',
+): Promise<RunningProxy> {
+  const binary = serverAvailable(flavor);
+  if (!binary.ok) throw new Error(binary.reason);
   return start(cluster, {
     config: host =>
       documented('hcl', cluster, new URL(balancer.address).host).replace('127.0.0.1:8100', host),
-    command: file => [bao.path, 'proxy', `-config=${file}`],
+    command: file => [binary.path, command, `-config=${file}`],
     reloadSignal: 'HUP',
     reloadLog: /reload triggered/,
   });
 }
 
-/** Returns the first configuration in this language, as the manual has it. */
-export function documentedConfig(language: string): string {
+/** Returns the manual's first configuration in this language, on the whole page or after a heading. */
+export function documentedConfig(language: string, heading = ''): string {
   const page = readFileSync(new URL('../../../docs/failover.md', import.meta.url), 'utf8');
-  const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
+  const block = page.slice(page.indexOf(heading)).split(`\`\`\`${language}\n`)[1]?.split('```')[0];
   if (block === undefined) throw new Error(`docs/failover.md has no ${language} block`);
   return block;
 }
