@@ -11,9 +11,11 @@ export type Failure =
   | 'a seal'
   | 'a frozen leader'
   | 'a frozen standby'
+  | 'a leader whose address drops packets'
+  | 'a standby whose address drops packets'
   | 'a broken forwarding link';
 
-interface Injection {
+export interface Injection {
   /** If false, the cluster has a leader throughout. */
   readonly causesElection: boolean;
   inject(roles: Roles, testbed: Testbed): Promise<unknown>;
@@ -30,6 +32,14 @@ export const failures: Readonly<Record<Failure, Injection>> = {
   'a seal': { causesElection: true, inject: ({ leader }) => dataOf(leader, 'PUT', 'sys/seal') },
   'a frozen leader': { causesElection: true, inject: async ({ leader }) => leader.pause() },
   'a frozen standby': { causesElection: false, inject: async ({ standby }) => standby.pause() },
+  'a leader whose address drops packets': {
+    causesElection: true,
+    inject: ({ leader }) => leader.dropPackets(),
+  },
+  'a standby whose address drops packets': {
+    causesElection: false,
+    inject: ({ standby }) => standby.dropPackets(),
+  },
   'a broken forwarding link': { causesElection: false, inject: breakForwarding },
 };
 

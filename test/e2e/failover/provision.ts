@@ -7,6 +7,7 @@ export const appSecret = { password: 'example' } as const;
 const policy = `
   path "secret/*" { capabilities = ["create", "read", "update"] }
   path "database/creds/*" { capabilities = ["read"] }
+  path "sys/policies/acl/writes-*" { capabilities = ["create", "update"] }
   path "sys/leases/revoke" { capabilities = ["update"] }`;
 
 export interface Credentials {

@@ -1,19 +1,23 @@
 import { type Deployment, deployments } from './deployments.ts';
 import { type Failure, failures } from './failures.ts';
 import type { Product } from './testbed.ts';
+import type { Budget } from './traffic.ts';
 
-export type CallerName =
-  | 'steady reads'
-  | 'deadline reads'
-  | 'cas writes'
-  | 'idle session'
-  | 'starting process';
+const usualCallers = [
+  'steady reads',
+  'deadline reads',
+  'cas writes',
+  'idle session',
+  'starting process',
+] as const;
+
+export type CallerName = (typeof usualCallers)[number] | 'unsent calls';
 
 /** One failure, and the deployments whose callers meet it at the same time. */
 export interface Scenario {
   readonly failure: Failure;
   readonly deployments: readonly Deployment[];
-  /** Default: all. */
+  /** Default: all that apply. */
   readonly callers?: readonly CallerName[];
 }
 
@@ -35,6 +39,13 @@ const limits: readonly Limit[] = [
     failure: 'a frozen standby',
     servedWithinMs: 7000,
     reason: frozenNodeInPool,
+  },
+  {
+    deployment: 'a balancer over all nodes',
+    failure: 'a standby whose address drops packets',
+    servedWithinMs: 7000,
+    reason:
+      'the balancer keeps connecting to the address for up to 4 s, and its connect timeout uses up a deadline',
   },
   // An election takes at least 1 s of that time.
   {
@@ -66,6 +77,19 @@ export function sealedForMs(deployment: Deployment, failure: Failure): number {
 export function servedWithinMs(deployment: Deployment, failure: Failure): number {
   const limit = limits.find(one => one.deployment === deployment && one.failure === failure);
   return limit?.servedWithinMs ?? 3000;
+}
+
+/** Each waiting call polls while the cluster has no leader, so the budget grows with those calls and that time. */
+export function budgetOf(caller: string, leaderMs: number): Budget {
+  const calls = caller === 'cas writes' ? 4 : 1;
+  const seconds = Math.ceil(leaderMs / 1000);
+  return { requests: calls * (75 + 15 * seconds), connections: calls * (15 + 15 * seconds) };
+}
+
+export function callersOf(deployment: Deployment, failure: Failure): readonly CallerName[] {
+  // A balancer accepts the request before it connects to a node, so its client cannot know that nothing was sent.
+  const hangsInConnect = failure.endsWith('drops packets') && deployment.startsWith('nodes');
+  return hangsInConnect ? [...usualCallers, 'unsent calls'] : usualCallers;
 }
 
 const allDeployments = Object.keys(deployments) as readonly Deployment[];

@@ -1,5 +1,6 @@
 import type { VaultClientOptions } from '../../../src/client.ts';
 import type { Clock } from '../../../src/core/clock.ts';
+import type { Transport } from '../../../src/http/transport.ts';
 
 export type Product = 'openbao' | 'vault';
 
@@ -19,6 +20,8 @@ export interface TestbedNode {
   /** Sends SIGTERM, and waits until the process has exited. */
   stop(): Promise<void>;
   kill(): Promise<void>;
+  /** Kills the process. Until it is started again, attempts to connect to its addresses hang. */
+  dropPackets(): Promise<void>;
   /** Starts the process unless it is running. It comes back sealed. */
   start(): Promise<void>;
   pause(): void;
@@ -35,6 +38,7 @@ export interface ForwardingLinks {
 
 /** Three unsealed nodes and two load balancers. It is all that differs between the fake and real servers. */
 export interface Testbed extends AsyncDisposable {
+  readonly product: Product;
   readonly clock: Clock;
   /** If true, time is virtual, so that load on the machine cannot change a duration. */
   readonly hasExactTime: boolean;
@@ -45,8 +49,12 @@ export interface Testbed extends AsyncDisposable {
   /** The port of a database for the database engine. */
   readonly databasePort: number;
   readonly links: ForwardingLinks | undefined;
-  /** What a client needs to reach this testbed. Retries and timeouts keep their defaults. */
-  readonly clientOptions: Pick<VaultClientOptions, 'transport' | 'clock' | 'random'>;
+  /** What a client needs besides a transport. Retries and timeouts keep their defaults. */
+  readonly clientOptions: Pick<VaultClientOptions, 'clock' | 'random'>;
+  /** Creates a transport with connection pools of its own, which reports each connection attempt. */
+  createTransport(onConnection: () => void): Transport;
+  /** Keeps the callers from running timers and reading responses. The servers keep running. */
+  blockEventLoop(ms: number): void;
   /** Lets time pass until `work` has finished. */
   run<Result>(work: () => Promise<Result>): Promise<Result>;
 }

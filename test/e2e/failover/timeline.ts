@@ -1,7 +1,7 @@
 import { sleep } from '../../../src/core/wait.ts';
 import { waitForLeader } from './cluster-state.ts';
 import type { Roles } from './deployments.ts';
-import { type Failure, failures } from './failures.ts';
+import type { Injection } from './failures.ts';
 import type { Testbed, TestbedNode } from './testbed.ts';
 
 export interface Schedule {
@@ -11,21 +11,23 @@ export interface Schedule {
   readonly failAfterMs: number;
 }
 
-/** Injects a failure on schedule, and observes the cluster. All times are relative to the failure. */
+/** Injects a failure or a load on schedule, and observes the cluster. All times are relative to the injection. */
 export class Timeline {
   readonly ttlMs: number;
   /** When the cluster was first seen with a leader after the failure. `Infinity` until then. */
   leaderMs: number = Number.POSITIVE_INFINITY;
+  readonly injected: Promise<unknown>;
   /** Resolves with that leader, once the injection has finished too. */
   readonly leader: Promise<TestbedNode>;
   readonly #testbed: Testbed;
   readonly #failureMs: number;
 
-  constructor(testbed: Testbed, roles: Roles, failure: Failure, { ttlMs, failAfterMs }: Schedule) {
+  constructor(testbed: Testbed, roles: Roles, injection: Injection, { ttlMs, failAfterMs }: Schedule) {
     this.ttlMs = ttlMs;
     this.#testbed = testbed;
     this.#failureMs = testbed.clock.monotonicMs() + failAfterMs;
-    this.leader = this.#fail(roles, failure);
+    this.injected = this.at(0).then(() => injection.inject(roles, testbed));
+    this.leader = this.#observe(roles, injection);
   }
 
   nowMs(): number {
@@ -36,10 +38,9 @@ export class Timeline {
     return sleep(this.#testbed.clock, atMs - this.nowMs());
   }
 
-  async #fail(roles: Roles, failure: Failure): Promise<TestbedNode> {
-    const { causesElection, inject } = failures[failure];
+  async #observe(roles: Roles, { causesElection }: Injection): Promise<TestbedNode> {
     await this.at(0);
-    const injected = inject(roles, this.#testbed);
+    const { injected } = this;
     const elected = causesElection
       ? waitForLeader(this.#testbed, [roles.standby, roles.otherStandby])
       : injected.then(() => roles.leader);

@@ -15,7 +15,13 @@ export interface CallerContext {
   readonly servedWithinMs: number;
   /** For how long after the failure a read may fail with `SEALED`. */
   readonly sealedForMs: number;
+  /** The longest that the load of this row delays one request. */
+  readonly slownessMs: number;
   connect(token?: string): VaultClient;
+  /** Creates a client without `nodes`, for comparison. It leaves no trace. */
+  connectToFirstAddress(token: string): VaultClient;
+  /** Returns whether an attempt of the call with this ID got status 429. */
+  wasRateLimited(call: string): boolean;
   /** Adds a line to the trace that is shown if this caller reports a violation. */
   note(line: string): void;
   violation(line: string): void;

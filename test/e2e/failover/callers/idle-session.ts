@@ -1,11 +1,17 @@
 import { sleep } from '../../../../src/core/wait.ts';
-import { appRole, openSession } from '../../../../src/index.ts';
+import { appRole, openSession, type Session } from '../../../../src/index.ts';
 import { LeaseSet } from '../../../../src/secrets/index.ts';
 import { waitForLeader } from '../cluster-state.ts';
-import type { Caller } from './caller.ts';
+import type { Caller, CallerContext } from './caller.ts';
 
-/** Holds a token and a database lease, and sends nothing but renewals. It must keep both beyond their TTL. */
-export const idleSession: Caller = async ({ testbed, timeline, credentials, connect, note, violation }) => {
+/** Sends nothing but renewals. */
+export const idleSession: Caller = context => holdSession(context);
+
+/** Holds a token and a database lease while `work` runs. It must keep both beyond their TTL. */
+export async function holdSession(
+  { testbed, timeline, credentials, connect, note, violation }: CallerContext,
+  work?: (session: Session) => Promise<void>,
+): Promise<() => Promise<void>> {
   const { roleId, secretId } = credentials;
   const accessors: string[] = [];
   const session = await openSession(connect(), appRole({ roleId, secretId }), {
@@ -18,7 +24,7 @@ export const idleSession: Caller = async ({ testbed, timeline, credentials, conn
   const lease = await leases.issue('database/creds/app');
   const { leaseId } = lease;
 
-  await sleep(testbed.clock, timeline.ttlMs + 1500);
+  await Promise.all([sleep(testbed.clock, timeline.ttlMs + 1500), work?.(session)]);
   const leader = await waitForLeader(testbed, [await timeline.leader]);
   const token = await leader.request('POST', 'auth/token/lookup-accessor', { accessor: accessors[0] });
   const stored = await leader.request('PUT', 'sys/leases/lookup', { lease_id: leaseId });
@@ -29,4 +35,4 @@ export const idleSession: Caller = async ({ testbed, timeline, credentials, conn
   if (lease.leaseId !== leaseId) violation('the lease was replaced');
   if (!lease.usable) violation('the lease is not usable');
   return () => session.close();
-};
+}

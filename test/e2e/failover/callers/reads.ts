@@ -3,6 +3,7 @@ import type { VaultClient } from '../../../../src/client.ts';
 import { appSecret } from '../provision.ts';
 import { type Call, callUntilRecovered, describeFailed } from './call-until-recovered.ts';
 import type { Caller, CallerContext } from './caller.ts';
+import { withDeadline } from './with-deadline.ts';
 
 const deadlineMs = 2000;
 
@@ -34,13 +35,9 @@ export const deadlineReads: Caller = async context => {
   const { testbed, timeline, servedWithinMs, violation } = context;
   const vault = context.connect(context.credentials.token);
   await readAppSecret(vault);
-  const calls = await callUntilRecovered(context, () => {
-    const controller = new AbortController();
-    const cancel = testbed.clock.schedule(deadlineMs, () =>
-      controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
-    );
-    return readAppSecret(vault, controller.signal).finally(cancel);
-  });
+  const calls = await callUntilRecovered(context, () =>
+    withDeadline(testbed.clock, deadlineMs, signal => readAppSecret(vault, signal)),
+  );
   const failed = unexpectedFailures(calls, context);
   const early = failed.filter(call => !call.failure?.startsWith('ABORTED'));
   if (early.length > 0) violation(`${describeFailed(early)}, before their deadline`);

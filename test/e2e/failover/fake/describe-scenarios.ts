@@ -1,4 +1,6 @@
 import { describe, it } from 'vitest';
+import { runLoadScenario } from '../load-scenario.ts';
+import { busyScenarios, loadSchedule, loadTitleOf, slowScenarios } from '../load-table.ts';
 import { provision } from '../provision.ts';
 import { runScenario } from '../scenario.ts';
 import { allScenarios, titleOf } from '../table.ts';
@@ -18,6 +20,13 @@ export function describeScenariosOnFakes(seed: string): void {
         await using testbed = createFakeTestbed(flavor, `${seed} ${scenario.failure}`);
         const credentials = await provision(testbed, schedule.ttlMs);
         await testbed.run(() => runScenario(testbed, credentials, scenario, schedule));
+      });
+    }
+    for (const scenario of [...slowScenarios, ...busyScenarios]) {
+      it(loadTitleOf(scenario), async () => {
+        await using testbed = createFakeTestbed(flavor, `${seed} ${scenario.load.name}`);
+        const credentials = await provision(testbed, loadSchedule.ttlMs);
+        await testbed.run(() => runLoadScenario(testbed, credentials, scenario));
       });
     }
   });

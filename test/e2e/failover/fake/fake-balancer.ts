@@ -1,8 +1,10 @@
 import type { Clock } from '../../../../src/core/clock.ts';
 import { sleep } from '../../../../src/core/wait.ts';
 import {
+  provablyUnsent,
   type Transport,
   type TransportResponse,
+  TransportTimeout,
   transportErrorCode,
 } from '../../../../src/http/transport.ts';
 import { documentedConfig } from '../../../interop/libraries/start-proxies.ts';
@@ -13,6 +15,7 @@ const config = documentedConfig('haproxy');
 const checkEveryMs = setting(/ inter (\d+)s/) * 1000;
 const fall = setting(/ fall (\d+)/);
 const rise = setting(/ rise (\d+)/);
+const connectTimeoutMs = setting(/timeout connect (\d+)s/) * 1000;
 const serverTimeoutMs = setting(/timeout server (\d+)s/) * 1000;
 const closesWhenDown = config.includes('on-marked-down shutdown-sessions');
 
@@ -71,20 +74,23 @@ export function fakeBalancer(
       request.signal?.throwIfAborted();
       request.signal?.addEventListener('abort', end);
       backEnd.sessions.add(end);
+      const connectByMs = clock.monotonicMs() + connectTimeoutMs;
       try {
         return await network({
           ...request,
           origin: backEnd.origin,
           signal: session.signal,
           timeoutMs: serverTimeoutMs,
+          onStall(abandon, isUnsent) {
+            if (isUnsent?.() && clock.monotonicMs() >= connectByMs)
+              abandon(new TransportTimeout(connectTimeoutMs, true));
+          },
         });
       } catch (error) {
-        const code = transportErrorCode(error);
-        if (code === 'TRANSPORT_TIMEOUT')
+        if (provablyUnsent(error)) unreachable = backEnd;
+        else if (transportErrorCode(error) === 'TRANSPORT_TIMEOUT')
           return errorPage(504, 'Gateway Time-out', "The server didn't respond in time.");
-        if (code !== 'ECONNREFUSED')
-          return errorPage(502, 'Bad Gateway', 'The server returned an invalid or incomplete response.');
-        unreachable = backEnd;
+        else return errorPage(502, 'Bad Gateway', 'The server returned an invalid or incomplete response.');
       } finally {
         request.signal?.removeEventListener('abort', end);
         backEnd.sessions.delete(end);

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../../src/core/clock.ts';
 import type { TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
 import type { FakeCluster, FakeClusterNode, FakeFlavor } from '../../../../src/testing/index.ts';
+import { isForwarded, requestedDelayMs } from '../requests.ts';
 import type { ForwardingLinks } from '../testbed.ts';
 import { responseOf } from './response-of.ts';
 
@@ -14,9 +15,6 @@ const keepAliveTimeoutMs = 30_000;
 const unhealthyMs = 6000;
 
 const jsonHeaders = { 'cache-control': 'no-store', 'content-type': 'application/json' };
-
-/** Each node responds to these by itself. */
-const statusPath = /^\/v1\/sys\/(?:health|leader|seal-status)\b/;
 
 /**
  * Gives requests a duration, so that a failure can hit them after the commit and before the response. The fake
@@ -63,14 +61,18 @@ export class FakeNetwork implements ForwardingLinks {
     if (this.#isUnhealthy(node, request))
       return responseOf(474, jsonHeaders, '{"sealed":false,"standby":true}\n');
     const leader = this.#fake.leader();
-    const forwards = leader !== undefined && leader !== node && !node.sealed && this.#needsLeader(request);
+    const forwards =
+      leader !== undefined &&
+      leader !== node &&
+      !node.sealed &&
+      isForwarded(this.#isVault ? 'vault' : 'openbao', request);
     const stall = { standby: node };
     const stalls = (): boolean => forwards && this.#isVault && leader === this.#frozen?.node;
     if (stalls()) this.#stalled.add(stall);
     try {
       const kills = this.#killsOf(node);
       const response = await this.#fake.transport({ ...request, origin: node.url });
-      await this.#wait(oneWayMs);
+      await this.#wait(oneWayMs + requestedDelayMs(request));
       if (stalls()) this.#stalled.add(stall);
       await this.#waitWhile(
         () => node === this.#frozen?.node || (stalls() && this.#keepsConnection),
@@ -125,12 +127,6 @@ export class FakeNetwork implements ForwardingLinks {
   get #keepsConnection(): boolean {
     const frozen = this.#frozen;
     return frozen?.wasActive === true && this.#clock.monotonicMs() < frozen.sinceMs + keepAliveTimeoutMs;
-  }
-
-  #needsLeader({ method, path, headers }: TransportRequest): boolean {
-    if (statusPath.test(path) || Object.keys(headers).some(name => /no-request-forwarding/i.test(name)))
-      return false;
-    return this.#isVault || method !== 'GET';
   }
 
   #killsOf({ id }: FakeClusterNode): number {

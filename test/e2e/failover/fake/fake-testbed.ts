@@ -4,7 +4,9 @@ import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/inde
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { Testbed, TestbedNode } from '../testbed.ts';
 import { fakeBalancer } from './fake-balancer.ts';
+import { FakeEventLoop } from './fake-event-loop.ts';
 import { FakeNetwork } from './fake-network.ts';
+import { withPools } from './with-pools.ts';
 import { withTimeouts } from './with-timeouts.ts';
 
 const balancers = { allNodes: 'http://all-nodes.test:8200', activeNode: 'http://active-node.test:8200' };
@@ -33,11 +35,16 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
   const { keys, rootToken } = fake.initAndUnseal({ shares: 1, threshold: 1 });
   const network = new FakeNetwork(fake, clock);
   const routes = new Map<string, Transport>();
-  const transport = withTimeouts(clock, request => {
+  const deliver: Transport = request => {
     const route = routes.get(request.origin);
     if (route === undefined) throw new Error(`nothing listens at ${request.origin}`);
     return route(request);
-  });
+  };
+  const silent = new Set<string>();
+  const dropsPackets = (origin: string): boolean => silent.has(origin);
+  const transport = withTimeouts(clock, withPools(deliver, dropsPackets));
+  const eventLoop = new FakeEventLoop(clock);
+  const deliverToCaller: Transport = request => deliver(request).finally(() => eventLoop.poll());
   const successorOf = (id: string): string => (id === 'node1' ? 'node2' : 'node1');
   const handOver = (id: string): unknown => clock.schedule(handOverMs, () => fake.elect(successorOf(id)));
   let isRunning = false;
@@ -72,9 +79,14 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
         fake.kill(node.id);
       },
       kill: async () => fake.kill(node.id),
+      async dropPackets() {
+        fake.kill(node.id);
+        silent.add(node.url).add(otherName);
+      },
       async start() {
         if (node.alive) return;
         await new Promise<void>(resolve => clock.schedule(500, resolve));
+        for (const origin of [node.url, otherName]) silent.delete(origin);
         fake.restart(node.id);
       },
       pause() {
@@ -91,7 +103,8 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
   const random = seededRandom(`${seed} clients`);
 
   return {
-    clock,
+    product: flavor.startsWith('vault') ? 'vault' : 'openbao',
+    clock: eventLoop,
     hasExactTime: true,
     nodes,
     balancers,
@@ -99,7 +112,10 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
     rootToken,
     databasePort: 8086,
     links: network,
-    clientOptions: { transport, clock, random: () => random.int(1_000_000) / 1_000_000 },
+    clientOptions: { clock: eventLoop, random: () => random.int(1_000_000) / 1_000_000 },
+    createTransport: onConnection =>
+      withTimeouts(eventLoop, withPools(deliverToCaller, dropsPackets, onConnection)),
+    blockEventLoop: ms => eventLoop.block(ms),
     async run(work) {
       isRunning = true;
       const result = work().finally(() => {

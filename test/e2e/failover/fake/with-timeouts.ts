@@ -1,12 +1,25 @@
 import type { Clock } from '../../../../src/core/clock.ts';
-import { stallMs, type Transport, TransportTimeout } from '../../../../src/http/transport.ts';
+import {
+  stallMs,
+  type Transport,
+  type TransportRequest,
+  type TransportResponse,
+  TransportTimeout,
+} from '../../../../src/http/transport.ts';
+
+/** A transport that calls `onSent` when it writes the first byte. */
+export type Send = (
+  request: TransportRequest & { readonly signal: AbortSignal },
+  onSent: () => void,
+) => Promise<TransportResponse>;
 
 /** Does on this clock what the client's transports do in real time: it applies `timeoutMs`, and reports stalls. */
-export function withTimeouts(clock: Clock, transport: Transport): Transport {
+export function withTimeouts(clock: Clock, send: Send): Transport {
   return ({ signal, timeoutMs, onStall, ...request }) =>
     new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       const controller = new AbortController();
+      let isUnsent = true;
       const stop = (): void => {
         cancelTimeout?.();
         cancelStall?.();
@@ -20,15 +33,17 @@ export function withTimeouts(clock: Clock, transport: Transport): Transport {
       const onAbort = (): void => end(signal?.reason);
       const stalled = (): void => {
         cancelStall = clock.schedule(stallMs, stalled);
-        onStall?.(end);
+        onStall?.(end, () => isUnsent);
       };
       signal?.addEventListener('abort', onAbort);
       let cancelStall = onStall && clock.schedule(stallMs, stalled);
       const cancelTimeout =
         timeoutMs === undefined
           ? undefined
-          : clock.schedule(timeoutMs, () => end(new TransportTimeout(timeoutMs)));
-      transport({ ...request, signal: controller.signal })
+          : clock.schedule(timeoutMs, () => end(new TransportTimeout(timeoutMs, isUnsent)));
+      send({ ...request, signal: controller.signal }, () => {
+        isUnsent = false;
+      })
         .finally(stop)
         .then(resolve, reject);
     });

@@ -1,0 +1,3 @@
+import { describeLoads } from '../failover/servers/describe-loads.ts';
+
+describeLoads('a slow or busy cluster');
