@@ -2,7 +2,7 @@
  * Work that keeps credentials valid, or revokes them, must not queue behind the caller's requests. Its signal
  * says so, because the signal also reaches the requests of a caller's function, such as the `issue` of a lease.
  */
-import { backgroundController } from './background.ts';
+import { backgroundController, isBackground } from './background.ts';
 
 /**
  * Each class has its own queue, because a program can have thousands of leases, and loses all of them if its
@@ -21,6 +21,13 @@ export function priorityController(priority: PriorityClass): AbortController {
   const controller = backgroundController();
   classes.set(controller.signal, priority);
   return controller;
+}
+
+/** Returns a controller for a part of the work that `signal` belongs to, with the same priority. */
+export function controllerLike(signal: AbortSignal | undefined): AbortController {
+  const priority = priorityOf(signal);
+  if (priority !== undefined) return priorityController(priority);
+  return isBackground(signal) ? backgroundController() : new AbortController();
 }
 
 export function priorityOf(signal: AbortSignal | undefined): PriorityClass | undefined {

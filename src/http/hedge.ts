@@ -1,6 +1,6 @@
-import { backgroundController, isBackground } from '../core/background.ts';
 import { isVaultError } from '../core/errors.ts';
 import { onAbort } from '../core/on-abort.ts';
+import { controllerLike } from '../core/priority.ts';
 import type { Reply } from './request/call.ts';
 import type { PreparedRequest } from './request/prepare.ts';
 
@@ -17,7 +17,7 @@ export function startHedge(
   abandon: () => void,
 ): Hedge {
   const { signal } = request.call;
-  const controller = isBackground(signal) ? backgroundController() : new AbortController();
+  const controller = controllerLike(signal);
   const unsubscribe = signal && onAbort(signal, () => controller.abort(signal.reason));
   const call = { ...request.call, signal: controller.signal };
   const reply = makeAttempts({ ...request, call }).finally(unsubscribe);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { priorityController, priorityOf } from '../../../src/core/priority.ts';
 import type { TransportRequest } from '../../../src/http/transport.ts';
 import { one, podIp, type ScriptedCluster, scriptedCluster, three, two } from './scripted-cluster.ts';
 import { deadline, outcome, read, write } from './timed-calls.ts';
@@ -81,6 +82,13 @@ describe('a read that is hedged, because its standby is much slower than the lea
     cluster.override = request =>
       request.origin === origin && !isStatus(request) ? { status, body: { errors: [] } } : undefined;
     expect(await outcome(cluster, read(vault))).toMatchObject(expected);
+  });
+
+  test('keeps the priority of a renewal', async () => {
+    const { cluster, vault } = slowStandby(0);
+    await outcome(cluster, read(vault, { signal: priorityController('renewal').signal }));
+    const attempts = cluster.sent.filter(sent => !isStatus(sent));
+    expect(attempts.map(({ signal }) => priorityOf(signal))).toEqual(['renewal', 'renewal']);
   });
 
   test('ends both attempts at its deadline', async () => {
