@@ -91,7 +91,8 @@ describe.for(flavorIds)('%s', flavor => {
             .encrypt('orders', 'x')
             .then(() => 'encrypted', String),
         // The leader cancels the writes that it is processing, with or without an agent.
-        () => createToken(vault).catch(error => (error.status === 500 ? undefined : String(error))),
+        () =>
+          createToken(vault).catch(error => (error.retryable && !error.unsent ? undefined : String(error))),
       ].map(async call => {
         while (running) {
           const outcome = await call();
