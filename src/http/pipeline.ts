@@ -4,11 +4,9 @@ import { execute } from './execute.ts';
 import type { Call, Reply } from './request/call.ts';
 import type { Sender } from './request/prepare.ts';
 import { Consistency } from './routing/consistency.ts';
-import { briefWaitMs, type ProbeRequest } from './routing/probe.ts';
+import { briefWaitMs, type ProbeRequest, probeTimeoutMs } from './routing/probe.ts';
 import { Router } from './routing/router.ts';
 import type { Transport } from './transport.ts';
-
-const probeTimeoutMs = 10_000;
 
 /** Sends the requests of a client, and of the clients derived from it, to the nodes of one cluster. */
 export class Pipeline implements Context {

@@ -44,7 +44,8 @@ describe('VaultClient', () => {
     const derived = vault.withAuthority({ current: async () => `token-${++count}` });
     await derived.sys.mounts.list();
     await derived.sys.mounts.list();
-    expect(sent.map(request => request.headers['X-Vault-Token'])).toEqual(['token-1', 'token-2']);
+    const lists = sent.filter(({ path }) => path === '/v1/sys/mounts');
+    expect(lists.map(request => request.headers['X-Vault-Token'])).toEqual(['token-1', 'token-2']);
   });
 
   test('rejects withNode for an unknown node, so that the token is not sent there', () => {

@@ -44,8 +44,10 @@ export async function identify(
 ): Promise<void> {
   // Until a node is identified, a client that has several uses the active one.
   const limitMs = origins.length > 1 ? briefWaitMs : longWaitMs;
-  const health = probeOnce(prober, node, 'health');
-  const sealStatus = reads === 'leader' ? probeOnce(prober, node, 'storage') : undefined;
+  // The timeout also ends the first wait on the virtual clock of a test, whose transport may report no stalls.
+  const options = { timeoutMs: limitMs === longWaitMs && !node.probes.health ? longWaitMs : undefined };
+  const health = probeOnce(prober, node, 'health', options);
+  const sealStatus = reads === 'leader' ? probeOnce(prober, node, 'storage', options) : undefined;
   await health.within(limitMs);
   if (node.info?.obeysIndex ?? !health.isBlocked) await sealStatus?.within(limitMs);
   const storage = storageOf(sealStatus);

@@ -4,7 +4,7 @@ import { activeOf, type Cluster, chooseLeader, standbyOf } from './choose-route.
 import type { Search } from './choose-search.ts';
 import type { Consistency } from './consistency.ts';
 import { delayMsOf, isMuchSlower, type NodeState, observe } from './node-state.ts';
-import { briefWaitMs, longWaitMs, type Probe, type Prober, untilAny } from './probe.ts';
+import { briefWaitMs, longWaitMs, type Probe, type Prober, probeTimeoutMs, untilAny } from './probe.ts';
 
 /** The fields of `GET /sys/leader` that are used here. */
 interface LeaderStatus {
@@ -113,7 +113,15 @@ export class LeaderTracker implements Cluster {
       observe(node, { is: 'overdue', forMs });
       if (!triedStandby) triedStandby = this.#tryStandby(node);
     };
-    const request = { route: 'GET /sys/leader', origin: node.origin, expectedMs: delayMsOf(node), onOverdue };
+    // A timeout replaces all connections to the node, so one that is slow but responds gets more time.
+    const timeoutMs = probeTimeoutMs + (last && node.overdueMs < last.waitedMs ? last.waitedMs : 0);
+    const request = {
+      route: 'GET /sys/leader',
+      origin: node.origin,
+      timeoutMs,
+      expectedMs: delayMsOf(node),
+      onOverdue,
+    };
     const probe = this.#prober.send<LeaderStatus>(request, ended => this.#record(node, ended, before));
     node.probes.leader = probe;
     this.#turns.delete(node);

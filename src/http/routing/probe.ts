@@ -10,12 +10,14 @@ export const briefWaitMs = 200;
 /** How long a request waits for a probe without which it may read the wrong data. */
 export const longWaitMs = 2000;
 
-export type WaitMs = typeof briefWaitMs | typeof longWaitMs;
+/** By default, a probe outlasts the wait for it, so that later requests profit from a slow response. */
+export const probeTimeoutMs = 10_000;
+
+type WaitMs = typeof briefWaitMs | typeof longWaitMs;
 
 export interface ProbeRequest {
   readonly route: string;
   readonly origin: string;
-  /** Default 10 s. A probe outlasts the wait for it, so that later requests profit from a slow response. */
   readonly timeoutMs?: number | undefined;
   /** How long the last such probe took. No request waits for a probe that is expected to come too late. */
   readonly expectedMs?: number | undefined;

@@ -66,10 +66,10 @@ async function drain(value: unknown): Promise<unknown> {
   return items;
 }
 
-/** Everything that a transport is given, except for the signal and the one header that is random. */
+/** Everything that a transport is given, except for the signal, internal hints and the one header that is random. */
 function comparable({ signal: _, headers, ...request }: TransportRequest): unknown {
   const random = 'X-Requested-With' in headers && { 'X-Requested-With': 'random' };
-  return { ...request, headers: { ...headers, ...random } };
+  return { ...request, skipsQueue: undefined, firstStallMs: undefined, headers: { ...headers, ...random } };
 }
 
 function toJson(value: unknown): unknown {

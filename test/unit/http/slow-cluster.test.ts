@@ -51,6 +51,19 @@ describe.each(['vault', 'openbao'] as const)('on %s', product => {
   });
 });
 
+test('probes of a leader that takes 15 s stop timing out, because each timeout replaces its connections', async () => {
+  const cluster = scriptedCluster();
+  cluster.delayMs = request => (slowParts['the leader']!(request) ? 15_000 : 0);
+  const vault = cluster.client();
+  for (let count = 0; count < 20; count++) {
+    void read(vault);
+    await cluster.clock.advance(2000);
+  }
+  expect(cluster.sent.findLast(sent => sent.origin === one && isStatus(sent))?.timeoutMs).toBeGreaterThan(
+    15_000,
+  );
+});
+
 test('a write to a namespace waits for a slow check of the edition', async () => {
   const cluster = scriptedCluster('openbao');
   cluster.delayMs = () => 12_000;
