@@ -1,5 +1,4 @@
 import { activeOf, type Choice, type Cluster, isAtRisk } from './choose-route.ts';
-import { isFinal } from './identify-node.ts';
 import { delayMsOf, type NodeState } from './node-state.ts';
 
 /**
@@ -49,7 +48,7 @@ export function mayImprove(
   nowMs: number,
 ): boolean {
   const { role, probes, info } = preferred;
-  const mayBeVault = cluster.isVault || !(isFinal(probes.leader) || info?.edition === 'openbao');
+  const mayBeVault = cluster.isVault || !(probes.leader?.hasResult || info?.edition === 'openbao');
   const lacksLeader = mayBeVault && request.reads !== 'any' && activeOf(cluster) === undefined;
   const isAvoided = role === 'down' || delayMsOf(preferred) > 0;
   return (lacksLeader || isAvoided) && !probes.leader?.isPending && isDue(cluster, 30_000, nowMs);

@@ -9,7 +9,6 @@ import type { Storage } from './server-index.ts';
 
 /** The fields of `GET /sys/health` and `GET /sys/seal-status` that are used here. */
 interface Status {
-  readonly sealed?: boolean;
   readonly version?: string;
   readonly cluster_id?: string;
   readonly storage_type?: string;
@@ -67,12 +66,12 @@ export function probeOnce(
   options?: Pick<ProbeRequest, 'timeoutMs' | 'expectedMs'>,
 ): Probe {
   const last = node.probes[kind];
-  if (last !== undefined && (last.isPending ? last.waitedMs < longWaitMs : isFinal(last))) return last;
+  if (last !== undefined && (last.isPending ? last.waitedMs < longWaitMs : last.hasResult)) return last;
   const expectedMs = last?.error?.code === 'TIMEOUT' ? longWaitMs : last?.waitedMs;
   node.probes[kind] = prober.send(
     { route: routes[kind], origin: node.origin, expectedMs, ...options },
     probe => {
-      if (!isFinal(probe)) return;
+      if (!probe.hasResult) return;
       node.probes[kind] = probe;
       const info = kind === 'health' ? infoOf(probe) : undefined;
       if (info !== undefined) observe(node, { is: 'info', info });
@@ -81,15 +80,9 @@ export function probeOnce(
   return node.probes[kind];
 }
 
-/** Returns whether there is no reason to send this probe again. A sealed node does not report its cluster. */
-export function isFinal(probe: Probe | undefined): boolean {
-  const status = probe?.body as Status | undefined;
-  return probe?.isBlocked === true || (status !== undefined && !status.sealed);
-}
-
 /** Returns what a node has reported about itself since it last failed. */
 export function currentInfo({ probes: { health }, info }: NodeState): NodeInfo | undefined {
-  return isFinal(health) && !health?.isBlocked ? info : undefined;
+  return health?.hasResult && !health.isBlocked ? info : undefined;
 }
 
 export function infoOf(health: Probe): NodeInfo | undefined {

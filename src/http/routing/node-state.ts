@@ -87,7 +87,9 @@ export function observe(node: State, observation: Observation): void {
       node.writeCount = 0;
       return;
     case 'info-outdated':
-      node.probes = { leader: node.probes.leader };
+      // A probe without a result stays, because it shows how slow the next one will be.
+      if (node.probes.health?.hasResult) node.probes.health = undefined;
+      if (node.probes.storage?.hasResult) node.probes.storage = undefined;
   }
 }
 

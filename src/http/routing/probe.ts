@@ -62,6 +62,11 @@ export class Probe<Body = unknown> {
     });
   }
 
+  /** True if it is blocked, or has the status of an unsealed node. A sealed one does not report its cluster. */
+  get hasResult(): boolean {
+    return this.isBlocked || (this.body !== undefined && !Object(this.body).sealed);
+  }
+
   /** Resolves when the probe has ended, or is this old. */
   async within(limitMs: WaitMs): Promise<void> {
     if (this.isPending && Math.max(this.waitedMs, this.#request.expectedMs ?? 0) < limitMs)
