@@ -1,10 +1,9 @@
 import { isBackground } from '../core/background.ts';
 import { maxTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
-import { stallMs, type TransportRequest, TransportTimeout } from './transport.ts';
+import { type OnStall, stallMs, TransportTimeout } from './transport.ts';
 
-export interface RequestTimerOptions
-  extends Pick<TransportRequest, 'onStall' | 'firstStallMs' | 'onUnsentAbort'> {
+export interface RequestTimerOptions {
   /** The idle timeout in milliseconds: the longest time without progress. */
   readonly timeoutMs: number | undefined;
   /** The overall timeout in milliseconds. It applies until `clearDeadline` is called. */
@@ -12,6 +11,9 @@ export interface RequestTimerOptions
   readonly signal: AbortSignal | undefined;
   /** Called once, after a timeout or when the caller aborts. */
   readonly abort: (reason: unknown) => void;
+  readonly onStall?: OnStall | undefined;
+  readonly firstStallMs?: number | undefined;
+  readonly onUnsentAbort?: (() => void) | undefined;
   /** Returns whether nothing was sent yet. */
   readonly isUnsent?: () => boolean;
 }

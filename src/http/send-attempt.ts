@@ -71,7 +71,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     });
   try {
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
-    const sent = transportRequest(request, target, headers, { onStall: watch?.onStall, onUnsentAbort });
+    const sent = transportRequest(request, target, headers, watch?.onStall, onUnsentAbort);
     inTransport = true;
     const response = await options.transport(sent);
     ({ status } = response);

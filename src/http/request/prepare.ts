@@ -3,7 +3,7 @@ import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
 import type { Exchange } from '../errors/describe-request.ts';
-import type { TransportRequest } from '../transport.ts';
+import type { OnStall, TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
 import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
 import { checkOptions, type OptionRules } from './check-options.ts';
@@ -208,7 +208,8 @@ export function transportRequest(
   request: PreparedRequest,
   { origin, path }: Pick<TransportRequest, 'origin' | 'path'>,
   headers: TransportRequest['headers'],
-  { onStall, onUnsentAbort }: Pick<TransportRequest, 'onStall' | 'onUnsentAbort'>,
+  onStall: OnStall | undefined,
+  onUnsentAbort: (() => void) | undefined,
 ): TransportRequest {
   const { call } = request;
   return {
