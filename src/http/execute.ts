@@ -69,12 +69,16 @@ async function makeAttempts(
       hedge === undefined &&
       (isUnsent || (!request.isNodeLocal && overwritesNothing(request))) &&
       mayAbandonAttempt(history, retryPolicy(context, request), isUnsent),
-    hedge(node, reason, abandon) {
+    hedge(node, reason, abandon, reachesLeader) {
       const error = failureFromTransport(reason, exchangeOf(request, node, count));
       decide({ applied: 'maybe', cause: 'abandoned', error });
-      release();
       emit(options, { type: 'retry', route, attempt: count, delayMs: 0, code: error.code });
-      hedge = startHedge(request, copy => makeAttempts(context, copy, [...history], count), abandon);
+      hedge = startHedge(
+        request,
+        copy => makeAttempts(context, copy, [...history], count),
+        abandon,
+        reachesLeader,
+      );
     },
   };
   // Status probes are left out, because they follow each other for as long as a node is overdue.
@@ -95,6 +99,7 @@ async function makeAttempts(
       if (!('applied' in outcome)) return outcome;
       if (hedge !== undefined) {
         if (outcome.cause === 'final') throw outcome.error;
+        release();
         return await hedge.reply;
       }
       ({ redirect } = outcome);

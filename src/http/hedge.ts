@@ -1,6 +1,6 @@
-import { isVaultError } from '../core/errors.ts';
 import { onAbort } from '../core/on-abort.ts';
 import { controllerLike } from '../core/priority.ts';
+import { ResponseError } from './errors/error-from-response.ts';
 import type { Reply } from './request/call.ts';
 import type { PreparedRequest } from './request/prepare.ts';
 
@@ -10,18 +10,25 @@ export interface Hedge {
   cancel(): void;
 }
 
-/** @param abandon - Ends the overdue attempt. */
+/**
+ * @param abandon - Ends the overdue attempt.
+ * @param reachesLeader - False if a standby serves the hedge, whose rejection may come from stale data.
+ */
 export function startHedge(
   request: PreparedRequest,
   makeAttempts: (request: PreparedRequest) => Promise<Reply>,
   abandon: () => void,
+  reachesLeader: boolean,
 ): Hedge {
   const { signal } = request.call;
   const controller = controllerLike(signal);
   const unsubscribe = signal && onAbort(signal, () => controller.abort(signal.reason));
   const call = { ...request.call, signal: controller.signal };
   const reply = makeAttempts({ ...request, call }).finally(unsubscribe);
-  // If the other nodes fail, the overdue attempt may still succeed.
-  reply.then(abandon, (error: unknown) => (isVaultError(error) && error.retryable) || abandon());
+  reply.then(abandon, (error: unknown) => {
+    // After any other failure, the overdue attempt may still succeed. It may have taken the last use of the token.
+    const isRejected = error instanceof ResponseError && !error.retryable && error.status !== 403;
+    if (isRejected && reachesLeader) abandon();
+  });
   return { reply, cancel: () => controller.abort() };
 }

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
 import { unsealNode } from '../../src/lifecycle/index.ts';
@@ -57,5 +58,27 @@ it.each([
       expect((await vault.auth.token.create()).accessor.slice(-6)).toBe(id);
       fake.clock.advance('10s');
     }
+  },
+);
+
+it.each(['openbao-2.7', 'vault-2.0'] as const)(
+  'the probes of a %s leader that pauses shift no seeded id',
+  async flavor => {
+    const accessorAfter = async (addresses: number): Promise<string> => {
+      const fake = createFakeCluster({ seed: 7, flavor });
+      const { rootToken: token } = fake.initAndUnseal();
+      fake.clock.freeze();
+      const nodes = fake.nodes.slice(0, addresses).map(({ url }) => url);
+      const vault = new VaultClient({ address: nodes[0]!, nodes, token, transport: fake.transport });
+      await vault.auth.token.create();
+      fake.pause('node1');
+      const reading = vault.sys.mounts.list();
+      await setTimeout(1000);
+      fake.resume('node1');
+      await reading;
+      await setTimeout(0);
+      return (await vault.auth.token.create()).accessor;
+    };
+    expect(await accessorAfter(3)).toBe(await accessorAfter(1));
   },
 );

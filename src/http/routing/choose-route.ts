@@ -63,16 +63,17 @@ export function chooseNode(cluster: Cluster, preferred: NodeState, request: Prep
   if (active !== undefined && isBetter(active)) return active;
   if (preferred.via?.role === 'standby' && isBetter(preferred.via)) return preferred.via;
   const standby = standbyOf(cluster);
-  const mayLeave = isDown || delayMsOf(preferred) >= leaveForStandbyMs(cluster, request);
+  const mayLeave = isDown || mayUseStandby(cluster, preferred, request);
   return mayLeave && standby !== undefined && isBetter(standby) ? standby : preferred;
 }
 
-/** Returns from which delay on a standby gets the requests of a node that may be the leader. */
-function leaveForStandbyMs({ isVault }: Cluster, request: PreparedRequest): number {
+/** Returns whether a standby may take the requests of a node that may be the leader. */
+function mayUseStandby({ isVault }: Cluster, node: NodeState, request: PreparedRequest): boolean {
   // A request that a standby of Vault forwards to a frozen leader keeps it from taking over, for up to this time.
-  if (isVault) return 30_000;
+  if (isVault) return delayMsOf(node) >= 30_000;
   // A standby of OpenBao redirects a write if the leader is replaced, but may serve a read with older data.
-  return overwritesNothing(request) && request.repeat === 'safe' ? longWaitMs : briefWaitMs;
+  const mayBeHedged = overwritesNothing(request) && request.repeat === 'safe';
+  return mayBeHedged ? delayMsOf(node) >= longWaitMs : node.overdueMs >= briefWaitMs;
 }
 
 /**
@@ -91,7 +92,8 @@ export function chooseLeader(cluster: Cluster, current: NodeState): NodeState | 
   if (listed !== undefined) return listed;
   if (named.every(leader => leader === '' || nodes.some(({ origin }) => origin === leader))) return undefined;
   // The client knows the leader by another name than the standbys do, or not at all.
-  if (others.length === 1 && others[0]?.role === 'unknown') return others[0];
+  const [unknown, ...more] = others.filter(({ role }) => role === 'unknown');
+  if (unknown && more.length === 0 && (others.length === 1 || unknown.isBusy)) return unknown;
   return others.some(({ role, overdueMs }) => role === 'down' || overdueMs > 0) ? undefined : current;
 }
 

@@ -18,6 +18,8 @@ interface Status {
   readonly enterprise?: boolean;
 }
 
+const rateLimitPauseMs = 4000;
+
 const routes = { health: 'GET /sys/health', storage: 'GET /sys/seal-status' } as const;
 
 export function needsIdentity(
@@ -29,7 +31,7 @@ export function needsIdentity(
   // Probes between attempts would take the turns of the other nodes at a round-robin load balancer, so that
   // every retry could reach the node that failed.
   const info = history.length > 0 && origins.length === 1 ? node.info : currentInfo(node);
-  if (info === undefined) return !node.isBusy && consistency.dependsOnNode(node.origin, origins, reads);
+  if (info === undefined) return consistency.dependsOnNode(node.origin, origins, reads);
   // The index that makes a standby forward depends on the storage backend, which a write would reveal.
   const { obeysIndex, cluster } = info;
   return reads === 'leader' && obeysIndex && cluster !== undefined && !consistency.knowsStorageOf(cluster);
@@ -66,11 +68,17 @@ export function probeOnce(
   options?: Pick<ProbeRequest, 'timeoutMs' | 'expectedMs'>,
 ): Probe {
   const last = node.probes[kind];
-  if (last !== undefined && (last.isPending ? last.waitedMs < longWaitMs : last.hasResult)) return last;
-  const expectedMs = last?.error?.code === 'TIMEOUT' ? longWaitMs : last?.waitedMs;
+  const nowMs = prober.clock.monotonicMs();
+  if (last && (last.isPending ? last.waitedMs < longWaitMs : last.hasResult || nowMs < last.retryAtMs))
+    return last;
+  const lastMs = last?.error?.code === 'TIMEOUT' ? longWaitMs : last?.waitedMs;
+  // If the node has sent nothing since, the last probe met an outage, which says nothing about this one.
+  const expectedMs = last && node.respondedAtMs >= last.sentAtMs ? lastMs : 0;
   node.probes[kind] = prober.send(
     { route: routes[kind], origin: node.origin, expectedMs, ...options },
     probe => {
+      if ([last, probe].every(one => one?.error?.code === 'RATE_LIMITED'))
+        probe.retryAtMs = nowMs + rateLimitPauseMs;
       if (!probe.hasResult) return;
       node.probes[kind] = probe;
       const info = kind === 'health' ? infoOf(probe) : undefined;

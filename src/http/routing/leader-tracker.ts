@@ -1,10 +1,19 @@
 import type { Clock } from '../../core/clock.ts';
 import { isGatewayFailure } from '../errors/intermediary.ts';
+import { uncached } from '../request/uncached.ts';
 import { activeOf, type Cluster, chooseLeader, standbyOf } from './choose-route.ts';
 import type { Search } from './choose-search.ts';
 import type { Consistency } from './consistency.ts';
 import { delayMsOf, isMuchSlower, type NodeState, observe } from './node-state.ts';
-import { briefWaitMs, longWaitMs, type Probe, type Prober, probeTimeoutMs, untilAny } from './probe.ts';
+import {
+  briefWaitMs,
+  longWaitMs,
+  type Probe,
+  type Prober,
+  probeTimeoutMs,
+  untilAny,
+  type WaitMs,
+} from './probe.ts';
 
 /** The fields of `GET /sys/leader` that are used here. */
 interface LeaderStatus {
@@ -56,27 +65,9 @@ export class LeaderTracker implements Cluster {
 
   /** Probes `first`, and the other nodes if that is not enough. Resolves without the probes that are slow. */
   async search(first: NodeState | undefined, purpose: Search): Promise<void> {
-    const needsProof = purpose === 'consistency';
-    const limitMs = needsProof ? longWaitMs : briefWaitMs;
-    const delayMs = first === undefined ? 0 : delayMsOf(first);
-    const reportsBefore = this.#reports;
-    const isFound = (): boolean => this.#reports > reportsBefore;
-    if (first !== undefined && delayMs < limitMs && !first.isBusy) {
-      const probe = this.#probe(first, needsProof);
-      await probe.within(briefWaitMs);
-      const isRunning = !probe.isPending && first.role !== 'down';
-      if (isFound() || (isRunning && purpose === 'node' && !this.isVault)) return this.#searched();
-    }
-    if (delayMs > 0 || this.nodes.some(({ isBusy }) => isBusy)) this.poll();
-    else for (const node of this.nodes) if (node !== first) this.#probe(node, false);
-
-    const probes = this.nodes.flatMap(({ probes: { leader } }) => (leader?.isPending ? [leader] : []));
-    await untilAny(probes, probe => probe.within(briefWaitMs), isFound);
-    // A standby that responds in time shows which node leads, so a slow leader need not confirm that.
-    const standby = standbyOf(this);
-    const isNamed = standby && delayMsOf(standby) === 0 && chooseLeader(this, standby) !== undefined;
-    if (needsProof && !isNamed) await untilAny(probes, probe => probe.within(longWaitMs), isFound);
-    this.#searched();
+    await (purpose === 'consistency' ? this.#confirm(first) : this.#find(first, purpose));
+    this.searchedAtMs = this.#clock.monotonicMs();
+    this.stableSinceMs = Math.min(this.stableSinceMs, this.searchedAtMs);
   }
 
   /**
@@ -93,17 +84,60 @@ export class LeaderTracker implements Cluster {
     if (count === 0) return;
     for (const node of [...this.#turns].filter(({ probes }) => !probes.leader?.isPending).slice(0, count)) {
       this.#polledAtMs = nowMs;
-      this.#probe(node, false);
+      this.#probe(node);
     }
   }
 
-  #searched(): void {
-    this.searchedAtMs = this.#clock.monotonicMs();
-    this.stableSinceMs = Math.min(this.stableSinceMs, this.searchedAtMs);
+  async #find(first: NodeState | undefined, purpose: Search): Promise<void> {
+    const reportsBefore = this.#reports;
+    const isFound = (): boolean => this.#reports > reportsBefore;
+    const isTimely = first !== undefined && delayMsOf(first) === 0 && !first.isBusy;
+    if (isTimely) {
+      const probe = this.#probe(first);
+      await probe.within(briefWaitMs);
+      if (isFound() || (purpose === 'node' && !this.isVault && !probe.isPending && first.role !== 'down'))
+        return;
+    }
+    if (!isTimely || this.nodes.some(({ isBusy }) => isBusy)) this.poll();
+    else for (const node of this.nodes) if (node !== first) this.#probe(node);
+    await untilAny(
+      this.nodes.map(({ probes }) => probes.leader?.within(briefWaitMs)),
+      isFound,
+    );
+  }
+
+  /** Gets a new report of the leader. The backoff applies only to nodes whose report would be of no use. */
+  async #confirm(first: NodeState | undefined): Promise<void> {
+    const [reportsBefore, { writeCount }] = [this.#reports, this.#consistency];
+    const isFound = (): boolean =>
+      this.#reports > reportsBefore && (activeOf(this)?.writeCount ?? 0) >= writeCount;
+    const useful = this.nodes.filter(node => delayMsOf(node) < longWaitMs && !node.isBusy);
+    const probes = new Map<NodeState, Probe>();
+    const query = (nodes: readonly NodeState[], limitMs: WaitMs): Promise<void> => {
+      for (const node of nodes) if (!probes.has(node)) probes.set(node, this.#probe(node, node === first));
+      return untilAny(
+        nodes.map(node => probes.get(node)?.within(limitMs)),
+        isFound,
+      );
+    };
+    await query(
+      useful.filter(node => node === first),
+      briefWaitMs,
+    );
+    if (isFound()) return;
+    if (useful.length < this.nodes.length) this.poll();
+    await query(useful, briefWaitMs);
+    if (isFound()) return;
+    // A standby that has just responded shows which node leads, so a slow leader need not confirm that.
+    const standby = useful.find(node => node.role === 'standby' && probes.get(node)?.body !== undefined);
+    const named = standby && chooseLeader(this, standby);
+    if (named?.role === 'unknown' || (named?.role === 'active' && named.leader === standby?.leader))
+      observe(named, { is: 'writes', count: writeCount });
+    else await query(useful, longWaitMs);
   }
 
   /** @param needsNew - If true, a probe in flight is too old, unless the node is slow. */
-  #probe(node: NodeState, needsNew: boolean): Probe {
+  #probe(node: NodeState, needsNew = false): Probe {
     const last = node.probes.leader;
     if (last?.isPending && !(needsNew && delayMsOf(node) === 0)) return last;
     const before = { reports: this.#reports, writeCount: this.#consistency.writeCount };
@@ -170,6 +204,9 @@ export class LeaderTracker implements Cluster {
       if (node !== former) for (const listener of this.listeners) listener();
     }
     if (!hasChanged || (node.role !== 'active' && leader === activeOf(this)?.leader)) return;
+    for (const other of this.nodes)
+      if (leader !== '' && other.leader !== leader && other.role !== 'down')
+        observe(other, { is: 'role-outdated' });
     this.resetBackoff();
     if (node.role !== 'active' && this.listeners.size > 0) this.poll();
   }
@@ -184,8 +221,9 @@ export class LeaderTracker implements Cluster {
     const mayLead = node === (activeOf(this) ?? node);
     if (!this.isVault || !isUnusual || !mayLead || !standby || !isMuchSlower(node, standby)) return false;
     const request = { route: 'GET /sys/internal/ui/mounts', origin: standby.origin, timeoutMs: 1000 };
-    this.#prober.send(request, ({ error }) => {
-      const hasForwarded = error === undefined || error.code === 'PERMISSION_DENIED';
+    this.#prober.send(uncached(request), ({ error }) => {
+      // If a gateway rejects the probe, only the requests themselves can find out.
+      const hasForwarded = !error?.retryable || error.code === 'RATE_LIMITED';
       if (error?.code === 'ABORTED' || node.overdueMs === 0) return;
       observe(node, { is: 'forwarding', via: hasForwarded ? standby : undefined });
     });

@@ -27,10 +27,17 @@ export async function checkNamespaces(
     // The first node is queried again too, because behind a load balancer the next connection can reach
     // another node.
     probes.push(...origins.map(probeHealth));
-    await untilAny(probes, probe => probe.within(longWaitMs), isReported);
+    await untilAny(
+      probes.map(probe => probe.within(longWaitMs)),
+      isReported,
+    );
   }
   const mayProceed = (): boolean => !writes || isReported() || probes.some(({ isBlocked }) => isBlocked);
-  if (!mayProceed()) await untilAny(probes, ({ done }) => done, mayProceed);
+  if (!mayProceed())
+    await untilAny(
+      probes.map(({ done }) => done),
+      mayProceed,
+    );
   const details = { ...exchange, unsent: true };
   if (probes.some(probe => infoOf(probe)?.edition === 'community')) {
     const message =

@@ -44,8 +44,8 @@ export type Observation =
   | ({ readonly is: 'status' } & Pick<State, 'role' | 'leader' | 'isBusy' | 'latencyMs' | 'writeCount'>)
   | { readonly is: 'info'; readonly info: NodeInfo }
   | { readonly is: 'forwarding'; readonly via: NodeState | undefined }
-  /** It has applied a write itself. */
-  | { readonly is: 'write' }
+  /** It was the leader after this many writes of the client. */
+  | { readonly is: 'writes'; readonly count: number }
   /** It has failed or redirected a request, or another node has taken over. */
   | { readonly is: 'role-outdated' }
   /** It may come back with another version. */
@@ -79,8 +79,8 @@ export function observe(node: State, observation: Observation): void {
     case 'forwarding':
       node.via = observation.via;
       return;
-    case 'write':
-      node.writeCount++;
+    case 'writes':
+      node.writeCount = Math.max(node.writeCount, observation.count);
       return;
     case 'role-outdated':
       node.role = 'unknown';

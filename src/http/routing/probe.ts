@@ -1,5 +1,5 @@
 import { backgroundController } from '../../core/background.ts';
-import { systemClock } from '../../core/clock.ts';
+import { type Clock, systemClock } from '../../core/clock.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 import { stallMs } from '../transport.ts';
@@ -13,13 +13,14 @@ export const longWaitMs = 2000;
 /** By default, a probe outlasts the wait for it, so that later requests profit from a slow response. */
 export const probeTimeoutMs = 10_000;
 
-type WaitMs = typeof briefWaitMs | typeof longWaitMs;
+export type WaitMs = typeof briefWaitMs | typeof longWaitMs;
 
 export interface ProbeRequest {
   readonly route: string;
   readonly origin: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number | undefined;
-  /** How long the last such probe took. No request waits for a probe that is expected to come too late. */
+  /** How long the last such probe took. */
   readonly expectedMs?: number | undefined;
   /** Called while the response is overdue, with the time that has passed since the last call. */
   readonly onOverdue?: (forMs: number) => void;
@@ -38,8 +39,11 @@ export class Probe<Body = unknown> {
   error: VaultError | undefined;
   /** True if a gateway or a mock blocks its path. */
   isBlocked = false;
+  sentAtMs = 0;
+  /** Until this monotonic time, it is not sent again. */
+  retryAtMs = 0;
   readonly #request: ProbeRequest;
-  readonly #waiting = new Map<() => void, WaitMs>();
+  readonly #waiting = new Map<() => void, number>();
 
   constructor(query: QueryNode, request: ProbeRequest, signal: AbortSignal, onDone: () => void) {
     this.#request = request;
@@ -67,7 +71,7 @@ export class Probe<Body = unknown> {
     return this.isBlocked || (this.body !== undefined && !Object(this.body).sealed);
   }
 
-  /** Resolves when the probe has ended, or is this old. */
+  /** Resolves when the probe has ended or is this old, or at once if it is expected to take longer. */
   async within(limitMs: WaitMs): Promise<void> {
     if (this.isPending && Math.max(this.waitedMs, this.#request.expectedMs ?? 0) < limitMs)
       await new Promise<void>(resolve => this.#waiting.set(resolve, limitMs));
@@ -96,12 +100,14 @@ const lingerMs = 1000;
 
 /** Sends probes, and aborts them once the client is idle, because a connection attempt keeps the process alive. */
 export class Prober {
+  readonly clock: Clock;
   readonly #query: QueryNode;
   readonly #pending = new Set<AbortController>();
   #requests = 0;
   #cancelAbort: (() => void) | undefined;
 
-  constructor(query: QueryNode) {
+  constructor(query: QueryNode, clock: Clock = systemClock) {
+    this.clock = clock;
     this.#query = query;
   }
 
@@ -115,6 +121,7 @@ export class Prober {
       this.countRequests(0);
       onDone?.(probe);
     });
+    probe.sentAtMs = this.clock.monotonicMs();
     return probe;
   }
 
@@ -133,15 +140,13 @@ export class Prober {
   }
 }
 
-/** Waits for these probes, but only until `isEnough` returns true. */
+/** Waits for all of these, but only until `isEnough` returns true. */
 export function untilAny(
-  probes: readonly Probe[],
-  wait: (probe: Probe) => Promise<void>,
+  waits: readonly (Promise<void> | undefined)[],
   isEnough: () => boolean,
 ): Promise<void> {
   return new Promise(resolve => {
-    let left = probes.length;
-    if (left === 0 || isEnough()) resolve();
-    for (const probe of probes) void wait(probe).then(() => (--left === 0 || isEnough()) && resolve());
+    if (isEnough()) resolve();
+    void Promise.all(waits.map(wait => wait?.then(() => isEnough() && resolve()))).then(() => resolve());
   });
 }

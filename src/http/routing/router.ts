@@ -46,7 +46,7 @@ export class Router {
     this.#origins = origins;
     this.#clock = clock;
     this.consistency = consistency;
-    this.prober = new Prober(queryNode);
+    this.prober = new Prober(queryNode, clock);
     this.#tracker = new LeaderTracker(origins.map(this.node, this), clock, this.prober, consistency);
   }
 
@@ -75,7 +75,8 @@ export class Router {
   /** Returns whether a node is overdue, and another one than `standby`, which redirects to it, is active. */
   isFormerLeader(origin: string, standby: string): boolean {
     const active = activeOf(this.#tracker)?.origin ?? origin;
-    return this.node(origin).overdueMs > 0 && active !== origin && active !== standby;
+    const { overdueMs, probes } = this.node(origin);
+    return overdueMs > 0 && probes.leader?.isPending === true && active !== origin && active !== standby;
   }
 
   /**
@@ -130,7 +131,7 @@ export class Router {
   /** Call this for each response to an attempt or a probe, whatever its status. */
   responded(node: NodeState): void {
     this.hasResponded = true;
-    if (this.#origins.length > 1) observe(node, { is: 'response', atMs: this.#clock.monotonicMs() });
+    observe(node, { is: 'response', atMs: this.#clock.monotonicMs() });
   }
 
   /** Call this after a successful request. Later requests must see what it wrote. */
@@ -139,7 +140,8 @@ export class Router {
     const { origin, index } = target;
     this.#isServing ||= !isNodeLocal;
     if (writes ? !isNodeLocal : createdSomething(body)) {
-      if (target.headers?.[noForwarding] !== undefined) observe(this.node(origin), { is: 'write' });
+      const node = this.node(origin);
+      if (target.headers?.[noForwarding]) observe(node, { is: 'writes', count: node.writeCount + 1 });
       this.consistency.recordWrite(origin, this.#origins, response.header('x-vault-index'), index);
     } else if (this.#needsRecentData(request)) {
       this.consistency.recordRead(origin, response.header('x-vault-index'), index);
@@ -195,14 +197,10 @@ export class Router {
     const needsLeader = !this.#requirement(request, usual).isMetByStandby;
     const leader = chooseLeader(tracker, current);
     const node = needsLeader ? leader : usual;
-    const search = chooseSearch(
-      tracker,
-      choice,
-      node,
-      needsLeader ? this.consistency.writeCount : undefined,
-      nowMs,
-    );
-    if (search !== undefined && lookedUp.search !== search && (!lookedUp.search || search === 'consistency'))
+    const writeCount = needsLeader ? this.consistency.writeCount : undefined;
+    const search = chooseSearch(tracker, choice, node, writeCount, nowMs);
+    // An attempt searches once, and again only if that has shown that it needs the leader.
+    if (search && (search === 'consistency' ? lookedUp.search !== search : !lookedUp.search))
       return this.#routeAfter(tracker.search(node, search), choice, { ...lookedUp, search });
     if (node === undefined) throw noActiveNode(exchangeOf(request, current.origin, count), request.origins);
 

@@ -9,7 +9,7 @@ export interface Failover {
   /** Returns whether the request may go to another node before this attempt has ended. */
   isAllowed(isUnsent: boolean): boolean;
   /** Starts the next attempt beside this one. `abandon` ends this one. */
-  hedge(node: string, reason: Error, abandon: () => void): void;
+  hedge(node: string, reason: Error, abandon: () => void, reachesLeader: boolean): void;
 }
 
 export interface StallWatch {
@@ -35,6 +35,7 @@ export function watchStall(
   /** Since when the node has sent nothing, and how many stalls the transport has reported in that time. */
   let sinceMs = 0;
   let stalls = 0;
+  let isStopped = false;
   let attempt: Parameters<OnStall> | undefined;
 
   const decide = (): void => {
@@ -50,17 +51,21 @@ export function watchStall(
     if (isWitness(other)) {
       const error = reason(`${other.origin} ${other.role === 'active' ? 'is active' : 'responds'}`);
       if (isUnsent) abandon(error);
-      else failover.hedge(node.origin, error, () => abandon(error));
+      else
+        failover.hedge(node.origin, error, () => abandon(error), tracker.isVault || other.role === 'active');
       return;
     }
     // A standby of Vault cannot take over until the requests that it has forwarded to the former leader end.
     const standby = standbyOf(tracker);
-    if (tracker.isVault && node.role === 'standby' && isWitness(standby) && standby.leader !== node.leader)
+    const mayForward = tracker.isVault && node.role !== 'active' && node.leader !== undefined;
+    if (mayForward && isWitness(standby) && standby.leader !== node.leader)
       abandon(reason(`${standby.origin} reports an election`));
   };
 
   return {
     onStall(...current) {
+      // A stream reports stalls after its attempt has ended.
+      if (isStopped) return;
       attempt = current;
       stalls = node.responses === responses ? stalls + 1 : 0;
       ({ responses } = node);
@@ -74,7 +79,8 @@ export function watchStall(
       decide();
     },
     stop() {
-      if (attempt !== undefined) tracker.listeners.delete(decide);
+      isStopped = true;
+      tracker.listeners.delete(decide);
     },
   };
 }

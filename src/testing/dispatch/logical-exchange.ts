@@ -55,7 +55,7 @@ export class LogicalExchange {
     if (known && known.operation === this.operation && known.token === this.caller) return known;
     const { path, data, clientToken, wrapTtl, wrapFormat } = this.input;
     this.#request = {
-      id: known?.id ?? requestId(this.core, path),
+      id: known?.id ?? requestId(this.core, path, this.wire),
       operation: this.operation,
       path,
       mount: this.mount ?? unmounted,
@@ -87,16 +87,18 @@ export class LogicalExchange {
   }
 }
 
-const bootstrapRequestIds = new WeakMap<ServerCore, Random>();
+const addedRequestIds = new WeakMap<ServerCore, Random>();
 
 /**
- * `joinNode` calls `bootstrap/answer` to check a node_id. The IDs of those requests come from a separate random
- * stream, so that they do not shift the seeded IDs.
+ * `joinNode` calls `bootstrap/answer` to check a node_id, and the client probes `ui/mounts` while the leader is overdue.
+ * The IDs of those requests come from a separate random stream, so that they do not shift the seeded IDs.
  */
-function requestId(core: ServerCore, path: string): string {
-  if (path !== 'sys/storage/raft/bootstrap/answer') return core.random.uuid();
-  const random = bootstrapRequestIds.get(core) ?? seededRandom(path);
-  bootstrapRequestIds.set(core, random);
+function requestId(core: ServerCore, path: string, { headers }: WireRequest): string {
+  const isProbe =
+    path === 'sys/internal/ui/mounts' && headers['x-requested-with']?.startsWith('vault-lifecycle/');
+  if (!isProbe && path !== 'sys/storage/raft/bootstrap/answer') return core.random.uuid();
+  const random = addedRequestIds.get(core) ?? seededRandom(path);
+  addedRequestIds.set(core, random);
   return random.uuid();
 }
 

@@ -88,6 +88,7 @@ describe('a read that is hedged, because its standby is much slower than the lea
   test.each([
     ['keeps waiting for the standby if the leader fails', one, 500, 0, { result: two, afterMs: 3000 }],
     ['keeps waiting for the leader if the standby fails', two, 500, 5000, { result: one, afterMs: 6000 }],
+    ["keeps waiting after a 403, since it may have taken the token's last use", one, 403, 0, { result: two }],
     ['ends with the 404 of the leader', one, 404, 0, { result: 'NOT_FOUND', afterMs: 1000 }],
     ['ends with the 404 of the standby', two, 404, 5000, { result: 'NOT_FOUND', afterMs: 3000 }],
   ])('%s', async (_, origin, status, leaderMs, expected) => {
@@ -115,6 +116,86 @@ describe('a read that is hedged, because its standby is much slower than the lea
   });
 });
 
+test('a read at a slow OpenBao leader does not end with the 404 of a standby, which may be stale', async () => {
+  const cluster = scriptedCluster('openbao');
+  cluster.delayMs = ({ origin }) => (origin === one ? 8000 : 0);
+  cluster.override = sent =>
+    sent.origin === one || isStatus(sent) ? undefined : { status: 404, body: { errors: [] } };
+  expect([(await outcome(cluster, read(cluster.client()))).result, cluster.requested()]).toEqual([
+    one,
+    [one, two],
+  ]);
+});
+
+test.each([undefined, 'team'])(
+  'a rate-limited sys/health is not probed for every read (namespace: %s)',
+  async namespace => {
+    const cluster = scriptedCluster('openbao');
+    cluster.override = ({ path }) => (path === '/v1/sys/health' ? rateLimited : undefined);
+    const vault = cluster.client({ address: two });
+    await write(vault);
+    for (let count = 0; count < 120; count++)
+      await outcome(cluster, read(namespace ? vault.withNamespace(namespace) : vault));
+    expect(probesOf(cluster)).toBeLessThan(35);
+  },
+);
+
+test("a namespaced read is kept from Vault's community edition although an earlier check timed out", async () => {
+  const cluster = scriptedCluster();
+  const vault = cluster.client({ nodes: [], namespace: 'team', retry: { attempts: 1 } });
+  cluster.states[one] = 'frozen';
+  await outcome(cluster, read(vault));
+  cluster.states[one] = 'active';
+  cluster.delayMs = () => 5;
+  expect((await outcome(cluster, read(vault))).result).toBe('UNSUPPORTED_BY_SERVER');
+});
+
+test('a redirect is followed to a leader that once missed a probe', async () => {
+  const cluster = scriptedCluster();
+  const vault = cluster.client({ address: two });
+  cluster.states[three] = 'frozen';
+  await write(vault);
+  await cluster.clock.advance(60_000);
+  cluster.elect(three);
+  expect((await outcome(cluster, vault.withNode(two).read('kv/snapshot'))).result).toBe(three);
+});
+
+describe.each([
+  ['their api_addr', (origin: string) => origin],
+  ['other names', podIp],
+])('after a step-down on OpenBao without X-Vault-Index, with nodes known by %s,', (_, names) => {
+  const rows = (
+    [
+      ['the former leader takes 300 ms', [one], 300],
+      ['the former leader takes 3 s', [one], 3000],
+      ['the former leader is rate limited', [], 0],
+      ['the new leader takes 600 ms', [three], 600],
+      ['the new leader takes 3 s', [three], 3000],
+      ['every link takes 300 ms', [one, two, three], 300],
+    ] as const
+  ).flatMap(row => (['own-writes', 'leader'] as const).map(reads => [reads, ...row] as const));
+  test.each(rows)("a read with reads: '%s' goes to the new leader if %s", async (reads, _, slow, ms) => {
+    const cluster = scriptedCluster('openbao');
+    cluster.advertised = names;
+    let isLimited = false;
+    cluster.override = ({ origin, path }) => {
+      if (path === '/v1/sys/leader') return isLimited && origin === one ? rateLimited : undefined;
+      return { body: { request_id: 'id', version: '2.6.2', data: { node: origin } } };
+    };
+    const vault = cluster.client({ address: two, reads });
+    const readAfterWrite = async () => {
+      await outcome(cluster, write(vault.withNode(two)));
+      return (await outcome(cluster, read(vault))).result;
+    };
+    await readAfterWrite();
+    cluster.delayMs = ({ origin }) => (slow.some(node => node === origin) ? ms : 0);
+    isLimited = ms === 0;
+    for (let count = 0; count < 30; count++) expect(await readAfterWrite()).toBe(one);
+    cluster.elect(three);
+    expect(await readAfterWrite()).toBe(three);
+  });
+});
+
 test('reads return to a standby of OpenBao once it is no longer slow', async () => {
   const cluster = scriptedCluster('openbao');
   const vault = cluster.client({ address: two });
@@ -135,10 +216,12 @@ describe.each([
   'on OpenBao without X-Vault-Index, with nodes known by %s, reads after a write go to a leader',
   (_, names) => {
     test.each([
-      ['whose probes are rate limited', rateLimited, 0],
-      ['that is slow', undefined, 8000],
-    ])('%s', async (_, probeResponse, ms) => {
+      ['whose probes are rate limited', rateLimited, 0, 'standby'],
+      ['whose probes are rate limited while a standby is down', rateLimited, 0, 'down'],
+      ['that is slow', undefined, 8000, 'standby'],
+    ] as const)('%s', async (_, probeResponse, ms, third) => {
       const cluster = scriptedCluster('openbao');
+      cluster.states[three] = third;
       cluster.advertised = names;
       cluster.delayMs = ({ origin }) => (origin === one ? ms : 0);
       cluster.override = ({ origin, path }) => {
