@@ -1,114 +1,125 @@
-// What each failure of one node costs the built package, Go's vault/api and node-vault, behind the same HAProxy.
+// What a failed node or a slow leader costs the built package, Go's vault/api and node-vault, behind the same HAProxy.
 //
 //   npm run servers && npm run build && npx tsx bench/failover.ts
+//     --runs 3               how often each server meets each failure
 //     --server vault-2.0.1   measures only this server; can be repeated
-//     --failure SIGKILL      injects only this failure; can be repeated
+//     --failure SIGKILL      injects only this failure, or "a slow leader"; can be repeated
 //     --default-timing       leaves raft's timeouts at the servers' default, instead of performance_multiplier = 1
 import { parseArgs } from 'node:util';
-import { heal, until } from '../test/e2e/failover/cluster-state.ts';
-import type { Failure } from '../test/e2e/failover/failures.ts';
+import { sleep } from '../src/core/wait.ts';
+import { failures, type Injection } from '../test/e2e/failover/failures.ts';
 import { provision } from '../test/e2e/failover/provision.ts';
-import { findRoles } from '../test/e2e/failover/scenario.ts';
-import { type ServerTestbed, startServerTestbed } from '../test/e2e/failover/servers/server-testbed.ts';
+import { isForwarded } from '../test/e2e/failover/requests.ts';
+import {
+  type ServerTestbedOptions,
+  startServerTestbed,
+} from '../test/e2e/failover/servers/server-testbed.ts';
 import { allFailures } from '../test/e2e/failover/table.ts';
-import { Timeline } from '../test/e2e/failover/timeline.ts';
-import { flavorIdOf, flavors } from '../test/servers/index.ts';
-import { type Operation, operations, prepareClients, type Result, startClient } from './failover/clients.ts';
+import { type Flavor, flavorIdOf, flavors } from '../test/servers/index.ts';
+import { prepareClients } from './failover/clients.ts';
+import { type Cost, measure } from './failover/measure.ts';
 import { printRow } from './http/table.ts';
+import { median } from './shamir/measure.ts';
 
+const slowLeader = { name: 'a slow leader', delayMs: 3000, forMs: 15_000 };
 const nodeFailures = allFailures.filter(failure => failure !== 'a broken forwarding link');
+const names = [...nodeFailures, slowLeader.name];
 const { values: options } = parseArgs({
   options: {
+    runs: { type: 'string', default: '3' },
     server: { type: 'string', multiple: true, default: ['openbao-2.7.2', 'vault-2.0.1'] },
-    failure: { type: 'string', multiple: true, default: nodeFailures },
+    failure: {
+      type: 'string',
+      multiple: true,
+      default: names.filter(name => !name.endsWith('drops packets')),
+    },
     'default-timing': { type: 'boolean' },
   },
 });
-const failures = options.failure.map(name => {
-  const failure = nodeFailures.find(one => one === name);
-  if (failure === undefined) throw new Error(`no failure "${name}"; there are ${nodeFailures.join(', ')}`);
-  return failure;
-});
+const runs = Number(options.runs);
+if (!Number.isInteger(runs) || runs < 1) throw new Error('--runs must be a positive integer');
+for (const name of options.failure)
+  if (!names.includes(name)) throw new Error(`no failure "${name}"; there are ${names.join(', ')}`);
+const servers = options.server.map(server => flavors[flavorIdOf(server)]);
 const clients = prepareClients();
 
-/** How long the clients keep running after there is a leader. A balancer notices a frozen node within this time. */
-const watchMs = 5000;
+/** For each failure, what each of its runs has cost each client. */
+const rows = new Map(options.failure.map((name): [string, Cost[][]] => [name, []]));
 
-interface Row {
-  readonly failure: Failure;
-  readonly leaderMs: number;
-  /** The requests of each client. Their times are relative to the failure. */
-  readonly results: readonly (readonly Result[])[];
-}
-
-for (const server of options.server) {
-  const timing = options['default-timing'] ? 'product' : 'quick';
-  await using testbed = await startServerTestbed(flavors[flavorIdOf(server)], { timing });
-  const { token } = await provision(testbed, 60_000);
-  const rows: Row[] = [];
-  for (const failure of failures) rows.push(await measure(testbed, token, failure));
-  for (const operation of operations) printTable(server, operation, rows);
-}
-console.log(
-  '\nfailed requests / from the new leader to the first success / the longest time without a success',
+// Most of the time goes into waiting for elections and timeouts, so the servers run side by side.
+await Promise.all(
+  servers.map(async flavor => {
+    await measureRows(
+      flavor,
+      nodeFailures.map(name => [name, failures[name]]),
+    );
+    await measureSlowLeader(flavor);
+  }),
 );
 
-async function measure(testbed: ServerTestbed, token: string, failure: Failure): Promise<Row> {
-  const roles = await findRoles(testbed);
-  const [failing, other] =
-    failure === 'a frozen standby' ? [roles.standby, roles.leader] : [roles.leader, roles.standby];
-  const nodes = [failing, other, roles.otherStandby].map(({ address }) => address);
-  const running = clients.map((client, index) =>
-    startClient(client, client.usesNodes ? nodes : [testbed.balancers.allNodes], token, `bench-${index}`),
-  );
-  await until(testbed, 'every client is served', async () => running.every(one => one.isServedSince(0)));
+printRow(['', ...clients.map(({ name }) => name)]);
+printRow(['---', ...clients.map(() => '--:')]);
+for (const [name, row] of rows)
+  printRow([name, ...byClient(row).map(costs => `${failedIn(costs)} (${pauseIn(costs)})`)]);
+printRow(['total', ...byClient([...rows.values()].flat()).map(costs => String(failedIn(costs)))]);
+console.log(`\nFailed reads and writes, summed over ${runs} run(s) on each of ${options.server.join(', ')}.`);
+console.log(
+  "In parentheses, the median of each run's longest pause between successful reads or successful writes.",
+);
 
-  const timeline = new Timeline(testbed, roles, failure, { ttlMs: 0, failAfterMs: 1000 });
-  const failureMs = Date.now() - timeline.nowMs();
-  await timeline.leader;
-  const { leaderMs } = timeline;
-  await timeline.at(leaderMs + watchMs);
-  // The longest request ends with HAProxy's `timeout server` of 90 s.
-  const isOver = (): boolean =>
-    timeline.nowMs() > 100_000 || running.every(one => one.isServedSince(failureMs + leaderMs + watchMs));
-  while (!isOver()) await timeline.at(timeline.nowMs() + 100);
-  const results = await Promise.all(running.map(one => one.stop()));
-  await heal(testbed);
-  return {
-    failure,
-    leaderMs,
-    results: results.map(all => all.map(result => ({ ...result, endMs: result.endMs - failureMs }))),
-  };
-}
-
-function printTable(server: string, operation: Operation, rows: readonly Row[]): void {
-  console.log();
-  printRow([`${server}, ${operation}s`, 'no leader for', ...clients.map(({ name }) => name)]);
-  printRow(['---', '--:', ...clients.map(() => '--:')]);
-  for (const { failure, leaderMs, results } of rows) {
-    const cells = results.map(all =>
-      cellOf(
-        all.filter(result => result.operation === operation),
-        leaderMs,
-      ),
-    );
-    printRow([failure, seconds(leaderMs), ...cells]);
+async function measureRows(
+  flavor: Flavor,
+  injections: readonly (readonly [name: string, injection: Injection])[],
+  testbedOptions: ServerTestbedOptions = {},
+): Promise<void> {
+  const selected = injections.filter(([name]) => rows.has(name));
+  if (selected.length === 0) return;
+  const timing = options['default-timing'] ? 'product' : 'quick';
+  await using testbed = await startServerTestbed(flavor, { ...testbedOptions, timing });
+  const { token } = await provision(testbed, 60_000);
+  for (let run = 1; run <= runs; run++) {
+    for (const [name, injection] of selected) {
+      const costs = await measure(testbed, clients, token, injection, name.includes('standby'));
+      rows.get(name)?.push(costs);
+      console.error(
+        `${flavor.id}, run ${run}, ${name}: ${costs.map(cost => `${cost.failed} (${pauseIn([cost])})`).join(', ')}`,
+      );
+    }
   }
 }
 
-function cellOf(results: readonly Result[], leaderMs: number): string {
-  const failed = results.filter(({ ok, endMs }) => !ok && endMs >= 0).length;
-  const successesMs = results.filter(({ ok }) => ok).map(({ endMs }) => endMs);
-  // Behind a balancer, a request can succeed by chance before the next one hangs on the frozen node.
-  const lastHit = results.findLast(
-    ({ ok, endMs }, index) => !ok || endMs - (results[index - 1]?.endMs ?? endMs) > 1000,
-  );
-  const firstMs = successesMs.find(endMs => endMs >= Math.max(leaderMs, lastHit?.endMs ?? 0));
-  if (firstMs === undefined || !results.at(-1)?.ok) return `${failed} / did not recover`;
-  const gapsMs = successesMs.map((endMs, index) => (endMs < 0 ? 0 : endMs - (successesMs[index - 1] ?? 0)));
-  return `${failed} / ${seconds(firstMs - leaderMs)} / ${seconds(Math.max(...gapsMs))}`;
+/** This needs a cluster of its own, because the proxies that delay responses would change how a failure looks. */
+function measureSlowLeader(flavor: Flavor): Promise<void> {
+  let slowIndex: number | undefined;
+  const injection: Injection = {
+    causesElection: false,
+    async inject({ leader }, { nodes, clock }) {
+      slowIndex = nodes.indexOf(leader);
+      await sleep(clock, slowLeader.forMs);
+      slowIndex = undefined;
+    },
+  };
+  return measureRows(flavor, [[slowLeader.name, injection]], {
+    delayMsOf: (request, index) =>
+      slowIndex !== undefined && (index === slowIndex || isForwarded(flavor.product, request))
+        ? slowLeader.delayMs
+        : 0,
+  });
 }
 
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
+function byClient(row: readonly Cost[][]): Cost[][] {
+  return clients.map((_, index) => row.map(costs => costs[index] as Cost));
+}
+
+function failedIn(costs: readonly Cost[]): number {
+  return costs.reduce((sum, { failed }) => sum + failed, 0);
+}
+
+function pauseIn(costs: readonly Cost[]): string {
+  const pausesMs = costs.map(({ pauseMs }) => pauseMs);
+  // A median would hide the worst result of all.
+  const stuck = pausesMs.filter(ms => !Number.isFinite(ms)).length;
+  return stuck > 0
+    ? `no recovery in ${stuck} of ${costs.length}`
+    : `${(median(pausesMs) / 1000).toFixed(1)} s`;
 }

@@ -8,7 +8,7 @@ import { createDoomedFolder } from '../../test/servers/reaper.ts';
 
 export const operations = ['read', 'write'] as const;
 
-export type Operation = (typeof operations)[number];
+type Operation = (typeof operations)[number];
 
 /** One line of a client's output. */
 export interface Result {
