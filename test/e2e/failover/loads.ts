@@ -25,7 +25,9 @@ export interface Load {
   remove?(roles: Roles): Promise<unknown>;
 }
 
-function slow(what: string, isSlow: (hop: Hop) => boolean): (slownessMs: number) => Load {
+type Slowness = (slownessMs: number) => Load;
+
+function slow(what: string, isSlow: (hop: Hop) => boolean): Slowness {
   return slownessMs => ({
     name: `${what} (${slownessMs / 1000} s)`,
     slownessMs,
@@ -38,16 +40,16 @@ function processesCall({ node, leader, request }: Hop): boolean {
   return callHeader in request.headers && (node === leader || !forbidsForwarding(request));
 }
 
-export const slowLeader = slow(
+export const slowLeader: Slowness = slow(
   'a slow leader',
   ({ node, leader, product, request }) => node === leader || isForwarded(product, request),
 );
-export const slowStandby = slow('a slow standby', ({ node, standby }) => node === standby);
-export const slowLink = slow('a slow link', () => true);
-export const slowOperation = slow('an operation that is slow by nature', processesCall)(12_000);
+export const slowStandby: Slowness = slow('a slow standby', ({ node, standby }) => node === standby);
+export const slowLink: Slowness = slow('a slow link', () => true);
+export const slowOperation: Load = slow('an operation that is slow by nature', processesCall)(12_000);
 
 /** 256 connections need 40 s for it. That outlasts the token, but stays below the timeout of a request. */
-export const backlog = slow('a backlog of 5,000 slow calls', processesCall)(2000);
+export const backlog: Load = slow('a backlog of 5,000 slow calls', processesCall)(2000);
 
 export const blockedEventLoop: Load = {
   name: 'a blocked event loop (3 s)',
@@ -79,7 +81,7 @@ function quota(name: string, limitedPath: string, rule: object, exemptPaths: rea
   };
 }
 
-export const rateLimit = quota('a rate limit', 'secret/data/app', { path: 'secret/', rate: 25 }, []);
+export const rateLimit: Load = quota('a rate limit', 'secret/data/app', { path: 'secret/', rate: 25 }, []);
 
 /** The callers' own paths are exempt, so that nothing excuses a failed call. */
 export const probeRateLimit: Load = {

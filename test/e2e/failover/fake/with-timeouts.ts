@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../src/core/clock.ts';
+import { priorityOf } from '../../../../src/core/priority.ts';
 import {
   stallMs,
   type Transport,
@@ -15,7 +16,7 @@ export type Send = (
 
 /** Does on this clock what the client's transports do in real time: it applies `timeoutMs`, and reports stalls. */
 export function withTimeouts(clock: Clock, send: Send): Transport {
-  return ({ signal, timeoutMs, onStall, ...request }) =>
+  return ({ signal, timeoutMs, onStall, firstStallMs = stallMs, onUnsentAbort, ...request }) =>
     new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       const controller = new AbortController();
@@ -30,18 +31,23 @@ export function withTimeouts(clock: Clock, send: Send): Transport {
         reject(reason);
         controller.abort(reason);
       };
-      const onAbort = (): void => end(signal?.reason);
+      const onAbort = (): void => {
+        if (isUnsent) onUnsentAbort?.();
+        end(signal?.reason);
+      };
       const stalled = (): void => {
         cancelStall = clock.schedule(stallMs, stalled);
         onStall?.(end, () => isUnsent);
       };
       signal?.addEventListener('abort', onAbort);
-      let cancelStall = onStall && clock.schedule(stallMs, stalled);
+      let cancelStall = onStall && clock.schedule(firstStallMs, stalled);
       const cancelTimeout =
         timeoutMs === undefined
           ? undefined
           : clock.schedule(timeoutMs, () => end(new TransportTimeout(timeoutMs, isUnsent)));
-      send({ ...request, signal: controller.signal }, () => {
+      // A priority can belong to the signal, which is replaced here.
+      const skipsQueue = request.skipsQueue || priorityOf(signal) !== undefined;
+      send({ ...request, skipsQueue, signal: controller.signal }, () => {
         isUnsent = false;
       })
         .finally(stop)
