@@ -83,7 +83,8 @@ export class LeaderTracker implements Cluster {
     );
     if (count === 0) return;
     for (const node of [...this.#turns].filter(({ probes }) => !probes.leader?.isPending).slice(0, count)) {
-      this.#polledAtMs = nowMs;
+      // A probe that replaces one after its full timeout is rare, and must not take the turn of a node that responds.
+      if ((node.probes.leader?.waitedMs ?? 0) < 0.9 * probeTimeoutMs) this.#polledAtMs = nowMs;
       this.#probe(node);
     }
   }
