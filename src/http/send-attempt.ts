@@ -100,8 +100,8 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   } catch (thrown) {
     const error = inTransport ? (unsentAbort ?? failureFromTransport(thrown, exchange, signal)) : thrown;
     if (!isVaultError(error)) throw error;
-    const isUnanswered = inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT');
-    if (isUnanswered && state.responses === responsesBefore) router.unanswered(request, state);
+    const hasTimedOut = inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT');
+    if (hasTimedOut && state.responses === responsesBefore) router.markOverdue(request, state);
     return recordFailure(context, next, { error, target, headers, status, redirect, startedMs });
   } finally {
     watch?.stop();

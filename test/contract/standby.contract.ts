@@ -136,6 +136,18 @@ describe('a client that knows all nodes and starts at a standby', () => {
     const { product } = await vault.server();
     expect((await create()).node).toBe((product === 'vault' ? active : standby).address);
   });
+
+  it("soon reads from the active node on Vault, except with withNode or reads: 'any'", async () => {
+    const nodes = subject.nodes.map(({ address }) => address);
+    const vault = subject.connect({ address: standby.address, nodes }).withToken(subject.rootToken);
+    const nodeOf = async (client: VaultClient) => (await client.send({ route: 'GET /sys/mounts' })).node;
+    const { product } = await vault.server();
+    const expected = (product === 'vault' ? active : standby).address;
+    for (let count = 0; count < 3; count++)
+      await subject.eventually('reads go to that node', async () => (await nodeOf(vault)) === expected);
+    expect(await nodeOf(vault.withNode(standby.address))).toBe(standby.address);
+    expect(await nodeOf(vault.withReads('any'))).toBe(standby.address);
+  });
 });
 
 describe('a redirect', () => {

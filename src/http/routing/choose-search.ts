@@ -35,9 +35,9 @@ export function chooseSearch(
   if (history.at(-1)?.cause === 'sealed') return 'active';
   if (!isAtRisk(request)) return undefined;
   // Such a request must not be the one to discover that its node has failed.
-  const isUnchecked = node.probes.leader === undefined || nowMs - node.respondedAtMs >= recentMs;
+  const isIdle = node.probes.leader === undefined || nowMs - node.respondedAtMs >= recentMs;
   const goesToLeader = cluster.isVault || writeCount !== undefined;
-  return isUnchecked || (goesToLeader && (lacksLeader || isOnlyAttempt)) ? 'node' : undefined;
+  return isIdle || (goesToLeader && (lacksLeader || isOnlyAttempt)) ? 'node' : undefined;
 }
 
 /** Returns whether a search in the background may find Vault's leader, or show that `preferred` has recovered. */

@@ -101,10 +101,8 @@ export class LeaderTracker implements Cluster {
     }
     if (!isTimely || this.nodes.some(({ isBusy }) => isBusy)) this.poll();
     else for (const node of this.nodes) if (node !== first) this.#probe(node);
-    await untilAny(
-      this.nodes.map(({ probes }) => probes.leader?.within(briefWaitMs)),
-      isFound,
-    );
+    const timely = this.nodes.filter(node => delayMsOf(node) < briefWaitMs);
+    await waitForProbes(timely, briefWaitMs, isFound);
   }
 
   /** Gets a new report of the leader. The backoff applies only to nodes whose report would be of no use. */
@@ -112,53 +110,39 @@ export class LeaderTracker implements Cluster {
     const [reportsBefore, { writeCount }] = [this.#reports, this.#consistency];
     const isFound = (): boolean =>
       this.#reports > reportsBefore && (activeOf(this)?.writeCount ?? 0) >= writeCount;
-    const useful = this.nodes.filter(node => delayMsOf(node) < longWaitMs && !node.isBusy);
-    const probes = new Map<NodeState, Probe>();
-    const query = (nodes: readonly NodeState[], limitMs: WaitMs): Promise<void> => {
-      for (const node of nodes) if (!probes.has(node)) probes.set(node, this.#probe(node, node === first));
-      return untilAny(
-        nodes.map(node => probes.get(node)?.within(limitMs)),
-        isFound,
-      );
-    };
-    await query(
-      useful.filter(node => node === first),
-      briefWaitMs,
-    );
+    // Unless probes are known to be slow, nodes that are overdue may be back from an outage.
+    const areSlow = this.nodes.some(({ latencyMs }) => latencyMs >= longWaitMs);
+    const useful = this.nodes.filter(node => !node.isBusy && !(areSlow && delayMsOf(node) >= longWaitMs));
+    if (first !== undefined && useful.includes(first)) await this.#probe(first).within(briefWaitMs);
     if (isFound()) return;
     if (useful.length < this.nodes.length) this.poll();
-    await query(useful, briefWaitMs);
+    for (const node of useful) if (node !== first) this.#probe(node);
+    await waitForProbes(useful, briefWaitMs, isFound);
     if (isFound()) return;
     // A standby that has just responded shows which node leads, so a slow leader need not confirm that.
-    const standby = useful.find(node => node.role === 'standby' && probes.get(node)?.body !== undefined);
+    const standby = useful.find(
+      ({ role, probes }) => role === 'standby' && probes.leader?.body !== undefined,
+    );
     const named = standby && chooseLeader(this, standby);
     if (named?.role === 'unknown' || (named?.role === 'active' && named.leader === standby?.leader))
       observe(named, { is: 'writes', count: writeCount });
-    else await query(useful, longWaitMs);
+    else await waitForProbes(useful, longWaitMs, isFound);
   }
 
-  /** @param needsNew - If true, a probe in flight is too old, unless the node is slow. */
-  #probe(node: NodeState, needsNew = false): Probe {
-    const last = node.probes.leader;
-    if (last?.isPending && !(needsNew && delayMsOf(node) === 0)) return last;
+  #probe(node: NodeState): Probe {
+    const { origin, latencyMs: expectedMs, probes } = node;
+    if (probes.leader?.isPending) return probes.leader;
     const before = { reports: this.#reports, writeCount: this.#consistency.writeCount };
     let triedStandby = false;
     const onOverdue = (forMs: number): void => {
-      if (node.probes.leader !== probe) return;
       observe(node, { is: 'overdue', forMs });
       if (!triedStandby) triedStandby = this.#tryStandby(node);
     };
     // A timeout replaces all connections to the node, so one that is slow but responds gets more time.
-    const timeoutMs = probeTimeoutMs + (last && node.overdueMs < last.waitedMs ? last.waitedMs : 0);
-    const request = {
-      route: 'GET /sys/leader',
-      origin: node.origin,
-      timeoutMs,
-      expectedMs: delayMsOf(node),
-      onOverdue,
-    };
+    const timeoutMs = probeTimeoutMs + expectedMs;
+    const request = { route: 'GET /sys/leader', origin, timeoutMs, expectedMs, onOverdue };
     const probe = this.#prober.send<LeaderStatus>(request, ended => this.#record(node, ended, before));
-    node.probes.leader = probe;
+    probes.leader = probe;
     this.#turns.delete(node);
     this.#turns.add(node);
     return probe;
@@ -169,22 +153,10 @@ export class LeaderTracker implements Cluster {
     probe: Probe<LeaderStatus>,
     before: { reports: number; writeCount: number },
   ): void {
-    const { body, error, waitedMs: latencyMs } = probe;
-    // A transport that reports no stalls has counted none of this time yet.
-    if (error?.code === 'TIMEOUT' && latencyMs === 0) observe(node, { is: 'overdue', forMs: longWaitMs });
-    if (error?.code === 'TIMEOUT' || error?.code === 'ABORTED') return;
+    const { body, waitedMs: latencyMs } = probe;
     const status = { is: 'status', latencyMs, isBusy: false, writeCount: before.writeCount } as const;
     if (body === undefined || (body.ha_enabled ?? body.is_self) === undefined) {
-      if (error === undefined || probe.isBlocked) observe(node, { ...status, role: 'unknown' });
-      else if (error.code === 'SEALED' || error.code === 'NETWORK' || isGatewayFailure(error))
-        observe(node, { ...status, role: 'down' });
-      else
-        observe(node, {
-          ...status,
-          role: node.role === 'down' ? 'unknown' : node.role,
-          isBusy: true,
-          writeCount: 0,
-        });
+      observeFailedProbe(node, probe);
       return;
     }
     this.isVault = 'performance_standby' in body;
@@ -230,4 +202,28 @@ export class LeaderTracker implements Cluster {
     });
     return true;
   }
+}
+
+function observeFailedProbe(node: NodeState, { error, isBlocked, waitedMs, sentAtMs }: Probe): void {
+  const status = {
+    is: 'status',
+    role: node.role,
+    latencyMs: waitedMs,
+    isBusy: false,
+    writeCount: 0,
+  } as const;
+  if (error === undefined || isBlocked) observe(node, { ...status, role: 'unknown' });
+  else if (error.code === 'SEALED' || error.code === 'NETWORK' || isGatewayFailure(error))
+    observe(node, { ...status, role: 'down' });
+  else if (error.code !== 'TIMEOUT' && error.code !== 'ABORTED')
+    observe(node, { ...status, role: node.role === 'down' ? 'unknown' : node.role, isBusy: true });
+  // The time counts as latency only if the node kept responding. An outage says nothing about the next probe.
+  else if (node.respondedAtMs > sentAtMs + waitedMs / 2 && waitedMs > node.latencyMs) observe(node, status);
+  // A transport that reports no stalls has counted none of this time.
+  else if (error.code === 'TIMEOUT' && waitedMs === 0) observe(node, { is: 'overdue', forMs: longWaitMs });
+}
+
+function waitForProbes(nodes: readonly NodeState[], limitMs: WaitMs, isEnough: () => boolean): Promise<void> {
+  const waits = nodes.map(({ probes }) => probes.leader?.within(limitMs));
+  return untilAny(waits, isEnough);
 }

@@ -115,7 +115,7 @@ export class Router {
   }
 
   /** Call this when an attempt was aborted or has timed out, and its node has sent nothing since it began. */
-  unanswered(request: PreparedRequest, node: NodeState): void {
+  markOverdue(request: PreparedRequest, node: NodeState): void {
     if (!this.#hasNodes(request) || (request.isNodeLocal && !request.isStatusRead)) return;
     // The deadline may have been very short, so this only tips the choice until the probes respond.
     observe(node, { is: 'overdue', forMs: 1 });

@@ -196,6 +196,44 @@ describe.each([
   });
 });
 
+describe("on OpenBao without X-Vault-Index, with reads: 'leader',", () => {
+  function open() {
+    const cluster = scriptedCluster('openbao');
+    cluster.override = ({ origin, path }) =>
+      path === '/v1/sys/leader'
+        ? undefined
+        : { body: { request_id: 'id', version: '2.6.2', data: { node: origin } } };
+    return { cluster, vault: cluster.client({ reads: 'leader', retry: { attempts: 1 } }) };
+  }
+
+  test('a burst of reads shares one probe', async () => {
+    const { cluster, vault } = open();
+    await read(vault);
+    cluster.sent.length = 0;
+    await Promise.all(Array.from({ length: 100 }, () => read(vault)));
+    expect(probesOf(cluster)).toBe(1);
+  });
+
+  test('the first read after a network outage goes to the new leader', async () => {
+    const { cluster, vault } = open();
+    await read(vault);
+    cluster.delayMs = () => Number.POSITIVE_INFINITY;
+    await outcome(cluster, read(vault, deadline(cluster, 5000)));
+    await cluster.clock.advance(60_000);
+    cluster.delayMs = () => 5;
+    cluster.elect(three);
+    expect((await outcome(cluster, read(vault))).result).toBe(three);
+  });
+
+  test('reads stop waiting for probes that always hang at a gateway', async () => {
+    const { cluster, vault } = open();
+    cluster.delayMs = ({ path }) => (path === '/v1/sys/leader' ? Number.POSITIVE_INFINITY : 0);
+    const delaysMs: number[] = [];
+    while (delaysMs.length < 200) delaysMs.push((await outcome(cluster, read(vault))).afterMs);
+    expect(new Set(delaysMs.slice(1))).toEqual(new Set([0]));
+  });
+});
+
 test('reads return to a standby of OpenBao once it is no longer slow', async () => {
   const cluster = scriptedCluster('openbao');
   const vault = cluster.client({ address: two });
