@@ -67,8 +67,8 @@ export interface BackupSchedule extends AsyncDisposable {
   /** The newest known verified backup of this cluster. */
   readonly newest: BackupManifest | undefined;
   /**
-   * Returns the age of {@link newest}, or `undefined` until there is a backup. Pass it to `watchCluster` as
-   * `snapshotAgeMs`.
+   * Returns the age of {@link newest}, or `undefined` if there is no backup or it is dated over an hour in the
+   * future. Pass it to `watchCluster` as `snapshotAgeMs`.
    */
   ageMs(): number | undefined;
   /**

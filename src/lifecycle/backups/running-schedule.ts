@@ -59,9 +59,11 @@ export class RunningSchedule implements BackupSchedule {
   }
 
   ageMs(): number | undefined {
-    return this.newest === undefined
+    const { newest } = this;
+    const nowMs = this.#vault.clock.nowMs();
+    return newest === undefined || isDatedInFuture(newest, nowMs)
       ? undefined
-      : this.#vault.clock.nowMs() - Date.parse(this.newest.takenAt);
+      : nowMs - Date.parse(newest.takenAt);
   }
 
   async runNow(): Promise<BackupManifest> {
@@ -123,6 +125,9 @@ export class RunningSchedule implements BackupSchedule {
       // Sealed nodes do not report their cluster id, so the due time may be based on another cluster's
       // backups.
       if (this.#clusterId === undefined) dueMs = await this.#nextStartMs();
+      // The clock was set back, so the due time is as wrong as the date of the last backup.
+      if (this.newest !== undefined && isDatedInFuture(this.newest, clock.nowMs()))
+        return await this.#untilDue();
     }
   }
 

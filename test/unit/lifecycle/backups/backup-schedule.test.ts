@@ -186,6 +186,22 @@ describe('backupSchedule', () => {
     expect((await findGoodBackup(store)).manifest.snapshot).toBe('vault-20260301T010000Z.snap');
   });
 
+  it.each([
+    ['back by 30 days', -720 * hourMs, 3, undefined],
+    ['forward by 30 days', 720 * hourMs, 3, 720 * hourMs],
+    ['back by a second', -1000, 2, -1000],
+  ])('keeps taking backups after the clock is set %s', async (_, jumpMs, expected, ageMs) => {
+    for (const times of [{ everyMs: 6 * hourMs }, { at: ['06:00'] }]) {
+      const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+      const runner = run(new ScriptedCluster('leader'), clock, { store: new MemoryStore(), ...times });
+      await settled(clock, () => runner.types().includes('planned'));
+      clock.sleepMachine(jumpMs);
+      expect(runner.schedule.ageMs()).toBe(ageMs);
+      await clock.advance(7 * hourMs);
+      expect(saves(runner)).toBe(expected);
+    }
+  });
+
   it('prunes after each successful backup, and never after a failure', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
