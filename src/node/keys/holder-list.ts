@@ -3,6 +3,7 @@ import { shareCheck } from '../../lifecycle/index.ts';
 import { type KeyMark, parseMark } from '../../seal/key-generation/key-mark.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
+import { redactPath } from '../files/redact-path.ts';
 
 /** The file that `holderFiles` writes beside the envelopes. */
 export const listName = 'holders.json';
@@ -62,7 +63,7 @@ export function writeHolderList(list: HolderList): string {
  * ```
  */
 export async function readHolderList(path: string): Promise<HolderList> {
-  const text = decodeText(await readSmallFile(path, path, maxBytes), path);
+  const text = decodeText(await readSmallFile(path, redactPath(path), maxBytes), path);
   let list: Partial<HolderList> | null = null;
   try {
     list = JSON.parse(text);

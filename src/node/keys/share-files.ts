@@ -4,6 +4,7 @@ import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../../lifecycle/index.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
+import { redactPath } from '../files/redact-path.ts';
 import { begin } from './age/armor.ts';
 import { versionLine } from './age/header.ts';
 
@@ -26,7 +27,7 @@ const maxBytes = 1 << 14;
  */
 export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldShare, void, undefined> {
   for (const path of paths) {
-    const bytes = await readSmallFile(path, path, maxBytes);
+    const bytes = await readSmallFile(path, redactPath(path), maxBytes);
     // Without --armor, age writes binary output.
     const isBinary = bytes.indexOf(versionLine) === 0;
     const text = isBinary ? bytes.toString('latin1') : decodeText(bytes, path).trim();
@@ -41,9 +42,17 @@ export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldS
 }
 
 function commandFor(text: string, path: string): string {
-  if (text.includes('-----BEGIN PGP')) return `gpg -d ${basename(path)}`;
+  if (text.includes('-----BEGIN PGP')) return `gpg -d ${shellWord(basename(path))}`;
   // age cannot decrypt a letter, so the command is taken from the letter, which names the right file.
-  const ofLetter = /age -d (?:-i key\.txt )?\S+\.age/.exec(text)?.[0];
+  const ofLetter = /age -d (?:-i key\.txt )?[\p{L}\p{M}\p{N}-]+\.age/u.exec(text)?.[0];
   const header = text.startsWith(begin) ? Buffer.from(text.slice(begin.length), 'base64') : text;
-  return ofLetter ?? `age -d ${header.includes('\n-> scrypt ') ? '' : '-i key.txt '}${basename(path)}`;
+  return (
+    ofLetter ?? `age -d ${header.includes('\n-> scrypt ') ? '' : '-i key.txt '}${shellWord(basename(path))}`
+  );
+}
+
+/** Returns a file name that a shell passes on unchanged, and that a command does not take for an option. */
+function shellWord(name: string): string {
+  const word = name.startsWith('-') ? `./${name}` : name;
+  return /^[\p{L}\p{M}\p{N}./_-]+$/u.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

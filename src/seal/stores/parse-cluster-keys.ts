@@ -45,10 +45,11 @@ type Reject = (problem: string, near?: string) => InvalidInputError;
  * ```
  */
 export function parseClusterKeys(text: string, where: string): ClusterKeys {
-  const file = new KeyLines(text, where);
+  const name = shownName(where);
+  const file = new KeyLines(text, name);
   const reject: Reject = (problem, near) => {
     const index = near ? file.find(near) : -1;
-    return index < 0 ? new InvalidInputError(where, problem) : file.error(index, problem);
+    return index < 0 ? new InvalidInputError(name, problem) : file.error(index, problem);
   };
   const json = parseJson(file.lines.join('\n'));
   const value = json ?? readText(file) ?? readJson(file) ?? readYaml(file);
@@ -77,7 +78,14 @@ export function parseClusterKeys(text: string, where: string): ClusterKeys {
  * ```
  */
 export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
-  return readKeys(value, problem => new InvalidInputError(where, problem));
+  return readKeys(value, problem => new InvalidInputError(shownName(where), problem));
+}
+
+/** Hides a name that has the syntax of a key file, a share or a token, because the arguments may be swapped. */
+function shownName(where: string): string {
+  const keyText =
+    /\n|\{\s*"|Key \d+:|\b(?:hv)?s\.\w{24}|^\s*(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,]|$)/;
+  return keyText.test(where) ? '(name not shown, it may contain keys)' : where;
 }
 
 function readKeys(value: unknown, reject: Reject): ClusterKeys {
