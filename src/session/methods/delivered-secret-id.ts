@@ -1,7 +1,6 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { backgroundController } from '../../core/background.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
-import { isVaultError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { classifyLogin } from '../../renewal/classify-failure.ts';
@@ -21,6 +20,8 @@ export class DeliveredSecretId {
   #unusable: { readonly wrappingToken: string; readonly error: CredentialsError } | undefined;
   /** A slow read of the source may return this token after its successor has been unwrapped. */
   #previousToken: string | undefined;
+  /** The last `WRAP_TAMPERED` error that has failed a login. */
+  #alarm: CredentialsError | undefined;
   #reading: Promise<Secret> | undefined;
   #unwrapping: Promise<unknown> | undefined;
 
@@ -47,7 +48,7 @@ export class DeliveredSecretId {
       if (wrappingToken !== undefined) return await this.#secretIdOf(wrappingToken, context);
     } catch (error) {
       // After a transient failure the new secret_id can still be had, and the old one may have been destroyed.
-      if (spare() === undefined || classifyLogin(error).kind === 'transient') throw error;
+      if (spare() === undefined || classifyLogin(error).kind === 'transient') throw this.#alarmOnce(error);
       login?.skipped(wrappedName, error);
     }
     return this.#kept?.secretId as Secret;
@@ -106,7 +107,7 @@ export class DeliveredSecretId {
       this.#kept = { wrappingToken, secretId };
       return secretId;
     } catch (error) {
-      if (error instanceof CredentialsError) this.#unusable = { wrappingToken, error: asUnusable(error) };
+      if (error instanceof CredentialsError) this.#unusable = { wrappingToken, error };
       throw error;
     } finally {
       this.#unwrapping = undefined;
@@ -117,11 +118,14 @@ export class DeliveredSecretId {
   async #unwrapped({ signal }: CredentialContext): Promise<void> {
     if (this.#unwrapping !== undefined) await waitFor(this.#unwrapping, { signal, where: wrappedName });
   }
-}
 
-/** Only the first error about a token is `WRAP_TAMPERED`, so that one token raises one alarm. */
-function asUnusable(error: CredentialsError): CredentialsError {
-  if (!isVaultError(error, 'WRAP_TAMPERED')) return error;
-  const { message, remedy } = error;
-  return new CredentialsError(message, { code: 'WRAPPING_TOKEN_INVALID', remedy, cause: error });
+  /** Only the first login that a token fails reports `WRAP_TAMPERED`, so that one token raises one alarm. */
+  #alarmOnce(error: unknown): unknown {
+    if (!(error instanceof CredentialsError) || error.code !== 'WRAP_TAMPERED') return error;
+    const { message, remedy } = error;
+    if (error === this.#alarm)
+      return new CredentialsError(message, { code: 'WRAPPING_TOKEN_INVALID', remedy, cause: error });
+    this.#alarm = error;
+    return error;
+  }
 }

@@ -52,7 +52,8 @@ export function tokenMethod(token: Credential): AuthMethod {
           accessor: data.accessor,
           policies: data.policies,
           entity_id: data.entity_id,
-          lease_duration: data.ttl,
+          // A server rounds the TTL, so a token in its last moment has 0 like one that never expires.
+          lease_duration: data.ttl <= 0 && data.expire_time ? 1 : data.ttl,
           renewable: data.renewable === true,
           token_type: data.type,
           num_uses: data.num_uses,

@@ -82,6 +82,20 @@ describe('a new wrapping token for the secret_id of an open session', () => {
     expect([count('login 200'), count('login')]).toEqual([2, 2]);
   });
 
+  it.each([true, false])(
+    'that was tampered with fails one login with WRAP_TAMPERED (watched: %s)',
+    async notifies => {
+      const { clock, root, open, write, events } = await deployment({ notifies, uses: 1 });
+      await open();
+      write((await root.sys.wrapping.wrap({ secret_id: 'stolen' }, { ttl: '24h' })).token);
+      await clock.advance(minute);
+      await root.write('sys/leases/revoke-prefix/auth/approle/login');
+      await clock.advance(120 * minute);
+      const codes = events.flatMap(event => (event.type === 'login-failed' ? event.code : []));
+      expect(codes.filter(code => code === 'WRAP_TAMPERED')).toHaveLength(1);
+    },
+  );
+
   it('from a function is unwrapped at the next login, which does not send the old secret_id', async () => {
     const { open, rotate, count } = await deployment({ notifies: false });
     const session = await open();
