@@ -113,10 +113,15 @@ function readBody(text: string, response: TransportResponse, accepted: boolean, 
   if (webUi !== null)
     throw protocolError(`looks like a page of the web UI; use the address ${webUi[1]}`, exchange);
   const type = (response.header('content-type') ?? 'an untyped body').split(';')[0];
+  // Servers send certificates, CRLs, public keys and metrics as they are, but no HTML.
+  const advice =
+    status === 200 && type !== 'text/html'
+      ? `if this endpoint returns PEM or other raw data, read it with vault.send({ route, expect: 'stream' }), and otherwise check the address`
+      : 'is there a proxy or another service at this address?';
   throw protocolError(
     type === 'application/json'
       ? `responded with status ${status} and incomplete JSON, or JSON that is not an object`
-      : `responded with status ${status} and ${type}, which is not Vault's JSON; is there a proxy or another service at this address?`,
+      : `responded with status ${status} and ${type}, which is not Vault's JSON; ${advice}`,
     exchange,
   );
 }

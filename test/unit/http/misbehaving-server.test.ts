@@ -57,6 +57,18 @@ describe.each<[string, () => Transport]>([
     );
   });
 
+  test('the error for a PEM response names the call that returns it', async () => {
+    const pem = '-----BEGIN CERTIFICATE-----';
+    const { origin } = await loopback((_, response) =>
+      respond(response, 200, 'application/pem-certificate-chain', pem),
+    );
+    await expect(client(origin).read('pki/ca/pem')).rejects.toThrow(
+      "vault.send({ route, expect: 'stream' })",
+    );
+    const { stream } = await client(origin).send({ route: 'GET /pki/ca/pem', expect: 'stream' });
+    expect(await new Response(stream).text()).toBe(pem);
+  });
+
   test("a proxy's 502 page throws SERVER_ERROR after the read is retried", async () => {
     let requests = 0;
     const { origin } = await loopback((_, response) => {
