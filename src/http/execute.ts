@@ -66,7 +66,7 @@ async function makeAttempts(
   let hedge: Hedge | undefined;
   const failover: Failover = {
     isAllowed: isUnsent =>
-      hedge === undefined &&
+      (hedge?.hasFailed ?? true) &&
       (isUnsent || (!request.isNodeLocal && overwritesNothing(request))) &&
       mayAbandonAttempt(history, retryPolicy(context, request), isUnsent),
     hedge(node, reason, abandon, reachesLeader) {

@@ -1,12 +1,14 @@
 import { onAbort } from '../core/on-abort.ts';
 import { controllerLike } from '../core/priority.ts';
 import { ResponseError } from './errors/error-from-response.ts';
+import { isPolicyDenial } from './errors/required-capability.ts';
 import type { Reply } from './request/call.ts';
 import type { PreparedRequest } from './request/prepare.ts';
 
 /** The remaining attempts of a request, which run beside one that is overdue. The first response counts. */
 export interface Hedge {
   readonly reply: Promise<Reply>;
+  hasFailed: boolean;
   cancel(): void;
 }
 
@@ -25,10 +27,15 @@ export function startHedge(
   const unsubscribe = signal && onAbort(signal, () => controller.abort(signal.reason));
   const call = { ...request.call, signal: controller.signal };
   const reply = makeAttempts({ ...request, call }).finally(unsubscribe);
+  const hedge: Hedge = { reply, hasFailed: false, cancel: () => controller.abort() };
   reply.then(abandon, (error: unknown) => {
     // After any other failure, the overdue attempt may still succeed. It may have taken the last use of the token.
-    const isRejected = error instanceof ResponseError && !error.retryable && error.status !== 403;
+    const isRejected =
+      error instanceof ResponseError &&
+      !error.retryable &&
+      (error.status !== 403 || isPolicyDenial(error.errors));
     if (isRejected && reachesLeader) abandon();
+    else hedge.hasFailed = true;
   });
-  return { reply, cancel: () => controller.abort() };
+  return hedge;
 }

@@ -92,8 +92,7 @@ export function chooseLeader(cluster: Cluster, current: NodeState): NodeState | 
   if (listed !== undefined) return listed;
   if (named.every(leader => leader === '' || nodes.some(({ origin }) => origin === leader))) return undefined;
   // The client knows the leader by another name than the standbys do, or not at all.
-  const [unknown, ...more] = others.filter(({ role }) => role === 'unknown');
-  if (unknown && more.length === 0 && (others.length === 1 || unknown.isBusy)) return unknown;
+  if (others.length === 1 && others[0]?.role === 'unknown') return others[0];
   return others.some(({ role, overdueMs }) => role === 'down' || overdueMs > 0) ? undefined : current;
 }
 

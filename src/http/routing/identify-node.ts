@@ -45,8 +45,12 @@ export async function identify(
 ): Promise<void> {
   // Until a node is identified, a client that has several uses the active one.
   const limitMs = origins.length > 1 ? briefWaitMs : longWaitMs;
+  const last = node.probes.health;
+  const isPaused =
+    last?.error?.code === 'RATE_LIMITED' && prober.clock.monotonicMs() < last.sentAtMs + rateLimitPauseMs;
+  if (origins.length > 1 && isPaused) return;
   // The timeout also ends the first wait on the virtual clock of a test, whose transport may report no stalls.
-  const options = { timeoutMs: limitMs === longWaitMs && !node.probes.health ? longWaitMs : undefined };
+  const options = { timeoutMs: limitMs === longWaitMs && !last ? longWaitMs : undefined };
   const health = probeOnce(prober, node, 'health', options);
   const sealStatus = reads === 'leader' ? probeOnce(prober, node, 'storage', options) : undefined;
   await health.within(limitMs);
@@ -68,17 +72,13 @@ export function probeOnce(
   options?: Pick<ProbeRequest, 'timeoutMs' | 'expectedMs'>,
 ): Probe {
   const last = node.probes[kind];
-  const nowMs = prober.clock.monotonicMs();
-  if (last && (last.isPending ? last.waitedMs < longWaitMs : last.hasResult || nowMs < last.retryAtMs))
-    return last;
+  if (last && (last.isPending ? last.waitedMs < longWaitMs : last.hasResult)) return last;
   const lastMs = last?.error?.code === 'TIMEOUT' ? longWaitMs : last?.waitedMs;
   // If the node has sent nothing since, the last probe met an outage, which says nothing about this one.
   const expectedMs = last && node.respondedAtMs >= last.sentAtMs ? lastMs : 0;
   node.probes[kind] = prober.send(
     { route: routes[kind], origin: node.origin, expectedMs, ...options },
     probe => {
-      if ([last, probe].every(one => one?.error?.code === 'RATE_LIMITED'))
-        probe.retryAtMs = nowMs + rateLimitPauseMs;
       if (!probe.hasResult) return;
       node.probes[kind] = probe;
       const info = kind === 'health' ? infoOf(probe) : undefined;

@@ -110,6 +110,11 @@ export class LeaderTracker implements Cluster {
     const [reportsBefore, { writeCount }] = [this.#reports, this.#consistency];
     const isFound = (): boolean =>
       this.#reports > reportsBefore && (activeOf(this)?.writeCount ?? 0) >= writeCount;
+    for (const node of this.nodes) {
+      const { sentAtMs = 0, waitedMs = 0 } = node.probes.leader ?? {};
+      if (this.#clock.monotonicMs() > sentAtMs + waitedMs + probeTimeoutMs)
+        observe(node, { is: 'load-outdated' });
+    }
     // Unless probes are known to be slow, nodes that are overdue may be back from an outage.
     const areSlow = this.nodes.some(({ latencyMs }) => latencyMs >= longWaitMs);
     const useful = this.nodes.filter(node => !node.isBusy && !(areSlow && delayMsOf(node) >= longWaitMs));

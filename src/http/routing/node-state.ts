@@ -48,6 +48,8 @@ export type Observation =
   | { readonly is: 'writes'; readonly count: number }
   /** It has failed or redirected a request, or another node has taken over. */
   | { readonly is: 'role-outdated' }
+  /** It was slow or rate limited too long ago to expect the same now. */
+  | { readonly is: 'load-outdated' }
   /** It may come back with another version. */
   | { readonly is: 'info-outdated' };
 
@@ -85,6 +87,9 @@ export function observe(node: State, observation: Observation): void {
     case 'role-outdated':
       node.role = 'unknown';
       node.writeCount = 0;
+      return;
+    case 'load-outdated':
+      Object.assign(node, { latencyMs: 0, isBusy: false });
       return;
     case 'info-outdated':
       // A probe without a result stays, because it shows how slow the next one will be.

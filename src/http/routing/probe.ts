@@ -40,8 +40,6 @@ export class Probe<Body = unknown> {
   /** True if a gateway or a mock blocks its path. */
   isBlocked = false;
   sentAtMs = 0;
-  /** Until this monotonic time, it is not sent again. */
-  retryAtMs = 0;
   readonly #request: ProbeRequest;
   readonly #waiting = new Map<() => void, number>();
 

@@ -35,6 +35,8 @@ export function watchStall(
   /** Since when the node has sent nothing, and how many stalls the transport has reported in that time. */
   let sinceMs = 0;
   let stalls = 0;
+  /** A hedge that has failed is repeated only if the evidence has changed. */
+  let hedgedFor: string | undefined;
   let isStopped = false;
   let attempt: Parameters<OnStall> | undefined;
 
@@ -50,6 +52,8 @@ export function watchStall(
     const other = chooseOther();
     if (isWitness(other)) {
       const error = reason(`${other.origin} ${other.role === 'active' ? 'is active' : 'responds'}`);
+      if (error.message === hedgedFor) return;
+      hedgedFor = error.message;
       if (isUnsent) abandon(error);
       else
         failover.hedge(node.origin, error, () => abandon(error), tracker.isVault || other.role === 'active');

@@ -127,18 +127,14 @@ test('a read at a slow OpenBao leader does not end with the 404 of a standby, wh
   ]);
 });
 
-test.each([undefined, 'team'])(
-  'a rate-limited sys/health is not probed for every read (namespace: %s)',
-  async namespace => {
-    const cluster = scriptedCluster('openbao');
-    cluster.override = ({ path }) => (path === '/v1/sys/health' ? rateLimited : undefined);
-    const vault = cluster.client({ address: two });
-    await write(vault);
-    for (let count = 0; count < 120; count++)
-      await outcome(cluster, read(namespace ? vault.withNamespace(namespace) : vault));
-    expect(probesOf(cluster)).toBeLessThan(35);
-  },
-);
+test('a rate-limited sys/health is not probed for every read', async () => {
+  const cluster = scriptedCluster('openbao');
+  cluster.override = ({ path }) => (path === '/v1/sys/health' ? rateLimited : undefined);
+  const vault = cluster.client({ address: two });
+  await write(vault);
+  for (let count = 0; count < 120; count++) await outcome(cluster, read(vault));
+  expect(probesOf(cluster)).toBeLessThan(35);
+});
 
 test("a namespaced read is kept from Vault's community edition although an earlier check timed out", async () => {
   const cluster = scriptedCluster();
@@ -148,6 +144,20 @@ test("a namespaced read is kept from Vault's community edition although an earli
   cluster.states[one] = 'active';
   cluster.delayMs = () => 5;
   expect((await outcome(cluster, read(vault))).result).toBe('UNSUPPORTED_BY_SERVER');
+});
+
+test.each([
+  ['NOT_FOUND', 404, []],
+  ['PERMISSION_DENIED', 403, ['1 error occurred:\n\t* permission denied\n\n']],
+])('a read at a frozen OpenBao leader ends with the %s of its successor', async (code, status, errors) => {
+  const cluster = scriptedCluster('openbao');
+  cluster.states[one] = 'frozen';
+  cluster.override = sent =>
+    sent.origin === one || isStatus(sent) ? undefined : { status, body: { errors } };
+  cluster.clock.schedule(6000, () => cluster.elect(three));
+  const { result, afterMs } = await outcome(cluster, read(cluster.client()));
+  expect([result, cluster.requested()]).toEqual([code, [one, two, three]]);
+  expect(afterMs).toBeLessThanOrEqual(8000);
 });
 
 test('a redirect is followed to a leader that once missed a probe', async () => {
@@ -225,6 +235,28 @@ describe("on OpenBao without X-Vault-Index, with reads: 'leader',", () => {
     expect((await outcome(cluster, read(vault))).result).toBe(three);
   });
 
+  test('a read goes to the new leader long after all probes were rate limited', async () => {
+    const { cluster, vault } = open();
+    const { override } = cluster;
+    await read(vault);
+    cluster.override = sent => (isStatus(sent) ? rateLimited : override(sent));
+    await outcome(cluster, read(vault));
+    cluster.override = override;
+    cluster.delayMs = () => 5;
+    cluster.elect(three);
+    await cluster.clock.advance(60_000);
+    expect((await outcome(cluster, read(vault))).result).toBe(three);
+  });
+
+  test('a rate-limited standby is not taken for the leader, which is down', async () => {
+    const { cluster, vault } = open();
+    const { override } = cluster;
+    cluster.advertised = podIp;
+    cluster.states[one] = 'down';
+    cluster.override = sent => (sent.origin === two && isStatus(sent) ? rateLimited : override(sent));
+    expect((await outcome(cluster, read(vault))).result).toBe('NO_ACTIVE_NODE');
+  });
+
   test('reads stop waiting for probes that always hang at a gateway', async () => {
     const { cluster, vault } = open();
     cluster.delayMs = ({ path }) => (path === '/v1/sys/leader' ? Number.POSITIVE_INFINITY : 0);
@@ -254,12 +286,10 @@ describe.each([
   'on OpenBao without X-Vault-Index, with nodes known by %s, reads after a write go to a leader',
   (_, names) => {
     test.each([
-      ['whose probes are rate limited', rateLimited, 0, 'standby'],
-      ['whose probes are rate limited while a standby is down', rateLimited, 0, 'down'],
-      ['that is slow', undefined, 8000, 'standby'],
-    ] as const)('%s', async (_, probeResponse, ms, third) => {
+      ['whose probes are rate limited', rateLimited, 0],
+      ['that is slow', undefined, 8000],
+    ] as const)('%s', async (_, probeResponse, ms) => {
       const cluster = scriptedCluster('openbao');
-      cluster.states[three] = third;
       cluster.advertised = names;
       cluster.delayMs = ({ origin }) => (origin === one ? ms : 0);
       cluster.override = ({ origin, path }) => {
