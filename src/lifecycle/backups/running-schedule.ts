@@ -40,6 +40,8 @@ export class RunningSchedule implements BackupSchedule {
   /** The last backup that this process took, which is certainly of this source. */
   #lastTaken: BackupManifest | undefined;
   readonly #reported = new Set<string>();
+  /** Backups that were once dated in the future. They do not become recent when the clock reaches their date. */
+  readonly #misdated = new Set<string>();
   #jitter = { dueMs: Number.NaN, delayMs: 0 };
 
   constructor(vault: VaultClient, plan: BackupPlan, options: BackupScheduleOptions) {
@@ -155,8 +157,11 @@ export class RunningSchedule implements BackupSchedule {
     const known = unreadable.flatMap(({ snapshot }) =>
       snapshot === this.newest?.snapshot ? this.newest : [],
     );
-    const candidates = [...backups, ...known].filter(
-      manifest => isSelected(manifest, this.#clusterId, this.#prefix) && !isDatedInFuture(manifest, nowMs),
+    const all = [...backups, ...known];
+    for (const manifest of all) if (isDatedInFuture(manifest, nowMs)) this.#misdated.add(manifest.snapshot);
+    const candidates = all.filter(
+      manifest =>
+        isSelected(manifest, this.#clusterId, this.#prefix) && !this.#misdated.has(manifest.snapshot),
     );
     this.newest = await this.#newestOwn(newestFirst(candidates));
     return nextDueMs(this.#plan, this.newest && Date.parse(this.newest.takenAt));
@@ -220,6 +225,7 @@ export class RunningSchedule implements BackupSchedule {
       });
       this.newest = manifest;
       this.#lastTaken = manifest;
+      this.#misdated.delete(manifest.snapshot);
       this.#publish({ type: 'saved', manifest });
       await this.#prune(manifest, keep);
       return manifest;

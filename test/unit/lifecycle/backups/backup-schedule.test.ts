@@ -202,6 +202,16 @@ describe('backupSchedule', () => {
     }
   });
 
+  it('keeps taking backups after the clock is set back to the time of earlier ones', async () => {
+    const clock = new VirtualClock(Date.UTC(2026, 2, 1));
+    const runner = run(new ScriptedCluster('leader'), clock, { store: new MemoryStore(), everyMs: hourMs });
+    await clock.advance(12.5 * hourMs);
+    const before = saves(runner);
+    clock.sleepMachine(-9 * hourMs);
+    await clock.advance(6 * hourMs);
+    expect(saves(runner) - before).toBe(5);
+  });
+
   it('prunes after each successful backup, and never after a failure', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
