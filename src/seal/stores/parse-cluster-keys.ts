@@ -84,7 +84,7 @@ export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
 /** Hides a name that has the syntax of a key file, a share or a token, because the arguments may be swapped. */
 function shownName(where: string): string {
   const keyText =
-    /\n|\{\s*"|Key \d+:|\b(?:hv)?s\.\w{24}|^\s*(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,]|$)/;
+    /\n|\b(?:hv)?s\.[\w-]{24}|(?:^|[\s"'=])(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,"']|$)/;
   return keyText.test(where) ? '(name not shown, it may contain keys)' : where;
 }
 

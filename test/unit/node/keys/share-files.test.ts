@@ -59,6 +59,7 @@ it.each<[string, (name: string) => Promise<unknown>]>([
     for (const text of [
       share,
       `${share},${share}`,
+      `KEY=${share}`,
       `Unseal Key 1: ${share}`,
       JSON.stringify({ keys: [share] }),
     ])
