@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import type { ServerResponse } from 'node:http';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { certificate } from '../../../src/engines/index.ts';
@@ -241,4 +242,21 @@ test('a request keeps its place in the queue if its idle connection turns out to
   sockets[0]?.destroy();
   await Promise.all([send('/renew', true), send('/read')]);
   expect(arrived).toEqual(['/login', '/renew', '/read']);
+});
+
+test('a backlog that is aborted before its first connection does not dial once for each request', async () => {
+  const { origin } = await loopback((_, response) => void response.end());
+  const dialed = vi.fn();
+  const sockets = channel('net.client.socket');
+  sockets.subscribe(dialed);
+  onTestFinished(() => void sockets.unsubscribe(dialed));
+  const transport = nodeTransport({ maxSockets: 1 });
+  const send = (signal?: AbortSignal) =>
+    transport({ origin, method: 'GET', path: '/', headers: {}, streams: false, signal });
+  const controller = new AbortController();
+  for (let count = 0; count < 100; count++) inBackground(send(controller.signal));
+  const last = send();
+  controller.abort();
+  await last;
+  expect(dialed).toHaveBeenCalledTimes(2);
 });

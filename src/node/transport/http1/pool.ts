@@ -114,6 +114,10 @@ export class Pool implements ConnectionOwner {
       if (!connection.isOpen || this.#idle.length > 0) this.#waiting.delete(exchange);
       if (connection.isOpen) this.send(exchange);
       else exchange.fail(reason);
+    } else if (!connection.isOpen) {
+      // A backlog fails over all at once. Dialing for each request just before it leaves would block the event loop.
+      void nextTurn().then(() => this.#openMore());
+      return;
     }
     this.#openMore();
   }
