@@ -1,5 +1,6 @@
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { type Context, emit } from './context.ts';
+import { amendError } from './errors/amend-error.ts';
 import type { Exchange } from './errors/describe-request.ts';
 import { electionError, explainFormerLeader } from './errors/election.ts';
 import { abortedBeforeSending, failureFromTransport, RequestFailedError } from './errors/failures.ts';
@@ -50,7 +51,11 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   } catch (error) {
     if (!isVaultError(error)) throw error;
     router.foundNoTarget(request, error, current);
-    return classifyAttempt(error);
+    return classifyAttempt(
+      error.code === 'ABORTED' && next.history.length === 0
+        ? amendError(error, { message: error.message, unsent: true })
+        : error,
+    );
   }
 
   const node = target.origin;
@@ -67,7 +72,9 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const onUnsentAbort =
     signal &&
     ((): void => {
-      unsentAbort = abortedBeforeSending(signal, exchange);
+      // After an attempt that may have been applied, the request as a whole is not unsent.
+      if (next.history.every(({ applied }) => applied === 'no'))
+        unsentAbort = abortedBeforeSending(signal, exchange);
     });
   try {
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
@@ -123,11 +130,20 @@ function recordFailure(context: Context, { request, count }: NextAttempt, failur
   }
   // Some runtimes hide the status of a redirect.
   const isRefusedStandby = failure.error instanceof RedirectRefusedError && (status ?? 307) === 307;
+  // The client chose this node by itself, so its gateway or certificate must not fail what the current one would serve.
+  const isTurnedAway =
+    request.repeat === 'safe' &&
+    !target.needsLeader &&
+    target.start !== router.current(request).origin &&
+    hasHeader(target.headers, noForwarding) &&
+    (error.code === 'PROTOCOL'
+      ? (status ?? 0) >= 400
+      : ['NETWORK', 'REDIRECT_REFUSED'].includes(error.code) && !error.retryable);
   const attempt = classifyAttempt(error, {
     mayBeForwarded: !hasHeader(headers, noForwarding),
     isFromStandby: status === 307,
     redirect,
-    isMisrouted: isRefusedStandby && hasHeader(target.headers, noForwarding),
+    isMisrouted: isTurnedAway || (isRefusedStandby && hasHeader(target.headers, noForwarding)),
   });
   router.failed(request, attempt, target);
   return attempt;

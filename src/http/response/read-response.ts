@@ -115,7 +115,7 @@ function readBody(text: string, response: TransportResponse, accepted: boolean, 
   const type = (response.header('content-type') ?? 'an untyped body').split(';')[0];
   // Servers send certificates, CRLs, public keys and metrics as they are, but no HTML.
   const advice =
-    status === 200 && type !== 'text/html'
+    status === 200 && response.header('content-type') !== undefined && type !== 'text/html'
       ? `if this endpoint returns PEM or other raw data, read it with vault.send({ route, expect: 'stream' }), and otherwise check the address`
       : 'is there a proxy or another service at this address?';
   throw protocolError(

@@ -36,7 +36,7 @@ type Cause =
   | 'sealed'
   /** A redirect to a known node. */
   | 'redirected'
-  /** The node that the client took for the active one redirects to an unknown address. */
+  /** The node that the client took for the active one redirects to an unknown address, or its gateway rejects a read. */
   | 'not-active'
   /** The client has turned to another node, because the response was overdue. */
   | 'abandoned'
@@ -66,7 +66,7 @@ export interface Routing {
   readonly isFromStandby: boolean;
   /** The target of a redirect that may be followed. */
   readonly redirect?: Target | undefined;
-  /** True if the client itself told the node not to forward, and cannot follow the resulting redirect. */
+  /** True if the client itself told the node not to forward, and is turned away or cannot follow the redirect. */
   readonly isMisrouted?: boolean;
 }
 

@@ -39,16 +39,16 @@ export function preferredActive(
   cluster: Cluster,
   { request, history, isOnlyAttempt }: Choice,
 ): NodeState | undefined {
+  const active = activeOf(cluster);
+  if (active === undefined || hasFailedAt(active, history)) return undefined;
   // The current node may forward to the one that is sealed or frozen.
   const metFailedNode = history.at(-1)?.cause === 'sealed' || history.some(one => one.cause === 'abandoned');
   // A standby that fails to forward a write leaves its outcome unknown. A read only saves the detour, so it needs a
   // retry in case the leader is gone.
-  const skipsStandby =
-    cluster.isVault &&
-    request.reads !== 'any' &&
-    (isAtRisk(request) || (!cluster.hasPerformanceStandby && !isOnlyAttempt && overwritesNothing(request)));
-  const active = metFailedNode || skipsStandby ? activeOf(cluster) : undefined;
-  return active === undefined || hasFailedAt(active, history) ? undefined : active;
+  const savesDetour =
+    active.isNear && !cluster.hasPerformanceStandby && !isOnlyAttempt && overwritesNothing(request);
+  const skipsStandby = cluster.isVault && request.reads !== 'any' && (isAtRisk(request) || savesDetour);
+  return metFailedNode || skipsStandby ? active : undefined;
 }
 
 /**

@@ -49,7 +49,7 @@ export function mayImprove(
 ): boolean {
   const { role, probes, info } = preferred;
   const mayBeVault = cluster.isVault || !(probes.leader?.hasResult || info?.edition === 'openbao');
-  const lacksLeader = mayBeVault && request.reads !== 'any' && activeOf(cluster) === undefined;
+  const lacksLeader = mayBeVault && request.reads !== 'any' && !activeOf(cluster)?.isNear;
   const isAvoided = role === 'down' || delayMsOf(preferred) > 0;
   return (lacksLeader || isAvoided) && !probes.leader?.isPending && isDue(cluster, 30_000, nowMs);
 }

@@ -27,6 +27,9 @@ interface LeaderStatus {
 /** The bounds of the time for each probe of {@link LeaderTracker.poll}, which grows with the time since the first. */
 const [minGapMs, maxGapMs] = [150, 1250];
 
+/** On a longer round trip, a standby's detour hardly counts, and a handshake could cost a read its deadline. */
+const nearMs = 100;
+
 /** After this time without a poll, the backoff starts again. */
 const pollResetMs = 30_000;
 
@@ -159,7 +162,9 @@ export class LeaderTracker implements Cluster {
     before: { reports: number; writeCount: number },
   ): void {
     const { body, waitedMs: latencyMs } = probe;
-    const status = { is: 'status', latencyMs, isBusy: false, writeCount: before.writeCount } as const;
+    const isNear = latencyMs === 0 && this.#clock.monotonicMs() - probe.sentAtMs < nearMs;
+    const { writeCount } = before;
+    const status = { is: 'status', latencyMs, isBusy: false, writeCount, ...(isNear && { isNear }) } as const;
     if (body === undefined || (body.ha_enabled ?? body.is_self) === undefined) {
       observeFailedProbe(node, probe);
       return;

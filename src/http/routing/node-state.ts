@@ -29,6 +29,8 @@ interface State {
   respondedAtMs: number;
   /** How long it took for the last probe of its role. 0 if that was timely. */
   latencyMs: number;
+  /** True once it has responded to a probe so quickly that a new connection to it costs little. */
+  isNear?: true;
   /** How long a response has been overdue, while it has sent no other. */
   overdueMs: number;
   /** A standby that has reached the leader while this node was overdue. */
@@ -41,7 +43,10 @@ interface State {
 export type Observation =
   | { readonly is: 'response'; readonly atMs: number }
   | { readonly is: 'overdue'; readonly forMs: number }
-  | ({ readonly is: 'status' } & Pick<State, 'role' | 'leader' | 'isBusy' | 'latencyMs' | 'writeCount'>)
+  | ({ readonly is: 'status' } & Pick<
+      State,
+      'role' | 'leader' | 'isBusy' | 'latencyMs' | 'writeCount' | 'isNear'
+    >)
   | { readonly is: 'info'; readonly info: NodeInfo }
   | { readonly is: 'forwarding'; readonly via: NodeState | undefined }
   /** It was the leader after this many writes of the client. */

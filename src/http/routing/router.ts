@@ -140,8 +140,7 @@ export class Router {
     const { origin, index } = target;
     this.#isServing ||= !isNodeLocal;
     if (writes ? !isNodeLocal : createdSomething(body)) {
-      const node = this.node(origin);
-      if (target.headers?.[noForwarding]) observe(node, { is: 'writes', count: node.writeCount + 1 });
+      this.#countWrite(target);
       this.consistency.recordWrite(origin, this.#origins, response.header('x-vault-index'), index);
     } else if (this.#needsRecentData(request)) {
       this.consistency.recordRead(origin, response.header('x-vault-index'), index);
@@ -149,11 +148,14 @@ export class Router {
   }
 
   /** Call this after an attempt that was sent has failed, or was redirected. */
-  failed(request: PreparedRequest, { applied, cause, error }: Attempt, { origin, start }: Target): void {
+  failed(request: PreparedRequest, { applied, cause, error }: Attempt, target: Target): void {
+    const { origin, start } = target;
     const node = this.node(origin);
     if (cause === 'forwarding-disabled') this.consistency.mayRequestForwarding = false;
-    if (request.writes && !request.isNodeLocal && applied !== 'no')
+    if (request.writes && !request.isNodeLocal && applied !== 'no') {
+      this.#countWrite(target);
       this.consistency.recordWriteWithoutIndex(start, this.#origins);
+    }
     const isRedirected = cause === 'redirected' || cause === 'not-active';
     const hasFailed = !isRedirected && (cause === 'election' || isNodeFailure(error));
     // A timeout says nothing about the role of a node.
@@ -254,6 +256,12 @@ export class Router {
     // Behind a load balancer, the failure of one node does not outdate what another has reported.
     const info = request.origins.length === 1 ? node.info : currentInfo(node);
     return this.consistency.requirement(node.origin, request, info, this.#tracker.isVault);
+  }
+
+  /** If a write that must not be forwarded was applied at all, its node has it. */
+  #countWrite({ origin, headers }: Target): void {
+    const node = this.node(origin);
+    if (headers?.[noForwarding]) observe(node, { is: 'writes', count: node.writeCount + 1 });
   }
 
   /** If `origin` is still the current node, makes it the next one that is not overdue. */

@@ -180,6 +180,7 @@ describe('failover from a frozen node', () => {
     cluster.states[one] = 'frozen';
     const ended = await outcome(cluster, write(cluster.client(), deadline(cluster, 100)));
     expect([ended.result, ended.afterMs, cluster.requested()]).toEqual(['ABORTED', 100, []]);
+    expect(ended.error).toMatchObject({ unsent: true });
   });
 
   test('a write goes straight to the new leader if a read has stalled at the old one since the last leader lookup', async () => {

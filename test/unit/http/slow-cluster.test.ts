@@ -160,6 +160,17 @@ test.each([
   expect(afterMs).toBeLessThanOrEqual(8000);
 });
 
+test('a write that misses its deadline at the leader does not make the next one wait for a probe', async () => {
+  const cluster = scriptedCluster('openbao');
+  cluster.delayMs = () => 1500;
+  const vault = cluster.client({ address: two });
+  for (let count = 0; count < 6; count++) await outcome(cluster, write(vault, deadline(cluster, 1400)));
+  expect(await outcome(cluster, write(vault, deadline(cluster, 1600)))).toEqual({
+    result: one,
+    afterMs: 1500,
+  });
+});
+
 test('a redirect is followed to a leader that once missed a probe', async () => {
   const cluster = scriptedCluster();
   const vault = cluster.client({ address: two });
@@ -327,6 +338,26 @@ describe('reads of a client whose address is a standby of Vault', () => {
     await Promise.all([write(vault), write(withoutRetries)]);
     for (const client of [vault.withNode(two), vault.withReads('any'), withoutRetries])
       expect(await nodesOf(cluster, client)).toEqual([two, two, two]);
+  });
+
+  test.each([
+    ['every link', 300],
+    ['the link to the leader', 150],
+  ])('stay there if %s takes %i ms', async (part, ms) => {
+    const cluster = scriptedCluster();
+    cluster.delayMs = request => (slowParts[part]!(request) ? ms : 0);
+    expect(new Set(await nodesOf(cluster, undefined, 20))).toEqual(new Set([two]));
+  });
+
+  test.each([
+    ["return there if the leader's gateway rejects them", 'Forbidden', two],
+    ['fail if the leader itself rejects them', { errors: ['permission denied'] }, 'PERMISSION_DENIED'],
+  ])('%s', async (_, body, result) => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    await nodesOf(cluster, vault);
+    cluster.override = sent => (sent.origin === one && !isStatus(sent) ? { status: 403, body } : undefined);
+    expect(await nodesOf(cluster, vault)).toEqual([result, result, result]);
   });
 
   test('stay there if it is a performance standby', async () => {
