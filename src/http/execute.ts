@@ -69,6 +69,7 @@ async function makeAttempts(
       (hedge?.hasFailed ?? true) &&
       (isUnsent || (!request.isNodeLocal && overwritesNothing(request))) &&
       mayAbandonAttempt(history, retryPolicy(context, request), isUnsent),
+    isRepeated: () => history.some(({ cause }) => cause === 'abandoned'),
     hedge(node, reason, abandon, reachesLeader) {
       const error = failureFromTransport(reason, exchangeOf(request, node, count));
       decide({ applied: 'maybe', cause: 'abandoned', error });

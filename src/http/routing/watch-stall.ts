@@ -8,6 +8,8 @@ import { isMuchSlower, type NodeState } from './node-state.ts';
 export interface Failover {
   /** Returns whether the request may go to another node before this attempt has ended. */
   isAllowed(isUnsent: boolean): boolean;
+  /** Returns whether the request has left an overdue attempt before. */
+  isRepeated(): boolean;
   /** Starts the next attempt beside this one. `abandon` ends this one. */
   hedge(node: string, reason: Error, abandon: () => void, reachesLeader: boolean): void;
 }
@@ -37,6 +39,7 @@ export function watchStall(
   let stalls = 0;
   /** A hedge that has failed is repeated only if the evidence has changed. */
   let hedgedFor: string | undefined;
+  let wasStandby = node.role === 'standby';
   let isStopped = false;
   let attempt: Parameters<OnStall> | undefined;
 
@@ -61,7 +64,8 @@ export function watchStall(
     }
     // A standby of Vault cannot take over until the requests that it has forwarded to the former leader end.
     const standby = standbyOf(tracker);
-    const mayForward = tracker.isVault && node.role !== 'active' && node.leader !== undefined;
+    // Later attempts are not forwarded there, and must keep their failovers for the new leader.
+    const mayForward = tracker.isVault && wasStandby && !failover.isRepeated();
     if (mayForward && isWitness(standby) && standby.leader !== node.leader)
       abandon(reason(`${standby.origin} reports an election`));
   };
@@ -71,6 +75,7 @@ export function watchStall(
       // A stream reports stalls after its attempt has ended.
       if (isStopped) return;
       attempt = current;
+      wasStandby ||= node.role === 'standby';
       stalls = node.responses === responses ? stalls + 1 : 0;
       ({ responses } = node);
       if (stalls === 0) return;

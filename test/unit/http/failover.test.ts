@@ -259,6 +259,18 @@ describe('when a Vault standby forwards to a frozen leader', () => {
     expect((await outcome(cluster, reading)).error).toBeUndefined();
   });
 
+  test("a read reaches a new leader whose takeover another client's request delays", async () => {
+    const cluster = scriptedCluster();
+    const vault = cluster.client({ address: two });
+    await write(vault);
+    cluster.states[one] = 'frozen';
+    cluster.leader = two;
+    const readyMs = cluster.clock.monotonicMs() + 11_000;
+    cluster.delayMs = ({ origin }) => (origin === two ? readyMs - cluster.clock.monotonicMs() : 0);
+    cluster.clock.schedule(11_000, () => cluster.elect(two));
+    expect(await outcome(cluster, read(vault))).toMatchObject({ result: two, afterMs: 11_000 });
+  });
+
   test('a client that knows the leader sends no read to a standby', async () => {
     const cluster = scriptedCluster();
     const vault = cluster.client({ address: two });
