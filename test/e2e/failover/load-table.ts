@@ -35,14 +35,13 @@ const usual: Omit<LoadScenario, 'load'> = {
   budget: { requests: 80, connections: 25 },
 };
 
-/** These rows delay only their own requests, so they can run side by side on one cluster. */
-export const slowScenarios: readonly LoadScenario[] = [
+const slowScenarios: readonly LoadScenario[] = [
   ...[600, 3000, 8000].flatMap(ms => [slowLeader(ms), slowStandby(ms), slowLink(ms)]),
   slowOperation,
 ].map(load => ({ ...usual, load }));
 
-/** Each of these rows needs the cluster or the process for itself. */
-export const busyScenarios: readonly LoadScenario[] = [
+export const loadScenarios: readonly LoadScenario[] = [
+  ...slowScenarios,
   {
     load: backlog,
     // Each entry costs seconds of CPU time, and a pool does not depend on the name of its node.

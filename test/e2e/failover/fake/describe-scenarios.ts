@@ -1,6 +1,6 @@
 import { describe, it } from 'vitest';
 import { runLoadScenario } from '../load-scenario.ts';
-import { busyScenarios, loadSchedule, loadTitleOf, slowScenarios } from '../load-table.ts';
+import { loadScenarios, loadSchedule, loadTitleOf } from '../load-table.ts';
 import { provision } from '../provision.ts';
 import { runScenario } from '../scenario.ts';
 import { allScenarios, titleOf } from '../table.ts';
@@ -22,7 +22,7 @@ export function describeScenariosOnFakes(seed: string): void {
         await testbed.run(() => runScenario(testbed, credentials, scenario, schedule));
       });
     }
-    for (const scenario of [...slowScenarios, ...busyScenarios]) {
+    for (const scenario of loadScenarios) {
       it(loadTitleOf(scenario), async () => {
         await using testbed = createFakeTestbed(flavor, `${seed} ${scenario.load.name}`);
         const credentials = await provision(testbed, loadSchedule.ttlMs);

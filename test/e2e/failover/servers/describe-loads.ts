@@ -2,7 +2,7 @@ import { afterAll, it, type TestContext } from 'vitest';
 import { describeOnServers } from '../../../servers/vitest/index.ts';
 import { needsProgram } from '../../../support/needs-program.ts';
 import { runLoadScenario } from '../load-scenario.ts';
-import { busyScenarios, type LoadScenario, loadSchedule, loadTitleOf, slowScenarios } from '../load-table.ts';
+import { type LoadScenario, loadScenarios, loadSchedule, loadTitleOf } from '../load-table.ts';
 import { type Credentials, provision } from '../provision.ts';
 import { requestedDelayMs } from '../requests.ts';
 import { type ServerTestbed, startServerTestbed } from './server-testbed.ts';
@@ -25,7 +25,7 @@ export function describeLoads(name: string): void {
       await runLoadScenario(...(await started), scenario);
     };
     const options = { timeout: 300_000 };
-    for (const scenario of slowScenarios) it.concurrent(loadTitleOf(scenario), options, testOf(scenario));
-    for (const scenario of busyScenarios) it(loadTitleOf(scenario), options, testOf(scenario));
+    // Each row has a hundred clients. Side by side, they would overload a small machine.
+    for (const scenario of loadScenarios) it(loadTitleOf(scenario), options, testOf(scenario));
   });
 }
