@@ -5,7 +5,7 @@
 //     --rounds 5      how often each figure is measured; the table has the medians
 //     --ms 1000       the length of a round
 //     --beside FOLDER another checkout of this package, built: both its transports are measured in the same rounds
-//     --standby       three nodes: the package gets all addresses with a standby first, and node:http(s) only that standby
+//     --standby       three nodes: the package gets all addresses with a standby first, and node:http(s) only the leader
 import { writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -45,7 +45,9 @@ printRow(['---', ...contestants.map(() => '--:')]);
 for (const tls of [false, true]) {
   await using cluster = await startCluster({ flavor, tls, nodes: options.standby ? 3 : 1 });
   const place = await prepare(cluster);
-  const readers = await Promise.all(contestants.map(each => startReader(each, place)));
+  // A bare client at the leader shows the most that routing can gain.
+  const atLeader = { ...place, address: cluster.first.address };
+  const readers = await Promise.all(contestants.map((each, at) => startReader(each, at ? place : atLeader)));
   for (const reader of readers) await reader.run({ atOnce: 64, forMs: 3 * forMs });
   for (const atOnce of [1, 64]) {
     const measured = await inTurns(rounds, readers, reader => reader.run({ atOnce, forMs }));
