@@ -27,10 +27,16 @@ import type { Target } from './routing/target.ts';
 import type { Failover } from './routing/watch-stall.ts';
 import { sendAttempt } from './send-attempt.ts';
 
+/** The attempts of a request so far. A hedge adds to them, so that the limits apply to all attempts together. */
+interface Attempts {
+  readonly history: PastAttempt[];
+  count: number;
+}
+
 /** Validates a request, and sends it. */
 export function execute(context: Context, call: Call, sender: Sender): Promise<Reply> {
   try {
-    return makeAttempts(context, prepare(call, sender, context.options), [], 0);
+    return makeAttempts(context, prepare(call, sender, context.options));
   } catch (error) {
     return Promise.reject(error);
   }
@@ -40,12 +46,9 @@ export function execute(context: Context, call: Call, sender: Sender): Promise<R
  * Makes attempts until one succeeds or `nextStep` gives up. `nextStep` makes every decision, and this
  * function does the I/O.
  */
-async function makeAttempts(
-  context: Context,
-  request: PreparedRequest,
-  history: PastAttempt[],
-  attemptsBefore: number,
-): Promise<Reply> {
+async function makeAttempts(context: Context, request: PreparedRequest, hedged?: Attempts): Promise<Reply> {
+  const attempts = hedged ?? { history: [], count: 0 };
+  const { history } = attempts;
   const { options, router } = context;
   const { call, authority, route } = request;
   const { signal } = call;
@@ -62,7 +65,7 @@ async function makeAttempts(
     if (token !== undefined) authority?.settled?.(token);
     token = undefined;
   };
-  let count = attemptsBefore;
+  let count = 0;
   let hedge: Hedge | undefined;
   const failover: Failover = {
     isAllowed: isUnsent =>
@@ -74,12 +77,7 @@ async function makeAttempts(
       const error = failureFromTransport(reason, exchangeOf(request, node, count));
       decide({ applied: 'maybe', cause: 'abandoned', error });
       emit(options, { type: 'retry', route, attempt: count, delayMs: 0, code: error.code });
-      hedge = startHedge(
-        request,
-        copy => makeAttempts(context, copy, [...history], count),
-        abandon,
-        reachesLeader,
-      );
+      hedge = startHedge(request, copy => makeAttempts(context, copy, attempts), abandon, reachesLeader);
     },
   };
   // Status probes are left out, because they follow each other for as long as a node is overdue.
@@ -90,7 +88,7 @@ async function makeAttempts(
     for (;;) {
       // A redirect belongs to the attempt that led to it, and takes no other use of the token.
       if (redirect === undefined) {
-        count++;
+        count = ++attempts.count;
         const current = authority?.current(signal);
         token = typeof current === 'object' ? await current : current;
       }
@@ -98,7 +96,7 @@ async function makeAttempts(
       const next = { request, token, count, history, isOnlyAttempt, redirect, failover };
       const outcome = await sendAttempt(context, next);
       if (!('applied' in outcome)) return outcome;
-      if (hedge !== undefined) {
+      if (hedge?.hasFailed === false) {
         if (outcome.cause === 'final') throw outcome.error;
         release();
         return await hedge.reply;
@@ -121,6 +119,7 @@ async function makeAttempts(
       if (step.do === 'fail-over' || step.do === 'back-off') {
         const { delayMs } = step;
         emit(options, { type: 'retry', route, attempt: count, delayMs, code: outcome.error.code });
+        call.onRetry?.(outcome.error);
         if (step.do === 'back-off' && outcome.cause === 'unreachable') call.onUnreachable?.(outcome.error);
         if (delayMs > 0) await sleep(options.clock, delayMs, { signal, where: describeRequest(call) });
       }
@@ -132,7 +131,7 @@ async function makeAttempts(
       }
     }
   } catch (error) {
-    throw isVaultError(error) ? reportedError(error, history, request) : error;
+    throw isVaultError(error) && hedged === undefined ? reportedError(error, history, request) : error;
   } finally {
     hedge?.cancel();
     router.prober.countRequests(-1);

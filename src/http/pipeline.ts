@@ -48,6 +48,8 @@ export class Pipeline implements Context {
       const response = await this.options.transport({
         ...request,
         skipsQueue: true,
+        // With one address, requests wait for the probe, so they can share its connection.
+        ...(this.options.origins.length > 1 && { isProbe: true }),
         onStall,
         firstStallMs: briefWaitMs,
       });

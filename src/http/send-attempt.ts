@@ -1,6 +1,5 @@
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { type Context, emit } from './context.ts';
-import { amendError } from './errors/amend-error.ts';
 import type { Exchange } from './errors/describe-request.ts';
 import { electionError, explainFormerLeader } from './errors/election.ts';
 import { abortedBeforeSending, failureFromTransport, RequestFailedError } from './errors/failures.ts';
@@ -51,11 +50,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   } catch (error) {
     if (!isVaultError(error)) throw error;
     router.foundNoTarget(request, error, current);
-    return classifyAttempt(
-      error.code === 'ABORTED' && next.history.length === 0
-        ? amendError(error, { message: error.message, unsent: true })
-        : error,
-    );
+    return classifyAttempt(error);
   }
 
   const node = target.origin;
@@ -72,9 +67,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const onUnsentAbort =
     signal &&
     ((): void => {
-      // After an attempt that may have been applied, the request as a whole is not unsent.
-      if (next.history.every(({ applied }) => applied === 'no'))
-        unsentAbort = abortedBeforeSending(signal, exchange);
+      unsentAbort = abortedBeforeSending(signal, exchange);
     });
   try {
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);

@@ -38,6 +38,8 @@ export interface TransportRequest {
   readonly onUnsentAbort?: (() => void) | undefined;
   /** @internal True if the request must not wait for a connection of a full pool. */
   readonly skipsQueue?: boolean | undefined;
+  /** @internal True if the request must not take a connection that the caller's next request could use. */
+  readonly isProbe?: boolean | undefined;
   /** @internal Requests a dedicated connection, and is told when it ends. A transport may ignore this. */
   readonly connectionWatch?: ConnectionWatch | undefined;
 }

@@ -16,11 +16,29 @@ export function electionError(
   return new RequestFailedError('NO_ACTIVE_NODE', message, details);
 }
 
-/** Returns the error for an attempt that needs the active node, and was not sent because there is none. */
-export function noActiveNode(exchange: Exchange, origins: readonly string[]): RequestFailedError {
-  const problem = `none of ${origins.join(', ')} is active; an election is under way, or too few nodes are unsealed`;
-  const details = { ...exchange, unsent: true, retryable: true };
-  return new RequestFailedError('NO_ACTIVE_NODE', `${describeRequest(exchange)}: ${problem}`, details);
+/**
+ * Returns the error for an attempt that needs the active node, and was not sent because none was found.
+ *
+ * @param failures - The errors of the nodes that did not report their role.
+ */
+export function noActiveNode(
+  exchange: Exchange,
+  origins: readonly string[],
+  failures: readonly VaultError[],
+): RequestFailedError {
+  const lasting = failures.find(({ code, retryable }) => code === 'NETWORK' && !retryable);
+  const cause = lasting ?? failures.find(({ code }) => code !== 'ABORTED');
+  const problem = lasting
+    ? 'reports that it is active'
+    : 'is active; an election is under way, or too few nodes are unsealed';
+  const failure = cause ? `; the last failure was: ${cause.message}` : '';
+  const message = `${describeRequest(exchange)}: none of ${origins.join(', ')} ${problem}${failure}`;
+  return new RequestFailedError('NO_ACTIVE_NODE', message, {
+    ...exchange,
+    unsent: true,
+    retryable: true,
+    cause,
+  });
 }
 
 /**

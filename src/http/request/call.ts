@@ -91,6 +91,8 @@ export interface Call {
   readonly fromLeader?: boolean | undefined;
   /** @internal Gives the request the priority of a session's own requests, whatever its signal. */
   readonly skipsQueue?: boolean | undefined;
+  /** @internal Called with the error of each attempt that is retried. */
+  readonly onRetry?: ((error: VaultError) => void) | undefined;
   /** @internal Called before a backoff when none of the addresses accepts connections. */
   readonly onUnreachable?: ((error: VaultError) => void) | undefined;
   /** If false, the request only fails over to another node, and is never retried after a backoff. */

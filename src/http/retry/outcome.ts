@@ -55,14 +55,23 @@ export function reportedError(
   // With a lookup, a conflict is thrown only after that has shown that no attempt was applied.
   if (error.code === 'CHECK_AND_SET_FAILED')
     return call.findLost === undefined ? unlessConflictInDoubt(error, attempts) : error;
-  if (attempts.every(({ applied }) => applied === 'no')) return error;
-  const lacksVerdict =
-    error.unsent === undefined && (error.code === 'ABORTED' || error.code === 'REDIRECT_REFUSED');
-  if (lacksVerdict) return amendError(error, { message: error.message, unsent: false });
+  const isUnsent = attempts.every(({ applied }) => applied === 'no');
+  if (error.code === 'ABORTED') return reportedAbort(error, attempts, isUnsent);
+  if (isUnsent) return error;
+  if (error.code === 'REDIRECT_REFUSED' && error.unsent === undefined)
+    return amendError(error, { message: error.message, unsent: false });
   if (error.unsent !== true) return error;
   const interrupted = writes ? attempts.findLast(({ applied }) => applied === 'maybe') : undefined;
   if (interrupted !== undefined) return interrupted.error;
   const message = error.message.replace(/nothing was sent/i, 'this attempt was not sent');
   const warning = writes ? '; the request may have been applied before that' : '';
   return amendError(error, { message: message + warning, unsent: false });
+}
+
+/** The `cause` of an abort is the signal's reason, so only the message can say why the request took so long. */
+function reportedAbort(error: AttemptError, attempts: readonly Attempt[], unsent: boolean): AttemptError {
+  const last = attempts.findLast(one => one.cause !== 'redirected' && one.error.code !== 'ABORTED');
+  const own = unsent ? error.message : error.message.replace('before it was sent', 'before its retry');
+  const message = last === undefined ? own : `${own}; the last failure was: ${last.error.message}`;
+  return amendError(error, { message, unsent });
 }

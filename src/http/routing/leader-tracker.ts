@@ -141,7 +141,7 @@ export class LeaderTracker implements Cluster {
     const { origin, latencyMs: expectedMs, probes } = node;
     if (probes.leader?.isPending) return probes.leader;
     const before = { reports: this.#reports, writeCount: this.#consistency.writeCount };
-    let triedStandby = false;
+    let triedStandby = node.via?.role === 'standby';
     const onOverdue = (forMs: number): void => {
       observe(node, { is: 'overdue', forMs });
       if (!triedStandby) triedStandby = this.#tryStandby(node);
@@ -203,12 +203,13 @@ export class LeaderTracker implements Cluster {
     const isUnusual = node.overdueMs > 2 * node.latencyMs;
     const mayLead = node === (activeOf(this) ?? node);
     if (!this.isVault || !isUnusual || !mayLead || !standby || !isMuchSlower(node, standby)) return false;
-    const request = { route: 'GET /sys/internal/ui/mounts', origin: standby.origin, timeoutMs: 1000 };
+    const timeoutMs = 1000 + 2 * node.latencyMs;
+    const request = { route: 'GET /sys/internal/ui/mounts', origin: standby.origin, timeoutMs };
     this.#prober.send(uncached(request), ({ error }) => {
       // If a gateway rejects the probe, only the requests themselves can find out.
       const hasForwarded = !error?.retryable || error.code === 'RATE_LIMITED';
-      if (error?.code === 'ABORTED' || node.overdueMs === 0) return;
-      observe(node, { is: 'forwarding', via: hasForwarded ? standby : undefined });
+      if (hasForwarded && error?.code !== 'ABORTED' && node.overdueMs > 0)
+        observe(node, { is: 'forwarding', via: standby });
     });
     return true;
   }

@@ -48,7 +48,7 @@ export type Observation =
       'role' | 'leader' | 'isBusy' | 'latencyMs' | 'writeCount' | 'isNear'
     >)
   | { readonly is: 'info'; readonly info: NodeInfo }
-  | { readonly is: 'forwarding'; readonly via: NodeState | undefined }
+  | { readonly is: 'forwarding'; readonly via: NodeState }
   /** It was the leader after this many writes of the client. */
   | { readonly is: 'writes'; readonly count: number }
   /** It has failed or redirected a request, or another node has taken over. */

@@ -197,14 +197,16 @@ export class Router {
 
     const nowMs = this.#clock.monotonicMs();
     const needsLeader = !this.#requirement(request, usual).isMetByStandby;
-    const leader = chooseLeader(tracker, current);
-    const node = needsLeader ? leader : usual;
+    const node = needsLeader ? chooseLeader(tracker, current) : usual;
     const writeCount = needsLeader ? this.consistency.writeCount : undefined;
     const search = chooseSearch(tracker, choice, node, writeCount, nowMs);
     // An attempt searches once, and again only if that has shown that it needs the leader.
     if (search && (search === 'consistency' ? lookedUp.search !== search : !lookedUp.search))
       return this.#routeAfter(tracker.search(node, search), choice, { ...lookedUp, search });
-    if (node === undefined) throw noActiveNode(exchangeOf(request, current.origin, count), request.origins);
+    if (node === undefined) {
+      const failures = tracker.nodes.flatMap(({ probes }) => probes.leader?.error ?? []);
+      throw noActiveNode(exchangeOf(request, current.origin, count), request.origins, failures);
+    }
 
     // No request waits for these probes. A client that sends a single read has no use for them.
     if (node.overdueMs > 0) tracker.poll();
@@ -221,7 +223,8 @@ export class Router {
     // An address that has just been found active and still redirects is that of a load balancer. The standbys
     // behind it must be allowed to forward.
     const isDirect = isLeader && history.every(({ cause }) => cause !== 'not-active');
-    const isElection = leader === undefined && (history.length > 0 || lookedUp.search !== undefined);
+    const isElection =
+      (history.length > 0 || lookedUp.search !== undefined) && !chooseLeader(tracker, current);
     return this.#targetAt(node, request, { isDirect, needsLeader, isElection });
   }
 

@@ -43,6 +43,10 @@ export class NodeAgent {
     return (this.#agent.sockets['node']?.length ?? 0) >= this.#agent.maxSockets;
   }
 
+  get isEmpty(): boolean {
+    return !this.#agent.sockets['node']?.length && !this.#agent.freeSockets['node']?.length;
+  }
+
   request({ protocol, hostname, port, socketPath, method, path, headers }: RequestOptions): ClientRequest {
     const agent = this.#agent;
     this.#closeExpiredUpToNext();

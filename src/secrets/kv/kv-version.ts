@@ -1,6 +1,7 @@
 import { backgroundController } from '../../core/background.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitForBackground } from '../../core/wait.ts';
+import { amendError } from '../../http/errors/amend-error.ts';
 import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import type { Call } from '../../http/request/call.ts';
@@ -64,7 +65,11 @@ export async function kvVersion(
       .finally(() => known.lookups.delete(client));
     known.lookups.set(client, lookup);
   }
-  return await waitForBackground(lookup, { signal, where });
+  return await waitForBackground(lookup, { signal, where }).catch((error: unknown) => {
+    throw isVaultError(error, 'ABORTED')
+      ? amendError(error, { message: error.message, unsent: true })
+      : error;
+  });
 }
 
 /**

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { priorityController, priorityOf } from '../../../src/core/priority.ts';
 import type { TransportRequest } from '../../../src/http/transport.ts';
 import { one, podIp, type ScriptedCluster, scriptedCluster, three, two } from './scripted-cluster.ts';
+import { networkError } from './scripted-transport.ts';
 import { deadline, outcome, read, write } from './timed-calls.ts';
 
 const isStatus = ({ path }: TransportRequest) => /sys\/(?:leader|health|seal-status)/.test(path);
@@ -125,6 +126,29 @@ test('a read at a slow OpenBao leader does not end with the 404 of a standby, wh
     one,
     [one, two],
   ]);
+});
+
+describe('after a hedge has failed,', () => {
+  test('a read whose first attempt breaks is retried, and does not end with the stale 404', async () => {
+    const cluster = scriptedCluster('openbao');
+    const { clock } = cluster;
+    cluster.delayMs = ({ origin }) => (origin === one && clock.monotonicMs() < 8000 ? 8000 : 0);
+    cluster.override = sent =>
+      isStatus(sent) || clock.monotonicMs() > 8000
+        ? undefined
+        : { status: sent.origin === one ? 500 : 404, body: { errors: [] } };
+    expect((await outcome(cluster, read(cluster.client()))).error).toBeUndefined();
+  });
+
+  test('its attempts count against retry.attempts', async () => {
+    const cluster = scriptedCluster('openbao');
+    cluster.states[one] = 'frozen';
+    cluster.override = sent =>
+      sent.origin === one || isStatus(sent) ? undefined : { status: 500, body: { errors: [] } };
+    cluster.clock.schedule(6000, () => cluster.elect(three));
+    await outcome(cluster, read(cluster.client({ retry: { attempts: 3 } })));
+    expect(cluster.requested()).toEqual([one, two, two]);
+  });
 });
 
 test('a rate-limited sys/health is not probed for every read', async () => {
@@ -268,6 +292,19 @@ describe("on OpenBao without X-Vault-Index, with reads: 'leader',", () => {
     expect((await outcome(cluster, read(vault))).result).toBe('NO_ACTIVE_NODE');
   });
 
+  test.each([
+    ['CERT_HAS_EXPIRED', /node1:8200: CERT_HAS_EXPIRED.*renew it/, false],
+    ['ECONNREFUSED', /node1:8200: ECONNREFUSED/, true],
+  ])("the error names the %s of the leader's probe", async (code, message, fitsElection) => {
+    const { cluster, vault } = open();
+    const { override } = cluster;
+    cluster.override = sent => (sent.origin === one ? Promise.reject(networkError(code)) : override(sent));
+    const { error } = await outcome(cluster, read(vault));
+    expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', cause: { code: 'NETWORK' } });
+    expect(error?.message).toMatch(message);
+    expect(error?.message.includes('election')).toBe(fitsElection);
+  });
+
   test('reads stop waiting for probes that always hang at a gateway', async () => {
     const { cluster, vault } = open();
     cluster.delayMs = ({ path }) => (path === '/v1/sys/leader' ? Number.POSITIVE_INFINITY : 0);
@@ -387,6 +424,27 @@ describe('reads of a client whose address is a standby of Vault', () => {
       await cluster.clock.advance(20_000);
     }
   });
+
+  test.each([
+    ['before', 1500],
+    ['after', 0],
+  ])(
+    'return there and stay if the leader becomes slow %s this client loses its route',
+    async (_, beforeMs) => {
+      const cluster = scriptedCluster();
+      const vault = cluster.client({ address: two });
+      await nodesOf(cluster, vault);
+      let [slowMs, isCut] = [beforeMs, false];
+      cluster.delayMs = sent =>
+        isCut && sent.origin === one ? Number.POSITIVE_INFINITY : slowParts['the leader']!(sent) ? slowMs : 0;
+      await nodesOf(cluster, vault);
+      isCut = true;
+      expect((await outcome(cluster, read(vault, deadline(cluster, 8000)))).result).toBe(two);
+      slowMs = 1500;
+      for (let count = 0; count < 20; count++)
+        expect(await outcome(cluster, read(vault))).toEqual({ result: two, afterMs: 1500 });
+    },
+  );
 });
 
 describe('a request that has no connection yet', () => {
@@ -421,5 +479,28 @@ describe('a request that has no connection yet', () => {
       code: 'RATE_LIMITED',
       unsent: true,
     });
+  });
+});
+
+describe("a write that ends at its caller's deadline", () => {
+  test('during the lookup of a KV version is unsent', async () => {
+    const cluster = scriptedCluster();
+    cluster.states[one] = 'frozen';
+    const writing = cluster.client().kv('kv').write('a', {}, deadline(cluster, 300));
+    expect((await outcome(cluster, writing)).error).toMatchObject({ code: 'ABORTED', unsent: true });
+  });
+
+  test.each([
+    ['a rate limit', rateLimited, true],
+    ['an error of the server', { status: 500, body: { errors: ['disk full'] } }, false],
+  ])('during the backoff after %s names that, and whether it is unsent', async (_, response, unsent) => {
+    const cluster = scriptedCluster();
+    cluster.override = sent => (isStatus(sent) ? undefined : response);
+    const writing = cluster
+      .client()
+      .send({ route: 'DELETE /kv/a', repeat: 'safe', ...deadline(cluster, 50) });
+    const { error } = await outcome(cluster, writing);
+    expect(error).toMatchObject({ code: 'ABORTED', unsent, cause: { name: 'TimeoutError' } });
+    expect(error?.message).toContain(response.body.errors[0]);
   });
 });

@@ -7,6 +7,7 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
 import { loopback } from '../node/loopback.ts';
 import { transports } from '../node/transports.ts';
 import { scriptedCluster, three, two } from './scripted-cluster.ts';
@@ -54,6 +55,39 @@ test.each(transports)(
     expect((await vault.send({ route: 'GET /kv/a' })).node).toBe(busy.origin);
   },
 );
+
+test.each(transports)(
+  'over %s, a probe opens the first connection, but does not take it from the requests later',
+  async (_, options) => {
+    const arrived: string[] = [];
+    const { origin, sockets } = await loopback(({ url, socket }, response) => {
+      arrived.push(`${url} ${sockets.indexOf(socket)}`);
+      response.end('{"is_self":true,"performance_standby":false}');
+    });
+    const clock = new VirtualClock();
+    const nodes = [(await loopback(() => {})).origin];
+    // Without stalls, a slow machine cannot end the wait for a probe.
+    const pooled = nodeTransport(options);
+    const transport: Transport = request => pooled({ ...request, firstStallMs: 60_000 });
+    const vault = new VaultClient({ address: origin, nodes, clock, transport });
+    await vault.write('kv/a');
+    await clock.advance(6000);
+    await vault.write('kv/a');
+    expect(arrived).toEqual(['/v1/sys/leader 0', '/v1/kv/a 0', '/v1/sys/leader 1', '/v1/kv/a 0']);
+  },
+);
+
+test('a stream that stalls after its response has begun is not hedged', async () => {
+  const cluster = scriptedCluster('openbao');
+  await cluster.client({ address: two }).send({ route: 'GET /kv/a', expect: 'stream' });
+  const [stream] = cluster.sent.splice(0);
+  cluster.states[two] = 'frozen';
+  for (let count = 0; count < 6; count++) {
+    stream!.onStall!(() => {});
+    await cluster.clock.advance(500);
+  }
+  expect(cluster.sent).toEqual([]);
+});
 
 test('in a fake cluster, a read fails over from a paused standby before its timeout', async () => {
   const fake = createFakeCluster({ seed: 7 });

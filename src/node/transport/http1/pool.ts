@@ -49,6 +49,10 @@ export class Pool implements ConnectionOwner {
     return this.#count - this.#idle.length - this.#spare.size >= this.#maxSockets;
   }
 
+  get isEmpty(): boolean {
+    return this.#count === 0;
+  }
+
   /** Sends a request over an idle connection, or over the first one that becomes available. */
   send(exchange: Exchange): void {
     while (this.#idle.at(-1)?.hasExpired()) this.#idle.pop()?.close();
