@@ -263,7 +263,10 @@ export class VaultClient implements Requester {
     });
   }
 
-  /** Makes a request to an unknown route a compile error. Use {@link send} for such a route. */
+  /**
+   * Sends a request to a known route and returns the response body. This overload makes an unknown route a
+   * compile error; use {@link send} for such a route.
+   */
   request<Route extends string>(
     route: RouteOutsideContract<Route>,
     ...call: ArgumentsOutsideContract<Route>

@@ -37,10 +37,13 @@ export type { BootstrappedNode, BootstrapReport } from './bootstrap-report.ts';
 export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstrap-run.ts';
 
 /**
- * Does a dry run of a bootstrap. It reports what a run would create or change, with old and new values, and
- * what the cluster has that is not in the plan. It sends only reads, apart from the login of `admin`.
+ * Bootstraps a cluster: it initializes, unseals and joins the nodes, applies the plan, and revokes the root
+ * token. The next overload has the details.
  *
- * It compares only the fields that the plan sets, so give a field its default, such as `token_period: 0`, to
+ * With `planOnly: true`, it does a dry run instead, whose only write is the login of `admin`. That reports
+ * what a run would create or change, with old and new values, and what the cluster has that is not in the plan.
+ *
+ * A dry run compares only the fields that the plan sets, so give a field its default, such as `token_period: 0`, to
  * watch it. Equivalent spellings, such as `1h` and `3600` or a reordered list, are equal. It does not call
  * `configure`, so what that creates counts as `unplanned`. It lints changed policies, but cannot tell whether
  * the server accepts every value or whether the token may write. Every node must respond, one must be active,

@@ -105,7 +105,7 @@ export async function saveSnapshot(
   checkDurations(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
   checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
   const { signal, attempts = 5, leaderTimeoutMs = 60_000 } = options;
-  const target = Array.isArray(sink) ? combineSinks(sink as readonly SnapshotSink[]) : (sink as SnapshotSink);
+  const target = combineSinks([sink].flat());
   const nodes = await expectOneCluster(vault, where, { signal });
   expectRaftStorage(nodes, where);
   const failures: string[] = [];

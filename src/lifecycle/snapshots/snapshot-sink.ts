@@ -1,3 +1,4 @@
+import { checkMethods } from '../../core/check-methods.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
@@ -66,6 +67,7 @@ export interface SnapshotWriting {
 export function streamSink(
   open: WritableStream<Uint8Array> | (() => WritableStream<Uint8Array>),
 ): SnapshotSink {
+  if (typeof open !== 'function') checkStream(open);
   let used = false;
   return {
     async open() {
@@ -76,7 +78,9 @@ export function streamSink(
         );
       }
       used = true;
-      const writer = (typeof open === 'function' ? open() : open).getWriter();
+      const stream = typeof open === 'function' ? open() : open;
+      checkStream(stream);
+      const writer = stream.getWriter();
       writer.closed.catch(() => {});
       writer.ready.catch(() => {});
       return {
@@ -96,6 +100,15 @@ export function streamSink(
   };
 }
 
+function checkStream(stream: unknown): void {
+  checkMethods(
+    'stream',
+    stream,
+    ['getWriter'],
+    'a WritableStream; convert a Node.js stream with Writable.toWeb()',
+  );
+}
+
 /**
  * Combines several sinks into one. If any sink fails to write a chunk, all of them discard the snapshot. If
  * one fails to commit the verified snapshot, the others keep their copies, and the error says where those
@@ -103,6 +116,8 @@ export function streamSink(
  */
 export function combineSinks(sinks: readonly SnapshotSink[]): SnapshotSink {
   if (sinks.length === 0) throw new InvalidInputError('sink', 'must have at least one sink');
+  for (const sink of sinks)
+    checkMethods('sink', sink, ['open'], 'a snapshot sink, such as fileSink(path) or streamSink(stream)');
   const [only] = sinks;
   if (sinks.length === 1 && only !== undefined) return only;
   return {

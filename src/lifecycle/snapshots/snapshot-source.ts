@@ -25,7 +25,7 @@ export function openerOf(source: SnapshotSource): () => AsyncIterable<Uint8Array
   if (!(source instanceof Uint8Array)) {
     throw new InvalidInputError(
       'source',
-      'must be bytes, or a function that opens the snapshot again on each call (it is read twice); for a stream, use spool()',
+      'must be bytes, or a function that opens the snapshot again on each call (it is read twice); for a file, use fileSource(path); for a stream, use spool()',
     );
   }
   return async function* pieces() {
