@@ -6,7 +6,7 @@ import { type Callable, type Callee, load } from './try-call.ts';
 type Reach = (vault: VaultClient) => Promise<Record<string, unknown>>;
 
 /** A class that only groups requests, such as `Sys` or `Transit`. */
-function isGroup(type: ts.Type): boolean {
+export function isGroup(type: ts.Type): boolean {
   return (
     ((type.symbol?.flags ?? 0) & ts.SymbolFlags.Class) !== 0 &&
     !isClient(type) &&
