@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type ts from 'typescript';
 import { assert, describe, expect, it, onTestFinished } from 'vitest';
+import { isVaultError } from '../../../../src/index.ts';
 import { failureOf } from '../../../support/failure.ts';
 import { isGroup } from '../methods.ts';
 import { allExports, fieldsOf, has, isClient } from '../signatures.ts';
@@ -121,6 +122,8 @@ function expectNamed(error: unknown, cause: Cause, what: string): void {
   assert(error instanceof Error, 'it must fail');
   expectText(error.message, cause, what);
   if (error instanceof Reported || !['network', 'token', 'capability'].includes(cause.breaks)) return;
+  // The `cause` of an abort is the reason of the signal.
+  if (isVaultError(error, 'ABORTED')) return;
   const isKept = (link: unknown): boolean =>
     link instanceof Error && (('route' in link && cause.named.test(link.message)) || isKept(link.cause));
   expect.soft(isKept(error), `${what} must keep its cause: ${error.message}`).toBe(true);
