@@ -1,3 +1,4 @@
+import { warn } from '#platform';
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { checkOptions } from '../http/request/check-options.ts';
@@ -46,6 +47,12 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
     return stream ?? inEnvelope(body);
   };
   if (fieldsIn === 'body') rejectMisplacedCas(call);
+  if (typeof Object(fields).signal?.aborted === 'boolean') {
+    const problem = `is an option, not a field; pass it in the third argument, as in ${verb}(path, {}, { signal })`;
+    if (fieldsIn === 'query') throw new InvalidInputError('signal', problem);
+    // Servers ignore an unknown field in a body, so the write still succeeds.
+    warn(`signal: ${problem}`);
+  }
   // Servers ignore these options in the query, and would delete anyway.
   if (verb === 'delete') checkOptions(fields, { rejects: ['planOnly', 'cas'] });
   try {

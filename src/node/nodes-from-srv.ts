@@ -1,5 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
 import { VaultError } from '../core/errors.ts';
+import { rejectKeyMaterial } from '../core/key-material.ts';
 import { parseAddress } from '../http/request/build-url.ts';
 
 /** One SRV record, as `node:dns` returns it. */
@@ -30,6 +31,7 @@ export async function nodesFromSrv(
     readonly resolve?: ((name: string) => Promise<readonly SrvRecord[]>) | undefined;
   } = {},
 ): Promise<readonly string[]> {
+  rejectKeyMaterial('name', name, 'pass the name of an SRV record');
   const { scheme = 'https', resolve = resolveSrv } = options;
   let records: readonly SrvRecord[];
   try {

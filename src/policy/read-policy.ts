@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../core/errors.ts';
+import { rejectKeyMaterial } from '../core/key-material.ts';
 import {
   decodeParameters,
   decodeString,
@@ -46,6 +47,8 @@ export function readPolicy(text: string): readonly PolicyBlock[] {
     return items.filter(item => keyOf(item, 0) === 'path').map(readBlock);
   } catch (error) {
     if (error instanceof RangeError) throw new InvalidInputError('policy', 'is nested too deeply');
+    // The parser's message quotes the text.
+    if (!/\bpath\b/.test(text)) rejectKeyMaterial('policy', text, 'pass the text of a policy');
     throw error instanceof HclError ? new InvalidInputError('policy', error.message) : error;
   }
 }

@@ -1,4 +1,6 @@
+import { checkMethods } from '../../core/check-methods.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 import type { SnapshotSink } from '../snapshots/snapshot-sink.ts';
 
 /**
@@ -28,12 +30,18 @@ export interface BackupStore {
   isRetained?(name: string): Promise<boolean>;
 }
 
+/** Checks only the method that a call needs first, because a read-only store may lack the others. */
+export function checkBackupStore(store: BackupStore, method: keyof BackupStore, where = 'store'): void {
+  checkMethods(where, store, [method], 'a backup store, such as backupFolder(path) or backupBucket(options)');
+}
+
 export function isStoredName(name: string): boolean {
   return typeof name === 'string' && /^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(name);
 }
 
 /** Returns the name, after checking that it cannot be used for path traversal. */
 export function checkStoredName(name: string): string {
-  if (!isStoredName(name)) throw new InvalidInputError('name', `"${name}" is not a valid backup name`);
+  if (!isStoredName(name))
+    throw new InvalidInputError('name', `"${shownName(name)}" is not a valid backup name`);
   return name;
 }

@@ -8,7 +8,7 @@ import {
   snapshotOfManifest,
   timeInName,
 } from './backup-manifest.ts';
-import type { BackupStore } from './backup-store.ts';
+import { type BackupStore, checkBackupStore } from './backup-store.ts';
 import { expectFileError } from './store-errors.ts';
 
 /** The backups in a store. Files whose names are not backup names are omitted. */
@@ -71,6 +71,7 @@ export async function listBackups(
 
 /** Reads every manifest. One unreadable file does not stop it, but an outage of the store does. */
 export async function readInventory(store: BackupStore): Promise<Inventory> {
+  checkBackupStore(store, 'list');
   const names = new Set(await store.list());
   const backups: BackupManifest[] = [];
   const orphans: BackupManifest[] = [];

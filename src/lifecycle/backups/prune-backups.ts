@@ -22,8 +22,8 @@ export interface PruneOptions {
   readonly clusterId?: string | undefined;
   /** Prunes only the backups with this prefix. By default, every prefix is pruned, each one separately. */
   readonly prefix?: string | undefined;
-  /** The current time, in milliseconds since 1970. */
-  readonly nowMs: number;
+  /** The current time, in milliseconds since 1970. Default `Date.now()`. */
+  readonly nowMs?: number | undefined;
   /** The age at which unfinished writes of other runs are deleted. Default one day. */
   readonly unfinishedMs?: number | undefined;
   /**
@@ -58,13 +58,13 @@ export interface PruneOptions {
  * ```ts
  * const store = backupFolder('backups');
  * const { clusterId } = await takeBackup(vault, store);
- * await pruneBackups(store, { daily: 7, weekly: 5 }, { clusterId, prefix: 'vault', nowMs: Date.now() });
+ * await pruneBackups(store, { daily: 7, weekly: 5 }, { clusterId, prefix: 'vault' });
  * ```
  */
 export async function pruneBackups(
   store: BackupStore,
   retention: BackupRetention | undefined,
-  options: PruneOptions,
+  options: PruneOptions = {},
 ): Promise<readonly string[]> {
   checkDurations(options, 'nowMs', 'unfinishedMs');
   checkOptions(retention, { argument: 'retention', misplaced: ['planOnly'] });
@@ -86,7 +86,7 @@ export async function pruneStore(
   options: PruneOptions,
   taken: BackupManifest | undefined,
 ): Promise<readonly string[]> {
-  const { clusterId, prefix, nowMs, unfinishedMs = 86_400_000, planOnly, onLeftAlone } = options;
+  const { clusterId, prefix, nowMs = Date.now(), unfinishedMs = 86_400_000, planOnly, onLeftAlone } = options;
   const inventory = expectReadable(await readInventory(store));
   const isCandidate = (manifest: BackupManifest): boolean =>
     isSelected(manifest, clusterId, prefix) && !isDatedInFuture(manifest, nowMs);

@@ -1,8 +1,9 @@
 import { nativeChecksums } from '#platform';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
 import type { BackupManifest } from './backup-manifest.ts';
-import type { BackupStore } from './backup-store.ts';
+import { type BackupStore, checkBackupStore } from './backup-store.ts';
 
 export interface VerifyBackupOptions {
   readonly signal?: AbortSignal | undefined;
@@ -31,6 +32,9 @@ export async function verifyBackup(
   manifest: BackupManifest,
   options: VerifyBackupOptions = {},
 ): Promise<SnapshotVerdict> {
+  checkBackupStore(store, 'read');
+  if (typeof manifest?.snapshot !== 'string')
+    throw new InvalidInputError('manifest', 'must be a manifest from takeBackup or listBackups');
   const { signal, unsealKey } = options;
   const expected = { expectedSha256: manifest.sha256, unsealKey, signal };
   return await verifySnapshot(store.read(manifest.snapshot), { ...nativeChecksums, ...expected });

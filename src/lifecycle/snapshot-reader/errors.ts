@@ -1,4 +1,5 @@
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { hideCredentials } from '../../http/errors/describe-request.ts';
 import {
   NotFoundError,
   type ResponseErrorFields,
@@ -43,7 +44,7 @@ export function throwFirstError<Value>(all: readonly (Value | VaultError)[]): Va
 }
 
 export function notFound(problem: string): NotFoundError {
-  return new NotFoundError('NOT_FOUND', responseFields(404), problem);
+  return new NotFoundError('NOT_FOUND', responseFields(404), hideCredentials(problem));
 }
 
 export function sealedNamespace(path: string): SealedError {

@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectKeyMaterial } from '../../core/key-material.ts';
 import { providerAddress } from '../logins/provider-request.ts';
 import { awsDomainOf, isAwsRegion } from '../logins/sts-address.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
@@ -23,6 +24,7 @@ export function bucketAddress(options: BackupBucketOptions): BucketAddress {
   } = options;
   if (typeof bucket !== 'string' || !/^[A-Za-z0-9][\w.-]{2,254}$/.test(bucket))
     throw new InvalidInputError('bucket', 'must be the name of a bucket, without s3:// and without a folder');
+  rejectKeyMaterial('bucket', bucket, 'pass the name of a bucket');
   if (typeof region !== 'string' || !(endpoint === undefined ? isAwsRegion(region) : /^[\w-]+$/.test(region)))
     throw new InvalidInputError(
       'region',

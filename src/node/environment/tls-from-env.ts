@@ -74,10 +74,11 @@ function readPem(path: string, variable: string): string {
   }
   try {
     return new (process.getBuiltinModule('node:crypto').X509Certificate)(bytes).toString();
-  } catch {
+  } catch (cause) {
     throw new InvalidInputError(
       variable,
       'names a binary file (.pfx, .p12 or a key in DER); convert it to PEM',
+      { cause },
     );
   }
 }
@@ -98,7 +99,7 @@ function certificatesBelow(folder: string, variable: string): readonly string[] 
         warn(`${variable}: ${name} has a damaged certificate, which is ignored; replace the file`);
     }
   } catch (error) {
-    throw unreadable(variable, error);
+    throw error instanceof InvalidInputError ? error : unreadable(variable, error);
   }
   if (found.size > 0) return [...found];
   throw new InvalidInputError(variable, 'names a folder without a PEM certificate');

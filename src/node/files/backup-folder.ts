@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName } from '../../lifecycle/backups/backup-store.ts';
 import { ignoreMissing, syncFolder } from './disk-file.ts';
 import { readPartialName, removeLeftovers } from './partial-file.ts';
-import { redactPath, withoutPath } from './redact-path.ts';
+import { redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
 import { fileSink } from './snapshot-file.ts';
 
 /**
@@ -19,6 +19,7 @@ import { fileSink } from './snapshot-file.ts';
  * ```
  */
 export function backupFolder(folder: string): BackupStore {
+  rejectKeyAsPath('folder', folder);
   const pathOf = (name: string): string => join(folder, checkStoredName(name));
   return {
     async list() {

@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
+import { rejectKeyMaterial } from '../../core/key-material.ts';
 
 /** Matches strings that look like a path and not like a credential. */
 const pathLike = /^(?:~|\.\.?|[A-Za-z]:)[\\/]|^\\\\|^(?:\/[a-z0-9._-]+)+\/?$|^[\w -]+\.[a-z]{2,5}$/;
+const knownFileType = /^[\p{L}\p{M}\p{N} ./\\_-]+\.(?:age|asc|gz|json|log|pem|snap|txt)$/u;
 
 /**
  * Returns a path in a form that is safe to show in an error. People sometimes pass a credential instead of
@@ -9,11 +11,20 @@ const pathLike = /^(?:~|\.\.?|[A-Za-z]:)[\\/]|^\\\\|^(?:\/[a-z0-9._-]+)+\/?$|^[\
  * or its first folder exists.
  */
 export function redactPath(path: string): string {
-  const [firstFolder] = /^[\\/]?[^\\/]+(?=[\\/])/.exec(path) ?? [path];
-  const certain = pathLike.test(path) || existsSync(path) || existsSync(firstFolder);
-  if (!certain) return '(name not shown, it may be a credential)';
+  if (!isCertainlyPath(path)) return '(name not shown, it may be a credential)';
   // A terminal would print the rest of the message over the path after a carriage return.
   return path.replaceAll(/[\0-\x1f]/g, character => JSON.stringify(character).slice(1, -1));
+}
+
+/** Rejects a key in place of a path to create, which would appear on disk and in reports. */
+export function rejectKeyAsPath(where: string, path: string): void {
+  if (typeof path === 'string' && !isCertainlyPath(path))
+    rejectKeyMaterial(where, path, 'pass a path, or put "./" before it if it is one');
+}
+
+function isCertainlyPath(path: string): boolean {
+  const [firstFolder] = /^[\\/]?[^\\/]+(?=[\\/])/.exec(path) ?? [path];
+  return pathLike.test(path) || knownFileType.test(path) || existsSync(path) || existsSync(firstFolder);
 }
 
 /** Returns a copy of a file system error that has its code, but not the path that Node includes. */

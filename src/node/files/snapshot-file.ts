@@ -12,7 +12,7 @@ import {
   syncFolder,
 } from './disk-file.ts';
 import { partialPath, removeLeftovers, startHeartbeat } from './partial-file.ts';
-import { redactPath, withoutPath } from './redact-path.ts';
+import { redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
 
 /**
  * Returns a sink that stores a snapshot in a file that only its owner can read.
@@ -35,6 +35,7 @@ import { redactPath, withoutPath } from './redact-path.ts';
  * ```
  */
 export function fileSink(path: string): SnapshotSink {
+  rejectKeyAsPath('path', path);
   return {
     async open() {
       await removeLeftovers(dirname(path), basename(path));

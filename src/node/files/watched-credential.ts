@@ -1,8 +1,10 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import { stat, unlink } from 'node:fs/promises';
+import { warn } from '#platform';
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialContext, CredentialSource } from '../../session/methods/credential-source.ts';
 import { redactPath } from './redact-path.ts';
@@ -53,9 +55,11 @@ export function watchedCredential(
     },
     async accepted() {
       if (!removeAfterLogin) return;
-      // Errors are ignored: the file may have been deleted already, and a missing permission must not end a
-      // working session.
-      await removeUnlessReplaced(what, path, cached).catch(() => {});
+      // A failure must not end a working session.
+      await removeUnlessReplaced(what, path, cached).catch((error: { code?: string }) => {
+        if (error.code !== 'ENOENT')
+          warn(`removeAfterLogin: ${redactPath(path)} was not deleted: ${messageOf(error)}`);
+      });
     },
   };
 }

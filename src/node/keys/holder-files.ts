@@ -1,10 +1,13 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { warn } from '#platform';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
+import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
 import { type Envelope, EnvelopeSealer, fileNames } from './envelopes.ts';
 import type { LineInput } from './hidden-input.ts';
@@ -95,6 +98,7 @@ export function holderFiles(
   holders: readonly (Holder | PassphraseHolder)[],
   options: HolderFilesOptions,
 ): HolderFiles {
+  rejectKeyAsPath('folder', folder);
   const checked = checkHolders(holders);
   const { threshold, clock = systemClock } = options;
   checkInteger('threshold', threshold, { min: 2, max: checked.length });
@@ -137,8 +141,17 @@ export function holderFiles(
       passphrase ? 'passphrase' : shortHash(age ?? primaryPgpKey(pgp)),
     ),
   };
+  const readList = (): Promise<HolderList | undefined> =>
+    readHolderList(join(envelopeFolder.path, listName)).catch((error: Error) => {
+      if (Object(error.cause).code !== 'ENOENT') throw error;
+      return undefined;
+    });
+  // The envelopes are usable without the list, so an unreadable one must not stop a save or a resumed rekey.
   const savedList = (): Promise<HolderList | undefined> =>
-    readHolderList(join(envelopeFolder.path, listName)).catch(() => undefined);
+    readList().catch((error: unknown) => {
+      warn(`${messageOf(error)}. Its mark and check codes are ignored until it can be read`);
+      return undefined;
+    });
   const isSaved = async (list: HolderList, contents: readonly EnvelopeWithSecret[]): Promise<boolean> => {
     const saved = await savedList();
     return (
@@ -197,7 +210,7 @@ export function holderFiles(
       return undefined;
     },
     async saveMark(mark) {
-      const saved = await savedList();
+      const saved = await readList();
       if (saved === undefined) return;
       for (const name of names)
         await envelopeFolder.edit(name, text =>

@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectKeyMaterial } from '../../core/key-material.ts';
 import type { Secret } from '../../core/secret.ts';
 import { isSameRecipient, readRecipient } from './age/x25519.ts';
 import { primaryPgpKey, readPgpKey } from './pgp-text.ts';
@@ -106,6 +107,7 @@ export function checkHolder(holder: Holder | PassphraseHolder, where: string): C
 
 /** Validates text that must fit on one line of a letter. */
 export function checkLine(text: unknown, where: string): string {
+  rejectKeyMaterial(where, String(text), 'pass a name');
   if (
     typeof text === 'string' &&
     text.trim() !== '' &&

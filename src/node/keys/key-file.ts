@@ -9,10 +9,14 @@ import {
   parseClusterKeys,
 } from '../../lifecycle/index.ts';
 import { type KeyMark, parseMark } from '../../seal/key-generation/key-mark.ts';
+import { KeyLines } from '../../seal/stores/init-output/key-lines.ts';
+import { parseJson } from '../../seal/stores/init-output/read-json.ts';
+import { readFields } from '../../seal/stores/parse-cluster-keys.ts';
 import { reservesSpace } from '../../seal/stores/reserve-space.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { findExisting } from '../files/disk-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
+import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
 
@@ -57,6 +61,7 @@ export interface KeyFile extends KeyStore {
  * ```
  */
 export async function keyFile(path: string): Promise<KeyFile> {
+  rejectKeyAsPath('keyFile', path);
   const partial = `${path}.${process.pid}-${randomBytes(6).toString('hex')}.partial`;
   const prepare = async (): Promise<void> => {
     if (await keyFileExists(path))
@@ -79,9 +84,14 @@ export async function keyFile(path: string): Promise<KeyFile> {
   };
   const loadMark = async (): Promise<KeyMark | undefined> => parseMark((await readOwnFields(path))?.['mark']);
   const saveMark = async (mark: KeyMark): Promise<void> => {
-    const fields = await readOwnFields(path);
-    if (fields !== undefined)
-      await replaceFile(path, `${JSON.stringify({ ...fields, mark }, undefined, 2)}\n`);
+    if ((await readOwnFields(path)) === undefined) return;
+    const fields = parseJson(await readText(path));
+    if (fields === undefined)
+      throw new InvalidInputError(
+        path,
+        'has comments or other text that saving its mark would erase; move them into a JSON field, such as "note"',
+      );
+    await replaceFile(path, `${JSON.stringify({ ...fields, mark }, undefined, 2)}\n`);
   };
 
   await recoverLeftover(path, readKeys);
@@ -111,13 +121,8 @@ async function readKeys(path: string): Promise<ClusterKeys> {
  */
 async function readOwnFields(path: string): Promise<Record<string, unknown> | undefined> {
   if (!(await keyFileExists(path))) return undefined;
-  const text = await readText(path);
-  try {
-    const fields = JSON.parse(text);
-    return 'keys' in fields || 'recovery_keys' in fields ? fields : undefined;
-  } catch {
-    return undefined;
-  }
+  const fields = Object(readFields(new KeyLines(await readText(path), path)).value);
+  return 'keys' in fields || 'recovery_keys' in fields ? fields : undefined;
 }
 
 async function readText(path: string): Promise<string> {
@@ -131,7 +136,15 @@ async function readText(path: string): Promise<string> {
 
 async function keyFileExists(path: string): Promise<boolean> {
   if ((await findExisting('keyFile', path)) === undefined) return false;
-  const found = await stat(path).catch(() => undefined);
+  const found = await stat(path).catch((error: { code?: string }) => {
+    if (error.code !== 'ENOENT')
+      throw new InvalidInputError(
+        'keyFile',
+        `${path} is a link whose target cannot be accessed: ${error.code}`,
+        { cause: error },
+      );
+    return undefined;
+  });
   if (found === undefined)
     throw new InvalidInputError(
       'keyFile',

@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { findExisting, ignoreMissing, renameNoReplace, syncFile, syncFolder } from '../files/disk-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
@@ -68,7 +69,16 @@ export async function publishKeys(
  * @throws {@link InvalidInputError} if a temporary file has other content that may be keys.
  */
 export async function recoverLeftover(path: string, read: (path: string) => Promise<object>): Promise<void> {
-  const names = await readdir(dirname(path)).catch(() => []);
+  const names = await readdir(dirname(path)).catch(async (cause: { code?: string }) => {
+    // A folder may be writable without being listable, and an existing key file is usable without the search.
+    if (/^(?:ENOENT|EACCES|EPERM)$/.test(String(cause.code)) || (await findExisting('keyFile', path)))
+      return [];
+    throw new InvalidInputError(
+      'keyFile',
+      `${dirname(path)} cannot be searched for the keys of an earlier run: ${cause.code}`,
+      { cause },
+    );
+  });
   for (const name of names.filter(one => isPartialOf(path, one))) {
     const partial = join(dirname(path), name);
     const text = await readFile(partial, 'latin1').catch(ignoreMissing);
@@ -93,7 +103,12 @@ async function recoverKeys(
   try {
     await renameNoReplace(partial, path, rejectExisting);
   } catch (cause) {
-    const others = await read(path).catch(() => undefined);
+    const others = await read(path).catch((error: unknown) => {
+      throw leftoverError(
+        `: keys that cannot be moved into place (${messageOf(cause)}; ${messageOf(error)}). Keep that file`,
+        cause,
+      );
+    });
     if (JSON.stringify(others) !== JSON.stringify(keys))
       throw leftoverError(
         `: other keys than ${path}. Find out which keys unseal the cluster, and move the others away`,

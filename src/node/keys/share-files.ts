@@ -26,6 +26,7 @@ const maxBytes = 1 << 14;
  * ```
  */
 export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldShare, void, undefined> {
+  if (typeof paths === 'string') throw new InvalidInputError('paths', 'must be an array of file names');
   for (const path of paths) {
     const bytes = await readSmallFile(path, redactPath(path), maxBytes);
     // Without --armor, age writes binary output.

@@ -63,7 +63,10 @@ function iteratorOf(source: ByteSource): ChunkIterator {
     if (Symbol.asyncIterator in source) return source[Symbol.asyncIterator]();
     if (Symbol.iterator in source) return source[Symbol.iterator]() as ChunkIterator;
   }
-  throw new InvalidInputError('source', 'not a stream, an iterable or a Uint8Array of bytes');
+  throw new InvalidInputError(
+    'source',
+    'not a stream, an iterable or a Uint8Array of bytes; for a file, pass createReadStream(path)',
+  );
 }
 
 function readerOf(stream: ReadableStream<Uint8Array>): ChunkIterator {

@@ -1,4 +1,5 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import { parsePastedShare } from './pasted-share.ts';
 import type { HeldShare } from './share-source.ts';
@@ -31,7 +32,7 @@ export function checkShare(
   const problem = problemOf(bytes, others, threshold);
   if (problem === undefined) return { name, bytes };
   bytes.fill(0);
-  throw new InvalidInputError(name, problem);
+  throw new InvalidInputError(shownName(name), problem);
 }
 
 function readShare(share: string | Secret, name: string): Uint8Array {
@@ -39,7 +40,7 @@ function readShare(share: string | Secret, name: string): Uint8Array {
     return parsePastedShare(reveal(share));
   } catch (cause) {
     const reason = isVaultError(cause) ? cause.message.replace(/^\w+: /, '') : 'must be a string';
-    throw new InvalidInputError(name, reason);
+    throw new InvalidInputError(shownName(name), reason);
   }
 }
 

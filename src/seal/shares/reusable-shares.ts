@@ -1,6 +1,6 @@
 import type { TakenShare } from './check-share.ts';
 import { prompterOf, type Retype, withPrompter } from './prompter.ts';
-import type { HeldShare, KeyShare, ShareSource } from './share-source.ts';
+import { type HeldShare, type KeyShare, type ShareSource, shareIterator } from './share-source.ts';
 
 /**
  * Caches the key shares of one source for several nodes and attempts, so that each holder is prompted only
@@ -15,7 +15,7 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
   #readers = 0;
 
   constructor(source: AsyncIterable<KeyShare>) {
-    this.#iterator = source[Symbol.asyncIterator]();
+    this.#iterator = shareIterator(source);
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<KeyShare, void, undefined> {

@@ -2,7 +2,7 @@ import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { waitFor } from '../../core/wait.ts';
 import { checkShare, type TakenShare } from './check-share.ts';
 import { prompterOf, type SharesWanted } from './prompter.ts';
-import type { KeyShare, ShareSource } from './share-source.ts';
+import { type KeyShare, type ShareSource, shareIterator } from './share-source.ts';
 
 export type { TakenShare };
 
@@ -50,10 +50,7 @@ export class ShareIntake {
       }
       return;
     }
-    const iterable = source as Partial<AsyncIterable<KeyShare>> | undefined;
-    if (typeof iterable?.[Symbol.asyncIterator] !== 'function')
-      throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');
-    this.#iterator = (iterable as AsyncIterable<KeyShare>)[Symbol.asyncIterator]();
+    this.#iterator = shareIterator(source as AsyncIterable<KeyShare>);
   }
 
   /** The shares that were accepted so far. */

@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 
 /** A key share with the name of its holder, which messages and reports then use. */
@@ -18,3 +19,12 @@ export type KeyShare = string | Secret | HeldShare;
  * The next share is requested only while more are needed, and the iterator is closed at the end.
  */
 export type ShareSource = readonly KeyShare[] | AsyncIterable<KeyShare>;
+
+/** Starts to read a source that is not an array. */
+export function shareIterator(source: AsyncIterable<KeyShare>): AsyncIterator<KeyShare> {
+  if (typeof source?.[Symbol.asyncIterator] === 'function') return source[Symbol.asyncIterator]();
+  throw new InvalidInputError(
+    'shares',
+    'must be an array or an async iterable of key shares, such as storedShares(store) or shareFiles(paths)',
+  );
+}

@@ -1,3 +1,4 @@
+import { checkMethods } from '../../core/check-methods.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { InitResult } from '../../sys/routes.ts';
 import type { KeyMark } from '../key-generation/key-mark.ts';
@@ -76,6 +77,11 @@ export interface KeyStore {
 export function isKeyStore(value: unknown): value is KeyStore {
   const { prepare, save, load } = (value ?? {}) as Partial<KeyStore>;
   return [prepare, save, load].every(method => typeof method === 'function');
+}
+
+/** Checks only `load`, because a store that is only read may lack the other methods. */
+export function checkKeyStore(where: string, store: unknown): void {
+  checkMethods(where, store, ['load'], 'a key store, such as await keyFile(path)');
 }
 
 /** Thrown when a key store already holds keys, which are never overwritten. Nothing was changed. */

@@ -6,7 +6,7 @@ import { InvalidInputError, isVaultError, VaultError, type VaultErrorOptions } f
 import { notify } from '../../core/notify.ts';
 import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
-import { type ClusterKeys, type KeyStore, KeysExistError } from './key-store.ts';
+import { type ClusterKeys, checkKeyStore, type KeyStore, KeysExistError } from './key-store.ts';
 import { isTransient, retries, retrySave } from './save-keys.ts';
 import {
   type CopyTest,
@@ -95,12 +95,17 @@ export function keyStores(
   given: readonly (KeyStore | Promise<KeyStore>)[],
   options: KeyStoresOptions = {},
 ): KeyStore {
+  if (!Array.isArray(given as unknown))
+    throw new InvalidInputError('stores', 'must be an array of key stores');
   const { atLeast = given.length, timeoutMs = 30_000, clock = systemClock } = options;
   // `instanceof Promise` would fail under Jest, where the promises of Node's modules come from another realm.
   const stores = given.map((store, at) =>
     typeof store === 'object' && 'then' in store ? pendingStore(store, at) : store,
   );
   if (stores.length === 0) throw new InvalidInputError('stores', 'must have at least one store');
+  // Any other unusable store counts as one failed store, which `atLeast` may allow.
+  for (const [at, store] of stores.entries())
+    if (typeof store === 'string') checkKeyStore(`stores[${at}]`, store);
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
   checkDurations(options, 'timeoutMs');
   rejectSameLocation(stores);

@@ -1,5 +1,6 @@
 import { fromBase64, toBase64, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 import { KeyLines } from './init-output/key-lines.ts';
 import { fromHex } from './init-output/key-text.ts';
 import { parseJson, readJson } from './init-output/read-json.ts';
@@ -51,8 +52,7 @@ export function parseClusterKeys(text: string, where: string): ClusterKeys {
     const index = near ? file.find(near) : -1;
     return index < 0 ? new InvalidInputError(name, problem) : file.error(index, problem);
   };
-  const json = parseJson(file.lines.join('\n'));
-  const value = json ?? readText(file) ?? readJson(file) ?? readYaml(file);
+  const { value, isJson } = readFields(file);
   if (value === undefined) {
     file.expectAllRead({});
     throw reject(text.trim() === '' ? 'is empty' : 'is not JSON, and not what "operator init" prints');
@@ -60,7 +60,7 @@ export function parseClusterKeys(text: string, where: string): ClusterKeys {
   const keys = readKeys(value, reject);
   // If the whole file is JSON, its other fields were added on purpose and are not searched for misplaced
   // keys.
-  if (json === undefined) file.expectAllRead(keys);
+  if (!isJson) file.expectAllRead(keys);
   file.warnOfMissingShares(keys);
   return keys;
 }
@@ -81,11 +81,10 @@ export function checkClusterKeys(value: unknown, where: string): ClusterKeys {
   return readKeys(value, problem => new InvalidInputError(shownName(where), problem));
 }
 
-/** Hides a name that has the syntax of a key file, a share or a token, because the arguments may be swapped. */
-function shownName(where: string): string {
-  const keyText =
-    /\n|\b(?:hv)?s\.[\w-]{24}|(?:^|[\s"'=])(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,"']|$)/;
-  return keyText.test(where) ? '(name not shown, it may contain keys)' : where;
+/** Returns the object that has the keys, with its other fields, and whether the whole file is JSON. */
+export function readFields(file: KeyLines): { readonly value: unknown; readonly isJson: boolean } {
+  const json = parseJson(file.lines.join('\n'));
+  return { value: json ?? readText(file) ?? readJson(file) ?? readYaml(file), isJson: json !== undefined };
 }
 
 function readKeys(value: unknown, reject: Reject): ClusterKeys {

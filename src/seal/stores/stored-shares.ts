@@ -1,7 +1,8 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../shares/share-source.ts';
-import type { KeyStore } from './key-store.ts';
+import { checkKeyStore, type KeyStore } from './key-store.ts';
 import { nameOfCopies } from './store-copies.ts';
 
 /**
@@ -17,11 +18,12 @@ import { nameOfCopies } from './store-copies.ts';
  * ```
  */
 export async function* storedShares(store: KeyStore): AsyncGenerator<HeldShare, void, undefined> {
+  checkKeyStore('store', store);
   const stored = await store.load();
   const shares = stored?.keys?.length ? stored.keys : (stored?.recovery_keys ?? []);
   if (shares.length === 0) {
     const causes = 'it is missing or empty, or only the holders can decrypt them';
-    throw new InvalidInputError(store.name, `has no key shares that can be read; ${causes}`);
+    throw new InvalidInputError(shownName(store.name), `has no key shares that can be read; ${causes}`);
   }
   const name = nameOfCopies(store);
   for (const [at, share] of shares.entries())

@@ -20,6 +20,8 @@ test.each([
   'test/no-such-file',
   'package.json',
   'daily.snap',
+  'no-such-folder/key-share-Zoë.txt',
+  'vault-1.21.snap.gz',
 ])('redactPath returns the ordinary path %s unchanged', path => {
   expect(redactPath(path)).toBe(path);
 });

@@ -1,10 +1,12 @@
 import { join } from 'node:path';
 import type { Clock } from '../../../core/clock.ts';
 import { InvalidInputError } from '../../../core/errors.ts';
+import { rejectKeyMaterial } from '../../../core/key-material.ts';
 import { credentialText, type Secret } from '../../../core/secret.ts';
 import type { TlsOptions, Transport } from '../../../http/transport.ts';
 import { decodeText } from '../../files/decode-text.ts';
 import { readSmallFileSync } from '../../files/read-small-file.ts';
+import { redactPath } from '../../files/redact-path.ts';
 import { nodeTransport } from '../../transport/node-transport.ts';
 
 export interface KubernetesKeyStoreOptions {
@@ -60,6 +62,7 @@ const names = {
 };
 
 export function checkName(where: 'name' | 'namespace', value: unknown): string {
+  rejectKeyMaterial(where, String(value), 'pass a Kubernetes name');
   if (typeof value === 'string' && names[where].test(value)) return value;
   throw new InvalidInputError(where, 'must be a Kubernetes name: lower-case letters, digits and "-"');
 }
@@ -95,7 +98,10 @@ function withPodDefaults(options: KubernetesKeyStoreOptions): KubernetesKeyStore
   const { serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount' } = options;
   const read = (name: string): string => {
     const path = join(serviceAccountFolder, name);
-    return decodeText(readSmallFileSync(path, path, 1 << 20), path).trim();
+    return decodeText(
+      readSmallFileSync(path, join(redactPath(serviceAccountFolder), name), 1 << 20),
+      path,
+    ).trim();
   };
   return {
     address: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,

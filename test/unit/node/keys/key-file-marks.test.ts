@@ -1,4 +1,13 @@
-import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import {
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import fileSystem from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -59,4 +68,18 @@ it('keyFile saves keys on a file system without hard links, but throws on openin
   link.mockRejectedValue({ code: 'EIO' });
   await expect(keyFile(join(folder, 'other'))).rejects.toThrow('cannot be written: EIO');
   expect(readdirSync(folder)).toEqual(['keys']);
+});
+
+it.each<[string, (text: string) => string]>([
+  ['a comment above', text => `# production\n${text}`],
+  ['a comment inside', text => text.replace('{', '{\n  // production')],
+  ['a note below', text => `${text}Rekeyed in March.\n`],
+])('keyFile reads the mark of a file with %s, and fails rather than overwrite that text', async (_, edit) => {
+  const store = await saved('keys');
+  await store.saveMark?.(mark);
+  const text = edit(readFileSync(store.name, 'utf8'));
+  writeFileSync(store.name, text);
+  expect(await store.loadMark?.()).toEqual(mark);
+  await expect(store.saveMark?.({ ...mark, generation: 'g2' })).rejects.toThrow('has comments');
+  expect(readFileSync(store.name, 'utf8')).toBe(text);
 });

@@ -1,0 +1,27 @@
+import { InvalidInputError } from './errors.ts';
+
+/** The words that only keys and credentials look like. UUIDs and checksums are also used as names. */
+const formats: readonly RegExp[] = [
+  /^(?:hv[sbr]\.[\w-]{24}|[sbr]\.[A-Za-z\d]{24}|b\.AAAAA|eyJ[\w-]+\.eyJ|AGE-SECRET-KEY-|-----BEGIN)/,
+  /^[\da-f]{66}$/i,
+  // The capitals tell a share in base64 from a path of the same length.
+  /^(?=(?:[^A-Z]*[A-Z]){5})[A-Za-z\d+/]{43}[A-Za-z\d+/=]$/,
+];
+
+/** Returns whether a text contains a key share, a token, a JWT, PEM or an age identity. */
+export function hasKeyMaterial(text: string): boolean {
+  const words = String(text).split(/[\s"',]|=(?=[\w+/-])/);
+  return words.some(word => formats.some(format => format.test(word)));
+}
+
+/** Rejects a key in place of a name that would be printed, stored or sent in the clear. */
+export function rejectKeyMaterial(where: string, text: string, advice: string): void {
+  if (hasKeyMaterial(text)) throw new InvalidInputError(where, `looks like a key or a credential; ${advice}`);
+}
+
+/** Returns a name for an error message, unless it may be a key or a secret ID, as when arguments are swapped. */
+export function shownName(name: string): string {
+  const ambiguous =
+    /\n|^[\da-f-]{36}$|(?:^|[\s"'=])(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,"']|$)/;
+  return ambiguous.test(name) || hasKeyMaterial(name) ? '(name not shown, it may contain keys)' : name;
+}
