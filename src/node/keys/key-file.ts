@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
+import { warn } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
 import {
   type ClusterKeys,
@@ -82,7 +83,13 @@ export async function keyFile(path: string): Promise<KeyFile> {
     };
     if (!(await isSaved())) await publishKeys(text, { partial, path, isSaved });
   };
-  const loadMark = async (): Promise<KeyMark | undefined> => parseMark((await readOwnFields(path))?.['mark']);
+  const loadMark = async (): Promise<KeyMark | undefined> => {
+    const stored = (await readOwnFields(path))?.['mark'];
+    const mark = parseMark(stored);
+    if (stored && mark === undefined)
+      warn(`${path}: its "mark" is damaged, and is ignored. Restore it from another copy`);
+    return mark;
+  };
   const saveMark = async (mark: KeyMark): Promise<void> => {
     if ((await readOwnFields(path)) === undefined) return;
     const fields = parseJson(await readText(path));

@@ -81,3 +81,11 @@ it('fromEnv says why it cannot read a file in VAULT_CAPATH', () => {
     'VAULT_CAPATH: permission denied',
   );
 });
+
+it('keyFile warns of a damaged mark, but not of a missing one', async () => {
+  writeFileSync(path, keys);
+  const store = await keyFile(path);
+  expect([await store.loadMark?.(), warnings]).toEqual([undefined, []]);
+  writeFileSync(path, keys.replace('{', '{"mark":{"seal":"shamir","shares":"5"},'));
+  expect([await store.loadMark?.(), warnings]).toEqual([undefined, [expect.stringContaining('damaged')]]);
+});
