@@ -1,7 +1,11 @@
 import type { VaultClient } from '../client.ts';
+import { explainAbort, type OnFailure } from '../core/poll.ts';
 import { sleep } from '../core/wait.ts';
+import { amendError } from '../http/errors/amend-error.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
 import { searchLeader } from './leader-search.ts';
+import { describeNoLeader } from './no-leader.ts';
+import { isOutage } from './node-failure.ts';
 
 /** The options that all key ceremonies (rekey, rehearsal, root token generation) have in common. */
 export interface CeremonyCall {
@@ -10,6 +14,7 @@ export interface CeremonyCall {
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for an active node. Default 60 000, and 10 000 for a client of a single node. */
   readonly timeoutMs?: number | undefined;
+  readonly onFailure?: OnFailure | undefined;
 }
 
 /** Long enough for an election. A single-node client gives up sooner, because its node may be a standby. */
@@ -24,15 +29,14 @@ const defaultTimeoutMs = (vault: VaultClient): number => (vault.nodes.length > 1
  *   respond are sealed.
  */
 export async function activeNode(vault: VaultClient, call: CeremonyCall): Promise<VaultClient> {
-  const { where, signal, timeoutMs = defaultTimeoutMs(vault) } = call;
-  const missing = (): string =>
-    `no node is active among ${vault.nodes.join(', ')}; give the client all nodes of the cluster`;
-  const search = { nodes: () => vault, clock: vault.clock, where, timeoutMs, signal, missing };
+  const { where, signal, onFailure, timeoutMs = defaultTimeoutMs(vault) } = call;
+  const search = { nodes: () => vault, clock: vault.clock, where, timeoutMs, signal, onFailure };
   return await searchLeader(search, ({ leader, views }) => {
     if (leader !== undefined) return vault.withNode(leader);
-    const sealed = views.find(({ problem }) => problem === 'SEALED');
-    if (sealed !== undefined && views.every(({ error }) => error !== undefined)) throw sealed.error;
-    return undefined;
+    const sealed = views.find(({ problem }) => problem === 'SEALED')?.error;
+    if (sealed === undefined || views.some(({ error }) => error === undefined)) return undefined;
+    if (views.every(({ error }) => error && isOutage(error))) throw sealed;
+    throw amendError(sealed, { message: `${where}: ${describeNoLeader(views)}` });
   });
 }
 
@@ -48,16 +52,22 @@ export async function onActiveNode<Result>(
   const { where, signal, timeoutMs = defaultTimeoutMs(vault) } = call;
   const { clock } = vault;
   const deadlineMs = clock.monotonicMs() + timeoutMs;
-  for (;;) {
-    const leader = await activeNode(vault, {
-      ...call,
-      timeoutMs: Math.max(deadlineMs - clock.monotonicMs(), 1),
-    });
-    try {
-      return await work(leader);
-    } catch (error) {
-      if (!isLeaderUnavailable(error) || clock.monotonicMs() >= deadlineMs) throw error;
-      await sleep(clock, 200, { signal, where });
+  let failure: unknown;
+  try {
+    for (;;) {
+      const leader = await activeNode(vault, {
+        ...call,
+        timeoutMs: Math.max(deadlineMs - clock.monotonicMs(), 1),
+      });
+      try {
+        return await work(leader);
+      } catch (error) {
+        if (!isLeaderUnavailable(error) || clock.monotonicMs() >= deadlineMs) throw error;
+        failure = error;
+        await sleep(clock, 200, { signal, where });
+      }
     }
+  } catch (error) {
+    throw explainAbort(error, failure);
   }
 }

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
-import { isVaultError } from '../core/errors.ts';
+import { isVaultError, type VaultError } from '../core/errors.ts';
+import type { OnFailure } from '../core/poll.ts';
 import { checkDurations } from './check-durations.ts';
 import { searchLeader } from './leader-search.ts';
 import { type LeaderView, noLeaderError } from './no-leader.ts';
@@ -24,6 +25,10 @@ export interface FindLeaderOptions {
   readonly nodeTimeoutMs?: number | undefined;
 }
 
+interface LeaderWait extends FindLeaderOptions {
+  readonly onFailure?: OnFailure | undefined;
+}
+
 /**
  * Finds the active node among the nodes of a client, and returns a client that is pinned to it. `nodes[0]` of
  * that client is the leader's address. All nodes are queried concurrently. Only a node that reports itself as
@@ -38,7 +43,7 @@ export interface FindLeaderOptions {
  * `timeoutMs`.
  *
  * @throws {@link VaultError} `SEALED` or `NOT_INITIALIZED` when that applies to all nodes; `NO_ACTIVE_NODE`,
- *   with the state of each node.
+ *   with the state of each node, and a failed request as its `cause`.
  *
  * @example
  * ```ts
@@ -67,7 +72,7 @@ export async function findLeader(
  * Returns a client of the leader. A single-node client is returned unchanged, because standbys forward
  * requests.
  */
-export async function leaderAmong(vault: VaultClient, options: FindLeaderOptions): Promise<VaultClient> {
+export async function leaderAmong(vault: VaultClient, options: LeaderWait): Promise<VaultClient> {
   return vault.nodes.length === 1 ? vault : await findLeader(vault, options);
 }
 
@@ -79,7 +84,7 @@ export async function leaderAmong(vault: VaultClient, options: FindLeaderOptions
 export async function leaderFor(
   vault: VaultClient,
   where: string,
-  options: FindLeaderOptions = {},
+  options: LeaderWait = {},
 ): Promise<VaultClient> {
   if (vault.nodes.length > 1) return await findLeader(vault, options);
   await waitForLeader(vault, where, options, views => Boolean(views[0]?.leader?.leader_address));
@@ -90,7 +95,7 @@ export async function leaderFor(
 async function waitForLeader(
   vault: VaultClient,
   where: string,
-  { signal, timeoutMs = 0, nodeTimeoutMs, discover }: FindLeaderOptions,
+  { signal, timeoutMs = 0, nodeTimeoutMs, discover, onFailure }: LeaderWait,
   leadsElsewhere?: (views: readonly LeaderView[]) => boolean,
 ): Promise<VaultClient> {
   const { clock } = vault;
@@ -102,7 +107,7 @@ async function waitForLeader(
     if (discover !== undefined) known = vault.withNodes(await discover());
     return known;
   };
-  const search = { nodes, clock, where, timeoutMs, nodeTimeoutMs, signal, missing: () => '' };
+  const search = { nodes, clock, where, timeoutMs, nodeTimeoutMs, signal, onFailure };
   try {
     return await searchLeader(search, async ({ leader, views, limits }) => {
       if (leader !== undefined) return known.withNode(leader);
@@ -130,7 +135,9 @@ async function waitForLeader(
  * Returns whether a request failed because the leader died, stepped down, was sealed or hangs. Such a request
  * may succeed on the next leader.
  */
-export function isLeaderUnavailable(error: unknown): boolean {
+export function isLeaderUnavailable(error: unknown): error is VaultError & {
+  readonly code: 'NO_ACTIVE_NODE' | 'NETWORK' | 'TIMEOUT' | 'SERVER_ERROR' | 'SEALED';
+} {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||
     isVaultError(error, 'NETWORK') ||

@@ -1,7 +1,8 @@
 import type { VaultClient } from '../client.ts';
-import { type PollOptions, pollUntil } from '../core/poll.ts';
+import { type PollOptions, pollUntil, type RecordFailure } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
-import type { LeaderView } from './no-leader.ts';
+import { describeNoLeader, type LeaderView } from './no-leader.ts';
+import { mainFailure } from './node-failure.ts';
 import {
   defaultNodeTimeoutMs,
   longerNodeTimeoutMs,
@@ -12,7 +13,9 @@ import {
 
 type Nodes = VaultClient | readonly VaultClient[];
 
-export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onPoll'> {
+export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onPoll' | 'missing'> {
+  /** Describes the last poll, for the error message. Default: the state of each node, with advice. */
+  readonly missing?: (views: readonly LeaderView[]) => string;
   /** Returns the nodes to query. Called before each poll. */
   readonly nodes: () => Nodes | Promise<Nodes>;
   /** Default: 1500 at first, and more while nodes time out. */
@@ -40,23 +43,30 @@ export async function searchLeader<Found>(
   search: LeaderSearch,
   choose: (poll: LeaderPoll) => Found | undefined | Promise<Found | undefined>,
 ): Promise<Found> {
-  const { clock, timeoutMs, nodeTimeoutMs: fixedMs } = search;
+  const { clock, timeoutMs, nodeTimeoutMs: fixedMs, missing = describeNoLeader } = search;
+  let views: readonly LeaderView[] = [];
   let growingMs = defaultNodeTimeoutMs;
-  const poll = async (signal: AbortSignal, limitMs: number): Promise<Found | undefined> => {
+  const poll = async (
+    signal: AbortSignal,
+    failed: RecordFailure,
+    limitMs: number,
+  ): Promise<Found | undefined> => {
     const deadlineMs = clock.monotonicMs() + limitMs;
     const nodes = await search.nodes();
     // A node that hangs must not use up the time of the whole poll: the other responses would be lost.
     const maxMs = (deadlineMs - clock.monotonicMs()) * 0.8;
     const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, maxMs)) };
-    let views = await queryLeaderViews(nodes, limits);
+    views = await queryLeaderViews(nodes, limits);
     // With `timeoutMs: 0` there is no second poll, so a slow leader gets its longer time limit here.
     if (timeoutMs === 0 && fixedMs === undefined && !views.some(leads) && views.some(timedOut))
       views = await queryLeaderViews(nodes, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
     if (views.some(timedOut)) growingMs = longerNodeTimeoutMs(growingMs);
+    failed(mainFailure(views));
     const [first, second] = views.filter(leads);
     return await choose({ leader: second === undefined ? first?.address : undefined, views, limits });
   };
-  return (await pollUntil(poll, found => found !== undefined, { ...search, intervalMs: 200 })) as Found;
+  const options = { ...search, intervalMs: 200, missing: () => missing(views) };
+  return (await pollUntil(poll, found => found !== undefined, options)) as Found;
 }
 
 /** Queries `sys/leader` on every node. A node whose request fails yields a view with the error. */

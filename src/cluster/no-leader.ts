@@ -1,5 +1,6 @@
 import { VaultError } from '../core/errors.ts';
 import type { Leader } from '../sys/routes.ts';
+import { describeFailure, isOutage, mainFailure } from './node-failure.ts';
 
 /** The leader according to one node, or the code of the error that its request failed with. */
 export interface LeaderView {
@@ -10,6 +11,26 @@ export interface LeaderView {
 }
 
 export function noLeaderError(where: string, views: readonly LeaderView[]): VaultError {
+  const cause = mainFailure(views);
+  return new VaultError('NO_ACTIVE_NODE', `${where}: ${describeNoLeader(views)}`, { retryable: true, cause });
+}
+
+/** Describes the state of each node. It gives no advice if a node that cannot be queried may be the leader. */
+export function describeNoLeader(
+  views: readonly LeaderView[],
+  advice: readonly string[] = adviceOn(views),
+): string {
+  const states = views.map(describe).join('; ');
+  if (views.some(({ error }) => error && !isOutage(error))) return `found no active node: ${states}`;
+  return [`no node is active: ${states}`, ...advice].join('; ');
+}
+
+function adviceOn(views: readonly LeaderView[]): string[] {
+  if (views.every(({ leader }) => leader !== undefined && !leader.leader_address))
+    return [
+      'if this lasts, the server log says why',
+      ...(views.length === 1 ? ['give the client all nodes of the cluster, if it has more'] : []),
+    ];
   // The leader may be a node that the client does not know, such as one that joined later.
   const unknown = views.some(({ leader }) => {
     const named = (leader?.leader_address ?? '').replace(/\/+$/, '');
@@ -21,7 +42,7 @@ export function noLeaderError(where: string, views: readonly LeaderView[]): Vaul
     ...(unreachable ? ['start those that do not respond'] : []),
     ...(sealed ? ['unseal the sealed ones'] : []),
   ];
-  const advice = [
+  return [
     ...(views.length === 1 || unknown ? ['give the client all nodes of the cluster'] : []),
     ...(missing.length > 0 && !unknown
       ? [`more than half of the members must be up and unsealed: ${missing.join(' and ')}`]
@@ -30,13 +51,11 @@ export function noLeaderError(where: string, views: readonly LeaderView[]): Vaul
       ? ['if they are lost for good, "planRecovery" says how to recover']
       : []),
   ];
-  const message = [`${where}: no node is active: ${views.map(describe).join('; ')}`, ...advice].join('; ');
-  return new VaultError('NO_ACTIVE_NODE', message, { retryable: true });
 }
 
-function describe({ address, leader, problem }: LeaderView): string {
+function describe({ address, leader, problem, error }: LeaderView): string {
   if (problem === 'SEALED') return `${address} is sealed`;
-  if (problem !== undefined) return `${address} did not respond (${problem})`;
+  if (error !== undefined) return describeFailure(address, error);
   const named = leader?.leader_address ?? '';
   return `${address} is a standby and names ${named === '' ? 'nobody' : named}`;
 }

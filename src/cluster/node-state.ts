@@ -1,14 +1,16 @@
 import type { VaultClient } from '../client.ts';
+import type { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { isActive } from './leader-search.ts';
+import { describeFailure } from './node-failure.ts';
 import { queryNode } from './query-nodes.ts';
 
 /** The state that a node reports about itself. */
 export interface NodeState {
   readonly address: string;
-  /** `undefined` if the node gave no usable response, in which case `problem` says why. */
+  /** `undefined` if the node gave no usable response, or is shutting down. */
   readonly status: SealStatus | undefined;
-  readonly problem: string | undefined;
+  readonly error: VaultError | undefined;
   readonly active: boolean;
   /** The address of the leader, according to this node. */
   readonly leaderAddress: string | undefined;
@@ -27,22 +29,22 @@ export async function readNode(
     response: status,
     error,
   } = await queryNode(node, (_, call) => node.sys.sealStatus(call), limits);
-  const leader =
-    status?.sealed === false
-      ? (await queryNode(node, (_, call) => node.sys.leader(call), limits)).response
-      : undefined;
+  const second =
+    status?.sealed === false ? await queryNode(node, (_, call) => node.sys.leader(call), limits) : undefined;
+  const leader = second?.response;
   return {
     address,
     status,
-    problem: error?.message,
+    error: error ?? second?.error,
     active: leader !== undefined && isActive(leader),
     leaderAddress: leader?.leader_address || undefined,
     appliedIndex: leader && BigInt(leader.raft_applied_index ?? 0),
   };
 }
 
-export function describeNode({ address, status, problem, active, appliedIndex }: NodeState): string {
-  if (status === undefined) return `${address} does not respond (${problem})`;
+export function describeNode({ address, status, error, active, appliedIndex }: NodeState): string {
+  if (error !== undefined) return describeFailure(address, error);
+  if (status === undefined) return `${address} does not respond (it is shutting down)`;
   if (!status.initialized) return `${address} is not initialized`;
   if (status.sealed) return `${address} is sealed`;
   return `${address} is ${active ? 'active' : 'a standby'} at raft index ${appliedIndex ?? 'unknown'}`;

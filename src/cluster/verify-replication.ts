@@ -1,7 +1,8 @@
 import type { VaultClient } from '../client.ts';
 import type { Clock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
-import { pollAtMost } from '../core/poll.ts';
+import { type OnFailure, pollAtMost, type RecordFailure } from '../core/poll.ts';
+import { mainFailure } from './node-failure.ts';
 import { describeNode, type NodeState } from './node-state.ts';
 
 interface Call {
@@ -12,6 +13,7 @@ interface Call {
 interface ReplicationCheck extends Call {
   readonly clock: Clock;
   readonly timeoutMs: number;
+  readonly onFailure?: OnFailure | undefined;
   /** The addresses of the nodes that must apply the entry. */
   readonly addresses: readonly string[];
   readonly readNodes: () => Promise<readonly NodeState[]>;
@@ -40,7 +42,12 @@ export async function verifyReplication(index: bigint, check: ReplicationCheck):
     const [active, second] = nodes.filter(node => node.active);
     return second !== undefined || nodes.some(isBehind) ? undefined : active?.address;
   };
-  const nodes = await pollAtMost(check.readNodes, seen => confirmedLeader(seen) !== undefined, {
+  const poll = async (failed: RecordFailure): Promise<readonly NodeState[]> => {
+    const seen = await check.readNodes();
+    failed(mainFailure(seen));
+    return seen;
+  };
+  const nodes = await pollAtMost(poll, seen => confirmedLeader(seen) !== undefined, {
     ...check,
     intervalMs: 100,
     maxIntervalMs: 1000,
@@ -50,5 +57,6 @@ export async function verifyReplication(index: bigint, check: ReplicationCheck):
   throw new VaultError(
     'NOT_CONVERGED',
     `${check.where}: every node must reach raft index ${index} under one leader, but ${nodes.map(describeNode).join(', ')}. Check their logs and cluster ports`,
+    { cause: mainFailure(nodes) },
   );
 }

@@ -1,6 +1,11 @@
 import type { Clock } from './clock.ts';
-import { VaultError } from './errors.ts';
+import { isVaultError, VaultError } from './errors.ts';
 import { runAtMost, sleep, type WaitOptions } from './wait.ts';
+
+export type OnFailure = (error: VaultError) => void;
+
+/** With this a poll records a failure that it tolerates, because a later poll may succeed. */
+export type RecordFailure = (error: VaultError | undefined) => void;
 
 interface PollSchedule extends WaitOptions {
   readonly clock: Clock;
@@ -8,24 +13,47 @@ interface PollSchedule extends WaitOptions {
   readonly intervalMs: number;
   /** If set, the interval doubles after each poll, up to this value. */
   readonly maxIntervalMs?: number;
+  /** Called when a failure begins to hold up the wait, and when it changes. */
+  readonly onFailure?: OnFailure | undefined;
 }
 
 /** Calls `poll` until `done` accepts its result or `timeoutMs` has passed. Returns the last result either way. */
 export async function pollAtMost<State>(
-  poll: () => Promise<State>,
+  poll: (failed: RecordFailure) => Promise<State>,
   done: (state: State) => boolean,
   schedule: PollSchedule,
 ): Promise<State> {
   const { clock, timeoutMs, intervalMs, maxIntervalMs = intervalMs } = schedule;
   const deadlineMs = clock.monotonicMs() + timeoutMs;
-  for (let delayMs = intervalMs; ; delayMs = Math.min(delayMs * 2, maxIntervalMs)) {
-    const state = await poll();
-    if (done(state) || clock.monotonicMs() >= deadlineMs) return state;
-    await sleep(clock, delayMs, schedule);
+  let failure: VaultError | undefined;
+  try {
+    for (let delayMs = intervalMs; ; delayMs = Math.min(delayMs * 2, maxIntervalMs)) {
+      let current = undefined as VaultError | undefined;
+      const state = await poll(error => {
+        current = error;
+      });
+      if (done(state) || clock.monotonicMs() >= deadlineMs) return state;
+      if (current !== undefined && current.message !== failure?.message) schedule.onFailure?.(current);
+      failure = current;
+      await sleep(clock, delayMs, schedule);
+    }
+  } catch (error) {
+    throw explainAbort(error, failure);
   }
 }
 
-export interface PollOptions<State> {
+/** Adds the last failure to the message of an abort, whose `cause` stays the signal's reason. Returns other errors unchanged. */
+export function explainAbort(error: unknown, failure: unknown): unknown {
+  if (!isVaultError(error, 'ABORTED') || !isVaultError(failure)) return error;
+  return new VaultError('ABORTED', withFailure(error.message, failure), { cause: error.cause });
+}
+
+function withFailure(message: string, failure: VaultError | undefined): string {
+  if (failure === undefined || message.includes(failure.message)) return message;
+  return `${message}; the last failure was: ${failure.message}`;
+}
+
+export interface PollOptions<State> extends Pick<PollSchedule, 'onFailure'> {
   readonly clock: Clock;
   readonly where: string;
   /** The overall timeout. With 0, there is exactly one poll, however long it takes. */
@@ -49,13 +77,14 @@ const minPollTimeoutMs = 2000;
 
 /**
  * Calls `poll` repeatedly until `done` accepts its result, and returns that result. An error from `poll` ends
- * the wait, so it must return instead of throwing if a later poll may succeed. Each poll receives its timeout
- * in milliseconds, and a signal that is aborted when it times out or the caller aborts.
+ * the wait, so if a later poll may succeed, it must pass the error to `failed` and return. Each poll receives its
+ * timeout in milliseconds, and a signal that is aborted when it times out or the caller aborts.
  *
- * @throws {@link VaultError} `NOT_CONVERGED` with what is missing, or `ABORTED`.
+ * @throws {@link VaultError} `NOT_CONVERGED` with what is missing, or `ABORTED`. Both name the failure of the
+ *   last complete poll, which is also the `cause` of `NOT_CONVERGED`.
  */
 export async function pollUntil<State>(
-  poll: (signal: AbortSignal, limitMs: number) => Promise<State>,
+  poll: (signal: AbortSignal, failed: RecordFailure, limitMs: number) => Promise<State>,
   done: (state: State) => boolean,
   options: PollOptions<State>,
 ): Promise<State> {
@@ -63,12 +92,25 @@ export async function pollUntil<State>(
   const { pollTimeoutMs = Number.POSITIVE_INFINITY } = options;
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   let last: State | undefined;
+  let failure: VaultError | undefined;
   let limitMs = 0;
-  const pollOnce = async (): Promise<'done' | 'pending' | 'abandoned' | 'out-of-time'> => {
+  const pollOnce = async (
+    failed: RecordFailure,
+  ): Promise<'done' | 'pending' | 'abandoned' | 'out-of-time'> => {
     const remainingMs = Math.max(deadlineMs - clock.monotonicMs(), minPollTimeoutMs);
     limitMs = timeoutMs > 0 ? Math.min(remainingMs, pollTimeoutMs) : pollTimeoutMs;
+    let current: VaultError | undefined;
+    const record: RecordFailure = error => {
+      current = error;
+    };
     // This timeout runs on the system clock, as do the timeouts of the requests that a poll sends.
-    const result = await runAtMost(limitMs, pollSignal => poll(pollSignal, limitMs), { signal, where });
+    const result = await runAtMost(limitMs, pollSignal => poll(pollSignal, record, limitMs), {
+      signal,
+      where,
+    });
+    // An abandoned poll does not show that the previous failure is over.
+    failure = result === undefined ? (current ?? failure) : current;
+    failed(failure);
     // A timer can fire slightly before the clock reaches the deadline, so a poll that used up all the
     // remaining time counts as the last one.
     if (result === undefined) return limitMs >= remainingMs ? 'out-of-time' : 'abandoned';
@@ -81,10 +123,8 @@ export async function pollUntil<State>(
   if (outcome === 'done') return last as State;
   const timeoutNote =
     outcome === 'pending' ? '' : `; the last status check timed out after ${seconds(limitMs)}`;
-  throw new VaultError(
-    'NOT_CONVERGED',
-    `${where}: not reached within ${seconds(timeoutMs)}: ${missing(last)}${timeoutNote}`,
-  );
+  const message = `${where}: not reached within ${seconds(timeoutMs)}: ${missing(last)}${timeoutNote}`;
+  throw new VaultError('NOT_CONVERGED', withFailure(message, failure), { cause: failure });
 }
 
 function seconds(ms: number): string {

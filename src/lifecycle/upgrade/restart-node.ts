@@ -98,7 +98,7 @@ async function untilStarted(run: UpgradeRun, node: VaultClient, version: string)
     const state = await readNode(node, run.call.signal);
     const isOldProcess =
       state.status?.sealed === true && (await isShuttingDown(node, run.call.signal)) !== 'no';
-    return isOldProcess ? { ...state, status: undefined, problem: 'it is shutting down' } : state;
+    return isOldProcess ? { ...state, status: undefined } : state;
   };
   const responds = ({ status }: NodeState): boolean => status !== undefined;
   const seen = await pollNodes(

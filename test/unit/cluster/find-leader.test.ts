@@ -25,7 +25,8 @@ it('findLeader throws NO_ACTIVE_NODE if the leader that a standby reports is unr
   const error = await findLeader(vault).catch((thrown: unknown) => thrown);
   expect(isVaultError(error, 'NO_ACTIVE_NODE') && error.retryable).toBe(true);
   expect((error as Error).message).toBe(
-    'findLeader: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; http://10.0.0.2:8200 did not respond (NETWORK); ' +
+    'findLeader: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; http://10.0.0.2:8200 does not respond ' +
+      '(GET /sys/leader: http://10.0.0.2:8200: ECONNREFUSED (nothing was sent; check that the server is running and the address is right)); ' +
       'http://10.0.0.3:8200 is sealed; more than half of the members must be up and unsealed: start those that do not respond ' +
       'and unseal the sealed ones; if they are lost for good, "planRecovery" says how to recover',
   );
@@ -216,10 +217,10 @@ it('the errors of findLeader and leaderFor name the node that timed out when the
   const messages = Promise.all(failures.map(failing => failing.catch((error: Error) => error.message)));
   await vi.advanceTimersByTimeAsync(5000);
   expect(await messages).toEqual([
-    expect.stringContaining(
-      'no node is active: http://10.0.0.1:8200 did not respond (TIMEOUT); http://10.0.0.2:8200 is a standby',
+    expect.stringMatching(
+      /no node is active: \S+1:8200 does not respond \(.* within 1600 ms.*\); \S+2:8200 is a standby/,
     ),
-    expect.stringContaining('here: no node is active: http://10.0.0.1:8200 did not respond (TIMEOUT)'),
+    expect.stringMatching(/here: no node is active: \S+1:8200 does not respond \(.* within 1600 ms/),
   ]);
 });
 

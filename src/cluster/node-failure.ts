@@ -1,0 +1,25 @@
+import type { VaultError } from '../core/errors.ts';
+import { isGatewayFailure } from '../http/errors/intermediary.ts';
+
+/**
+ * Returns whether a node that is down, sealed or without a leader fails like this. Any other failure, such as an
+ * untrusted certificate or a gateway's 403, says nothing about the state of the node.
+ */
+export function isOutage(error: VaultError): boolean {
+  if (error.code === 'NETWORK') return error.retryable;
+  return (
+    ['TIMEOUT', 'SEALED', 'NOT_INITIALIZED', 'NO_ACTIVE_NODE'].includes(error.code) || isGatewayFailure(error)
+  );
+}
+
+/** Returns the failure to report for several nodes. An outage comes last, because a cluster tolerates one. */
+export function mainFailure(
+  results: readonly { readonly error?: VaultError | undefined }[],
+): VaultError | undefined {
+  const errors = results.flatMap(({ error }) => error ?? []);
+  return errors.findLast(error => !isOutage(error)) ?? errors.at(-1);
+}
+
+export function describeFailure(node: string, error: VaultError): string {
+  return `${node} ${isOutage(error) ? 'does not respond' : 'cannot be queried'} (${error.message})`;
+}
