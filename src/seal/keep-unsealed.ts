@@ -5,6 +5,7 @@ import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { eitherSignal } from '../core/either-signal.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
+import { messageOf } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
 import { withOptions } from '../http/request/with-options.ts';
 import { checkSealOptions } from './check-options.ts';
@@ -12,6 +13,8 @@ import { RejectedSets } from './shares/rejected-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
 import { NodeWatcher } from './watch/node-watcher.ts';
+import { PollFailures } from './watch/poll-failures.ts';
+import { withoutSession } from './watch/poll-node.ts';
 import type { Continuity } from './watch/restart-evidence.ts';
 
 /** An event about one node that {@link keepUnsealed} watches. It contains no secret. */
@@ -22,12 +25,12 @@ export type KeepUnsealedEvent = { readonly at?: Date } & (
       readonly type: 'held';
       readonly node: string;
       readonly reason: HoldReason;
-      /** For `sealed-while-running`, a sentence for people: what shows that, or why the cause is unknown. */
+      /** A sentence for people: the evidence for `sealed-while-running`, or the error that `hold` threw. */
       readonly detail?: string;
     }
   /**
-   * The node could not be unsealed, or the client could not send the poll. The next poll reads the shares
-   * again and retries.
+   * The node could not be unsealed, or its seal status cannot be read. The next poll retries. Failing polls
+   * are reported once for each cause, and only after ten minutes if a restart can explain them.
    */
   | { readonly type: 'failed'; readonly node: string; readonly error: unknown }
 );
@@ -146,7 +149,9 @@ async function keepAllUnsealed(
   checkSealOptions(options);
   checkDurations(options, 'intervalMs');
   const { signal, unsubscribe } = eitherSignal(closed, options.signal);
-  await Promise.all(clients.map(node => keepOneUnsealed(node, options, signal))).finally(unsubscribe);
+  await Promise.all(clients.map(node => keepOneUnsealed(withoutSession(node), options, signal))).finally(
+    unsubscribe,
+  );
 }
 
 /**
@@ -178,6 +183,7 @@ async function keepOneUnsealed(
   const node = singleNodeAddress(vault, 'keepUnsealed');
   const watcher = new NodeWatcher(vault);
   const rejected = new RejectedSets(vault.clock);
+  const failures = new PollFailures();
   const report = (event: KeepUnsealedEvent): void =>
     notify(onEvent, { ...event, at: new Date(vault.clock.nowMs()) });
   let history: NodeHistory = 'unknown';
@@ -198,7 +204,8 @@ async function keepOneUnsealed(
   while (!signal.aborted) {
     const { state, wasDown, continuity, status, error } = await watcher.poll(signal);
     if (signal.aborted) return;
-    if (error?.code === 'INVALID_INPUT') report({ type: 'failed', node, error });
+    if (failures.record(error, vault.clock.monotonicMs()) || error?.code === 'INVALID_INPUT')
+      report({ type: 'failed', node, error });
     if (wasDown || state === 'unsealed') rejected.forget();
     // A deliberately sealed node stays held, even across a restart.
     if (wasDown && history === 'unsealed') history = 'down';
@@ -211,8 +218,9 @@ async function keepOneUnsealed(
         history = 'sealed';
         report({ type: 'held', node, reason: 'sealed-while-running', detail: details[continuity] });
       } else if (history !== 'sealed') {
-        if (await mustHold(options, node)) {
-          if (!hasReportedHold) report({ type: 'held', node, reason: 'hold' });
+        const hold = await holdOf(options, node);
+        if (hold !== undefined) {
+          if (!hasReportedHold) report({ type: 'held', node, reason: 'hold', ...hold });
           hasReportedHold = true;
         } else if (await unseal()) {
           history = 'unsealed';
@@ -224,10 +232,11 @@ async function keepOneUnsealed(
   }
 }
 
-async function mustHold({ hold }: KeepUnsealedOptions, node: string): Promise<boolean> {
+/** Returns `undefined` if the node may be unsealed. */
+async function holdOf({ hold }: KeepUnsealedOptions, node: string): Promise<{ detail?: string } | undefined> {
   try {
-    return (await hold(node)) !== false;
-  } catch {
-    return true;
+    return (await hold(node)) === false ? undefined : {};
+  } catch (error) {
+    return { detail: `"hold" threw: ${messageOf(error)}` };
   }
 }

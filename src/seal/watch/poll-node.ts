@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import type { Call } from '../../http/request/call.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
@@ -23,6 +24,11 @@ type PollFailure =
 
 const downCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENOTFOUND'];
 const undeliveredCodes: readonly unknown[] = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET', 'PROXY_REFUSED'];
+
+/** Returns a client for requests that need no token. A session's would wait for a login, which needs a leader. */
+export function withoutSession(node: VaultClient): VaultClient {
+  return sessionOf(node) === undefined ? node : node.withToken(undefined);
+}
 
 /** Requests the seal status once, without a retry. */
 export async function pollNode(

@@ -3,6 +3,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { TransportTimeout } from '../../../src/http/transport.ts';
 import { type KeepUnsealedOptions, keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
+import { openSession } from '../../../src/session/open-session.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { openCluster } from './open-cluster.ts';
@@ -167,6 +168,28 @@ describe('keepUnsealed', () => {
       '12:share 12:opened',
     ],
     ['sends no share and emits no event if every poll fails', 'ETIMEDOUT 429 ECONNREFUSED 429', ''],
+    ...[
+      'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+      'CERT_HAS_EXPIRED',
+      'ERR_TLS_CERT_ALTNAME_INVALID',
+      '400',
+      '403',
+    ].map(
+      cause =>
+        [
+          `reports polls that fail with ${cause} once, and unseals the node afterwards`,
+          `unsealed ECONNREFUSED ${times(3, cause)} sealed`,
+          '2:failed 5:share 5:opened',
+        ] as [string, string, string],
+    ),
+    [
+      'reports a cause that changes or returns',
+      '403 CERT_HAS_EXPIRED 403 unsealed 403',
+      '0:failed 1:failed 4:failed',
+    ],
+    ['reports a host name that has not resolved for ten minutes', times(603, 'ENOTFOUND'), '600:failed'],
+    ['does not add up two outages', times(2, `${times(301, 'ECONNREFUSED')} -`), ''],
+    ['emits no event while a gateway has no route to a restarting node', 'unsealed 404 404 -', ''],
     ['emits no event if it is stopped while it checks a sealed node', 'unsealed ctrl-c', ''],
   ])('%s', async (_, script, expected) => {
     expect(await eventsOf(script)).toBe(expected);
@@ -178,6 +201,13 @@ describe('keepUnsealed', () => {
       expect(await eventsOf('sealed - -', () => ({ hold: () => value as boolean }))).toBe('0:hold');
     },
   );
+
+  it('reports the error of a "hold" callback that throws', async () => {
+    const events: unknown[] = [];
+    const hold = () => Promise.reject(new Error('the flag service is down'));
+    await eventsOf('sealed -', () => ({ hold, onEvent: event => events.push(event) }));
+    expect(events).toMatchObject([{ reason: 'hold', detail: '"hold" threw: the flag service is down' }]);
+  });
 
   it('calls "hold" again when a node that it has unsealed restarts, and leaves the node sealed if it returns true', async () => {
     const decisions = [true, false, true];
@@ -301,4 +331,27 @@ it('keepUnsealed polls again 100 ms after a poll times out, to open a new connec
   });
   const [first, second] = pollsMs as [number, number];
   expect(second - first).toBe(100);
+});
+
+it('keepUnsealed unseals a node although its session has no token', async () => {
+  const { fake, vault, keys } = openCluster();
+  fake.restart('node2');
+  const method = {
+    name: 'failing',
+    login: () => Promise.reject(new InvalidInputError('role', 'is missing')),
+  };
+  await using session = await openSession(vault.withNode(fake.node('node2').url), method, {
+    openWithinMs: 0,
+  });
+  const events: string[] = [];
+  const keeper = keepUnsealed(session, {
+    shares: keys,
+    hold: () => false,
+    onEvent({ type }) {
+      events.push(type);
+      void keeper.close();
+    },
+  });
+  await keeper;
+  expect(events).toEqual(['opened']);
 });
