@@ -22,7 +22,7 @@ export class ClusterPoll {
   readonly #lastCompletedPoll = new Map<WatchedNode, number>();
   #pollNumber = -1;
   #removed: readonly string[] = [];
-  #snapshot: { readonly ageMs: number | undefined } | undefined;
+  #snapshot: { readonly ageMs?: number | undefined; readonly error?: unknown } | undefined;
   #announce = (): void => {};
   /** Resolves once a response has arrived since the last call of `take`. */
   nextResponse: Promise<void> = Promise.resolve();
@@ -77,6 +77,8 @@ export class ClusterPoll {
         ),
       leader,
       snapshotUnknown: this.#snapshot !== undefined && snapshotAgeMs === undefined,
+      snapshotError: this.#snapshot?.error,
+      nodeErrors: new Map(this.#nodes.map(({ address, error }) => [address, error])),
     };
   }
 
@@ -98,7 +100,11 @@ export class ClusterPoll {
   async #readSnapshotAge(): Promise<void> {
     const { snapshotAgeMs, signal } = this.#settings;
     const pending = (async () => snapshotAgeMs?.())();
-    const result = await waitAtMost(this.#settings.nodeTimeoutMs, pending, { signal }).catch(() => undefined);
-    this.#snapshot = { ageMs: Number.isFinite(result?.value) ? result?.value : undefined };
+    try {
+      const result = await waitAtMost(this.#settings.nodeTimeoutMs, pending, { signal });
+      this.#snapshot = { ageMs: Number.isFinite(result?.value) ? result?.value : undefined };
+    } catch (error) {
+      this.#snapshot = { error };
+    }
   }
 }

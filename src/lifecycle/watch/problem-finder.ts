@@ -1,3 +1,5 @@
+import type { VaultError } from '../../core/errors.ts';
+import { isLasting } from '../../seal/watch/poll-failures.ts';
 import {
   type ClusterEvent,
   type ClusterView,
@@ -7,8 +9,7 @@ import {
   type NodeView,
   type WatchLimits,
 } from './cluster-view.ts';
-import type { Verdict } from './problem-log.ts';
-import type { WatchProblem } from './watch-event.ts';
+import type { FoundProblem, Verdict } from './problem-log.ts';
 import type { WatchedNode } from './watched-node.ts';
 
 /** The latest responses of all nodes. The response of a slow node can be from an earlier poll. */
@@ -21,6 +22,9 @@ export interface PollResult {
   readonly lastCompletePoll: number;
   readonly leader: Pick<WatchedNode, 'address' | 'audit' | 'membersError'> | undefined;
   readonly snapshotUnknown: boolean;
+  readonly snapshotError: unknown;
+  /** Why the last request to each address failed. */
+  readonly nodeErrors: ReadonlyMap<string, VaultError | undefined>;
 }
 
 /**
@@ -33,8 +37,8 @@ export class ProblemFinder {
   #findings: Findings = new Map();
   #clusterId: string | null = null;
   #snapshotAgeMs: number | undefined;
-  #leadership: readonly WatchProblem[] = [];
-  #membersProblems: readonly WatchProblem[] = [];
+  #leadership: readonly FoundProblem[] = [];
+  #membersProblems: readonly FoundProblem[] = [];
   #leaderUncertainSince: number | undefined;
 
   constructor(limits: WatchLimits) {
@@ -48,15 +52,17 @@ export class ProblemFinder {
     this.#findings = compareViews({ view, findings: this.#findings }, view, this.#limits).findings;
     if (!this.#findings.has('two-clusters'))
       this.#clusterId = nodes.find(node => node.clusterId)?.clusterId ?? null;
-    const problems: WatchProblem[] = [
-      ...nodes.flatMap(({ address: node, state }): WatchProblem[] =>
-        state === 'active' || state === 'standby' ? [] : [{ type: 'node-down', node, state }],
+    const problems: FoundProblem[] = [
+      ...nodes.flatMap(({ address: node, state }): FoundProblem[] =>
+        state === 'active' || state === 'standby'
+          ? []
+          : [{ type: 'node-down', node, state, cause: result.nodeErrors.get(node) }],
       ),
       ...this.#leadershipProblems(result),
       ...this.#leaderProblems(result),
       ...[...this.#findings.values()].flatMap(asProblem),
     ];
-    if (result.snapshotUnknown) problems.push({ type: 'snapshot-unknown' });
+    if (result.snapshotUnknown) problems.push({ type: 'snapshot-unknown', cause: result.snapshotError });
     return { clusterId: this.#clusterId, leader: leaderOf(view), problems };
   }
 
@@ -79,29 +85,39 @@ export class ProblemFinder {
    * Reports a missing or duplicate leader only after every reachable node has responded, because a node whose
    * response is pending may have just won or lost an election.
    */
-  #leadershipProblems({ view, pollNumber, lastCompletePoll }: PollResult): readonly WatchProblem[] {
+  #leadershipProblems({
+    view,
+    pollNumber,
+    lastCompletePoll,
+    nodeErrors,
+  }: PollResult): readonly FoundProblem[] {
     const active = view.nodes.flatMap(({ state, address }) => (state === 'active' ? address : []));
     this.#leaderUncertainSince = active.length === 1 ? undefined : (this.#leaderUncertainSince ?? pollNumber);
     if (this.#leaderUncertainSince === undefined) this.#leadership = [];
     else if (lastCompletePoll >= this.#leaderUncertainSince) {
-      const none = [...this.#findings.values()].filter(finding => finding.type === 'no-leader');
+      // The leader may be running, at an address that this client cannot use.
+      const cause = [...nodeErrors.values()].find(error => error !== undefined && isLasting(error));
+      const none = [...this.#findings.values()].flatMap(finding =>
+        finding.type === 'no-leader' ? { ...finding, cause } : [],
+      );
       this.#leadership = active.length > 1 ? [{ type: 'several-leaders', nodes: active }] : none;
     }
     return this.#leadership;
   }
 
-  #leaderProblems({ leader, view }: PollResult): readonly WatchProblem[] {
+  #leaderProblems({ leader, view }: PollResult): readonly FoundProblem[] {
     if (view.autopilot !== undefined) this.#membersProblems = [];
     if (leader === undefined) return this.#membersProblems;
-    const { address: node, audit, membersError: code } = leader;
+    const { address: node, audit, membersError: cause } = leader;
     if (audit === 'stalled') return [...this.#membersProblems, { type: 'audit-stalled', node }];
-    if (code === 'SERVER_ERROR') return [...this.#membersProblems, { type: 'leader-failing', node }];
-    if (code !== undefined) this.#membersProblems = [{ type: 'members-unknown', code }];
+    if (cause?.code === 'SERVER_ERROR')
+      return [...this.#membersProblems, { type: 'leader-failing', node, cause }];
+    if (cause !== undefined) this.#membersProblems = [{ type: 'members-unknown', code: cause.code, cause }];
     return this.#membersProblems;
   }
 }
 
-function asProblem(finding: ClusterEvent): readonly WatchProblem[] {
+function asProblem(finding: ClusterEvent): readonly FoundProblem[] {
   switch (finding.type) {
     case 'two-clusters':
     case 'version-skew':

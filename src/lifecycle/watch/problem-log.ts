@@ -1,12 +1,18 @@
 import type { Clock } from '../../core/clock.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
+import { isLasting, kindOf } from '../../seal/watch/poll-failures.ts';
 import { describeProblem, keyOf, severities } from './describe-problem.ts';
 import type { OpenProblem, WatchEvent, WatchProblem } from './watch-event.ts';
+
+/** A problem, with the error that shows it if there is one. */
+export type FoundProblem = WatchProblem & { readonly cause?: unknown };
 
 /** The leader and the problems of a cluster at one point in time. */
 export interface Verdict {
   readonly clusterId: string | null;
   readonly leader: string | undefined;
-  readonly problems: readonly WatchProblem[];
+  readonly problems: readonly FoundProblem[];
 }
 
 /** Turns verdicts into events: one when a problem begins, and one when it ends. */
@@ -31,20 +37,22 @@ export class ProblemLog {
   record(at: string, { clusterId, leader, problems }: Verdict): readonly WatchEvent[] {
     const nowMs = this.#clock.monotonicMs();
     const head = { format: 1, at, clusterId } as const;
-    const current = new Map(problems.map(problem => [keyOf(problem), problem]));
+    const current = new Map(problems.map(problem => [idOf(problem), problem]));
+    const openKeys = new Set(this.open.map(({ key }) => key));
     const events: WatchEvent[] = [];
-    for (const [key, problem] of current) {
-      if (this.#open.has(key)) continue;
+    for (const [id, { cause, ...problem }] of current) {
+      if (this.#open.has(id)) continue;
       const severity = severities[problem.type];
       const event: OpenProblem = {
         ...head,
         severity,
         phase: 'begin',
         ...problem,
-        key,
-        message: describeProblem(problem),
+        // When the cause changes, the problem begins again before its previous form has ended.
+        key: openKeys.has(keyOf(problem)) ? id : keyOf(problem),
+        message: describeProblem(problem) + (cause === undefined ? '' : `: ${messageOf(cause)}`),
       };
-      this.#open.set(key, { event, beganMs: nowMs });
+      this.#open.set(id, { event, beganMs: nowMs });
       events.push(event);
     }
     if (leader !== undefined && leader !== this.#leader) {
@@ -63,9 +71,9 @@ export class ProblemLog {
       if (this.#leader !== null) this.leaderChanges += 1;
       this.#leader = leader;
     }
-    for (const [key, { event, beganMs }] of this.#open) {
-      if (current.has(key)) continue;
-      this.#open.delete(key);
+    for (const [id, { event, beganMs }] of this.#open) {
+      if (current.has(id)) continue;
+      this.#open.delete(id);
       const durationMs = Math.round(nowMs - beganMs);
       events.push({
         ...event,
@@ -78,4 +86,10 @@ export class ProblemLog {
     }
     return events;
   }
+}
+
+/** Transient errors count as one cause, because a restart goes through several of them. */
+function idOf(problem: FoundProblem): string {
+  const { cause } = problem;
+  return `${keyOf(problem)} ${isVaultError(cause) && isLasting(cause) ? kindOf(cause) : 'transient'}`;
 }

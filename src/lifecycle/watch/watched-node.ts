@@ -1,7 +1,10 @@
 import type { VaultClient } from '../../client.ts';
 import { type NodeCall, queryNode } from '../../cluster/query-nodes.ts';
-import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
+import { withoutSession } from '../../seal/watch/poll-node.ts';
+import type { Session } from '../../session/session.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';
 import type { HaNode } from '../../sys/routes.ts';
 import type { NodeView } from './cluster-view.ts';
@@ -39,6 +42,8 @@ export class WatchedNode {
   readonly address: string;
   /** The node's latest state. It is `undefined` until the first request has finished or timed out. */
   view: NodeView | undefined;
+  /** The error that `view` is based on, if its request failed. */
+  error: VaultError | undefined;
   /**
    * `silent` means that an audited request timed out. It becomes `stalled` when a later health check shows
    * that the node is still active.
@@ -50,10 +55,10 @@ export class WatchedNode {
    */
   autopilot: AutopilotState | undefined;
   /**
-   * The error code, once the autopilot request has failed twice in a row. A single failure is normal during
+   * The error, once the autopilot request has failed twice in a row. A single failure is normal during
    * an election.
    */
-  membersError: VaultErrorCode | undefined;
+  membersError: VaultError | undefined;
   #consecutiveFailures = 0;
   readonly #vault: VaultClient;
   readonly #timeoutMs: number;
@@ -104,7 +109,8 @@ export class WatchedNode {
     const seconds = (): number => Math.floor(this.#vault.clock.nowMs() / 1000);
     const sentSeconds = seconds();
     try {
-      const health = await this.#withTimeout(call => readHealth(this.#vault, call));
+      const health = await this.#withTimeout(call => readHealth(withoutSession(this.#vault), call));
+      this.error = undefined;
       this.view = {
         address: this.address,
         state: nodeStates[health.state],
@@ -116,6 +122,8 @@ export class WatchedNode {
           health.server_time_utc - Math.min(Math.max(health.server_time_utc, sentSeconds), seconds()),
       };
     } catch (error) {
+      if (!isNodeFailure(error)) throw error;
+      this.error = error;
       this.view = failedView(this.address, error);
     }
     if (this.view.state !== 'active') this.#reset(undefined);
@@ -134,18 +142,20 @@ export class WatchedNode {
       );
       this.#reset(autopilot);
       this.#report = { autopilot, removed: await this.#removed(autopilot) };
-    } catch (error) {
-      if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    } catch (thrown) {
+      if (!isVaultError(thrown) || thrown.code === 'ABORTED') throw thrown;
+      const error = (thrown.code === 'TIMEOUT' && loginFailure(this.#vault)) || thrown;
       this.autopilot = undefined;
       if (error.code === 'TIMEOUT') {
         if (this.audit === 'fine') this.audit = 'silent';
       } else if (error.code === 'NETWORK' || error.code === 'SEALED') {
+        this.error = error;
         this.view = failedView(this.address, error);
       } else if (withoutAutopilot.includes(error.code)) {
         this.#reset(undefined);
       } else if (++this.#consecutiveFailures > 1) {
         this.audit = 'fine';
-        this.membersError = error.code;
+        this.membersError = error;
       }
     }
   }
@@ -194,8 +204,15 @@ function isNodeFailure(error: unknown): error is VaultError {
   return isVaultError(error) && error.code !== 'ABORTED' && error.code !== 'INVALID_INPUT';
 }
 
-function failedView(address: string, error: unknown): NodeView {
-  if (!isNodeFailure(error)) throw error;
+/** A request that times out while it waits for a token says nothing about the node, unless logins hang too. */
+function loginFailure(vault: VaultClient): VaultError | undefined {
+  const health = sessionOf<Session>(vault)?.health();
+  if (health?.ready !== false || !('reason' in health)) return undefined;
+  if (health.reason.code === 'TIMEOUT' || health.reason.code === 'SESSION_EXPIRED') return undefined;
+  return new VaultError('SESSION_EXPIRED', `session: ${health.what}`, { retryable: true });
+}
+
+function failedView(address: string, error: VaultError): NodeView {
   const state =
     error.code === 'SEALED'
       ? 'sealed'

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
+import { type AuthMethod, openSession, VaultError } from '../../../../src/index.ts';
 import {
   type WatchEvent,
   type WatchEventOptions,
@@ -7,7 +8,7 @@ import {
   watchCluster,
 } from '../../../../src/lifecycle/watch/index.ts';
 
-type Script = Record<string, object | number | Promise<object>>;
+type Script = Record<string, object | number | string | Promise<object>>;
 const never = new Promise<never>(() => {});
 const autopilot = (healthy: boolean, last_index = 5000): object => ({
   failure_tolerance: healthy ? 1 : 0,
@@ -24,9 +25,9 @@ const healthyScript: Script = {
 
 /**
  * Watches three nodes with scripted responses: the health of `a`, `b` and `c`, and autopilot's `state`. A
- * number is an HTTP status.
+ * number is an HTTP status, and a string the code of a connection error.
  */
-function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
+function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}, login?: AuthMethod['login']) {
   let script = { ...healthyScript, ...first };
   const vault = new VaultClient({
     address: 'https://a',
@@ -35,6 +36,7 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
       const { hostname, pathname } = new URL(String(url));
       const name = pathname.split('/').at(-1) ?? '';
       const data = await script[name === 'health' ? hostname : name];
+      if (typeof data === 'string') throw Object.assign(new Error(data), { code: data });
       if (typeof data === 'number') return Response.json({ errors: ['no'] }, { status: data });
       if (name !== 'health') return Response.json({ data });
       const server_time_utc = Math.floor(Date.now() / 1000);
@@ -63,7 +65,8 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}) {
     ...options,
   } as const;
   const running = (async () => {
-    for await (const event of watchCluster(vault, all)) events.push(event);
+    await using session = login && (await openSession(vault, { name: 'test', login }, { openWithinMs: 0 }));
+    for await (const event of watchCluster(session ?? vault, all)) events.push(event);
   })();
   onTestFinished(async () => {
     stop.abort();
@@ -126,6 +129,41 @@ describe('watchCluster with begin and end events for problems (format: 1)', () =
     const { play } = watch({ b: never }, { snapshotAgeMs: () => never });
     expect(await play({ b: never })).toEqual(['notice leader-changed']);
     expect(await play({ c: { sealed: true } })).toEqual(['begin node-down https://c sealed']);
+  });
+
+  it.each([
+    ['node-down', { b: 'CERT_HAS_EXPIRED' }, 'has expired'],
+    ['no-leader', { a: 'CERT_HAS_EXPIRED' }, 'has expired'],
+    ['members-unknown', { state: 403 }, 'autopilot/state: 403'],
+    ['leader-failing', { state: 500 }, 'autopilot/state: 500'],
+    ['snapshot-unknown', {}, 'the bucket is down'],
+  ])('names the cause of %s', async (type, fault, cause) => {
+    const { play, events } = watch(fault, {
+      snapshotAgeMs: () => Promise.reject(new Error('the bucket is down')),
+    });
+    await play(fault);
+    expect(events.find(event => event.type === type)?.message).toContain(cause);
+  });
+
+  it('reports a node again if it comes back with a bad certificate, but not at each stage of a restart', async () => {
+    const { play } = watch();
+    const key = 'node-down https://b unreachable';
+    await play({});
+    expect(await play({ b: 'ECONNRESET' })).toEqual([`begin ${key}`]);
+    expect(await play({ b: 'ECONNREFUSED' })).toEqual([]);
+    expect(await play({ b: 'CERT_HAS_EXPIRED' })).toEqual([`begin ${key} CERT_HAS_EXPIRED`, `end ${key}`]);
+    expect(await play({})).toEqual([`end ${key} CERT_HAS_EXPIRED`]);
+  });
+
+  it.each([
+    ['members-unknown', 'NETWORK'],
+    ['audit-stalled', 'TIMEOUT'],
+  ] as const)('reports %s if the logins of its session fail with %s', async (type, code) => {
+    const { events } = watch({}, { nodeTimeoutMs: 50 }, () =>
+      Promise.reject(new VaultError(code, 'no login', { retryable: true })),
+    );
+    const found = () => events.find(event => /^(audit|members)-/.test(event.type));
+    expect(await vi.waitUntil(found, 60_000)).toMatchObject({ type });
   });
 
   it('does not mistake a slow new leader for no leader', async () => {
