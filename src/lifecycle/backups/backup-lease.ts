@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { sleep } from '../../core/wait.ts';
 import type { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { SecretData } from '../../secrets/routes.ts';
@@ -84,8 +85,9 @@ export class BackupLease {
     let renewedMs = clock.monotonicMs();
     let queue: Promise<void> = Promise.resolve();
 
-    const markLost = (): VaultError => {
-      const error = new VaultError('CHECK_AND_SET_FAILED', 'backup: the lease was lost to another runner', {
+    const markLost = (why: string, cause?: unknown): VaultError => {
+      const error = new VaultError('CHECK_AND_SET_FAILED', `backup: the lease ${why}`, {
+        cause,
         retryable: true,
       });
       lost.abort(error);
@@ -100,7 +102,7 @@ export class BackupLease {
         const ours = current.record?.owner === this.#owner && current.record.fence === fence;
         renewed = ours ? await this.#write('held', fence, current.version, released.signal) : undefined;
       }
-      if (renewed === undefined) throw markLost();
+      if (renewed === undefined) throw markLost('was lost to another runner');
       version = renewed;
       renewedMs = requestedMs;
     };
@@ -118,7 +120,8 @@ export class BackupLease {
         } catch (error) {
           expectRequestError(error);
           // A short outage does not lose the lease, because others wait a full TTL before they take it over.
-          if (clock.monotonicMs() - renewedMs > ttlMs * 0.75) markLost();
+          if (clock.monotonicMs() - renewedMs > ttlMs * 0.75)
+            markLost(`could not be renewed in time: ${messageOf(error)}`, error);
         }
       }
     };

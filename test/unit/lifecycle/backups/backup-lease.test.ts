@@ -156,7 +156,11 @@ describe('a backupSchedule runner that holds the backup lease (a lock in KV)', (
     const { open } = runner.store;
     await runner.clock.advance(61_000);
     expect(open).toBe(0);
-    expect(await failing).toMatchObject({ code, retryable });
+    expect(await failing).toMatchObject({
+      code,
+      retryable,
+      message: expect.stringContaining(Object(error).where ?? 'ECONNRESET'),
+    });
   });
 
   it.each<[string, (own: object) => unknown]>([

@@ -212,6 +212,15 @@ describe('backupSchedule', () => {
     expect(saves(runner) - before).toBe(5);
   });
 
+  it('takes one backup when the clock jumps ahead, keeps the older ones, and returns to its interval', async () => {
+    const [clock, store] = [new VirtualClock(), new MemoryStore()];
+    run(new ScriptedCluster('leader'), clock, { store, everyMs: hourMs, keep: { hourly: 24 } });
+    await clock.advance(60_000);
+    clock.sleepMachine(9000 * hourMs);
+    await clock.advance(1.5 * hourMs);
+    expect(snapshots(store)).toHaveLength(3);
+  });
+
   it('prunes after each successful backup, and never after a failure', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const store = new MemoryStore();
