@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { timeMsOf } from '../../audit/entry-predicates.ts';
 import { gunzip, isGzip } from '../../audit/gunzip.ts';
-import { LogParser } from '../../audit/log-parser.ts';
+import { LogParser, type SkippedLine } from '../../audit/log-parser.ts';
 import { rejectUnsupportedFormat } from '../../audit/unsupported-formats.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { ignoreMissing } from '../files/disk-file.ts';
@@ -38,11 +38,16 @@ export class LogFile implements AsyncDisposable {
   }
 
   /** Reads up to the first entry, which identifies the file. Call it before `bytesFrom`. */
-  async identify(
-    maxLineBytes: number,
-  ): Promise<{ readonly identity?: FileIdentity; readonly lines: number }> {
+  async identify(maxLineBytes: number): Promise<{
+    readonly identity?: FileIdentity;
+    readonly lines: number;
+    readonly skipped?: SkippedLine | undefined;
+  }> {
     this.#head = await this.#read(0, chunkBytes);
-    const parser = new LogParser(maxLineBytes, () => {});
+    let skipped: SkippedLine | undefined;
+    const parser = new LogParser(maxLineBytes, line => {
+      skipped ??= line;
+    });
     try {
       for await (const bytes of this.bytesFrom(0)) {
         const [entry] = parser.push(bytes);
@@ -54,7 +59,7 @@ export class LogFile implements AsyncDisposable {
       // A compressed file looks truncated while gzip is still writing it.
       if (!isVaultError(error, 'INVALID_INPUT')) throw error;
     }
-    return { lines: parser.line };
+    return { lines: parser.line, skipped };
   }
 
   /** Throws for a format such as zstd. Call it after `identify`. */

@@ -44,6 +44,8 @@ export class LogFollower {
   readonly #files: RotatedFiles;
   #position = startOf({ firstEntry: '', firstEntryMs: 0 });
   #saved: { readonly position: Position; readonly atMs: number } | undefined;
+  /** The line of the live file that was reported before that file had an entry. */
+  #reportedLine: number | undefined;
 
   constructor(settings: Settings) {
     this.#settings = settings;
@@ -99,7 +101,10 @@ export class LogFollower {
       report({ type: 'truncated', file: known.path });
       this.#position = startOf(known);
     }
-    const parser = new LogParser(maxLineBytes, skipped => report({ ...skipped, file: known.path }));
+    const parser = new LogParser(maxLineBytes, skipped => {
+      if (known.isLive && skipped.line === this.#reportedLine) this.#reportedLine = undefined;
+      else report({ ...skipped, file: known.path });
+    });
     parser.line = this.#position.line;
     for (let { offset } = this.#position; ; await this.#pause()) {
       // A server keeps writing to a renamed file until it receives SIGHUP. To miss nothing, this checks for a
@@ -143,7 +148,11 @@ export class LogFollower {
   }
 
   async #pause(): Promise<void> {
-    const { clock, intervalMs, signal } = this.#settings;
+    const { clock, intervalMs, signal, path, report } = this.#settings;
+    // A log whose format has changed must not look like one without activity.
+    const { skipped } = this.#files;
+    if (skipped !== undefined && skipped.line !== this.#reportedLine) report({ ...skipped, file: path });
+    this.#reportedLine = skipped?.line;
     await this.#saveIfDue(intervalMs);
     await sleep(clock, intervalMs, { signal });
   }

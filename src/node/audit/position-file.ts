@@ -28,7 +28,12 @@ export function startOf({ firstEntry, firstEntryMs }: FileIdentity): Position {
  * content, which must not be overwritten.
  */
 export async function readPosition(path: string): Promise<Position | undefined> {
-  if (!(await stat(path).catch(() => undefined))?.size) return undefined;
+  // The read below reports any other error.
+  const isEmpty = await stat(path).then(
+    ({ size }) => size === 0,
+    ({ code }) => code === 'ENOENT',
+  );
+  if (isEmpty) return undefined;
   const text = decodeText(await readSmallFile(path, where, 1 << 16), where);
   const { format, firstEntry, firstEntryMs, offset, line } = parseObject(text.trim()) ?? {};
   if (

@@ -1,6 +1,7 @@
 import type { Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';
+import type { SkippedLine } from '../../audit/log-parser.ts';
 import { ignoreMissing } from '../files/disk-file.ts';
 import { type FileIdentity, LogFile } from './log-file.ts';
 
@@ -15,6 +16,8 @@ export type KnownFile = FoundFile & FileIdentity;
 
 /** A log and the files that were rotated out of it. */
 export class RotatedFiles {
+  /** The first line of the live file, if the last listing left that file out because no line is an entry. */
+  skipped: SkippedLine | undefined;
   readonly #path: string;
   readonly #folder: string;
   readonly #maxLineBytes: number;
@@ -60,6 +63,7 @@ export class RotatedFiles {
   async #identify(found: readonly FoundFile[]): Promise<KnownFile[]> {
     const identities = new Map<string, FileIdentity | undefined>();
     const known: KnownFile[] = [];
+    this.skipped = undefined;
     for (const file of found) {
       const key = `${file.path} ${file.stats.ino} ${file.stats.size} ${file.stats.ctimeMs}`;
       const identity =
@@ -71,12 +75,14 @@ export class RotatedFiles {
     return known;
   }
 
-  async #identityOf({ path, stats }: FoundFile): Promise<FileIdentity | undefined> {
+  async #identityOf({ path, stats, isLive }: FoundFile): Promise<FileIdentity | undefined> {
     // An empty file may not be readable yet, because logrotate creates it first and sets its owner and mode
     // later.
     if (stats.size === 0) return undefined;
     await using file = await LogFile.open(path);
-    return (await file?.identify(this.#maxLineBytes))?.identity;
+    const { identity, skipped } = (await file?.identify(this.#maxLineBytes)) ?? {};
+    if (isLive) this.skipped = skipped;
+    return identity;
   }
 }
 

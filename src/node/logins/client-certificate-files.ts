@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { messageOf } from '../../core/is-error.ts';
 import type { Transport } from '../../http/transport.ts';
 import { requiredText } from '../../session/methods/login-options.ts';
 import { decodeText } from '../files/decode-text.ts';
@@ -11,12 +12,16 @@ export interface ClientCertificateFilesOptions extends NodeTransportOptions {
   readonly keyFile: string;
 }
 
+/** A rotation replaces both files within this time. */
+const rotationMs = 60_000;
+
 /**
  * Returns a transport that presents a client certificate from a certificate file and a key file, for the
  * `cert` method of `./auth/methods`.
  *
  * It checks the files for changes before every login, and otherwise at most once a second. While the files
- * are missing or do not match, for example during a rotation, it keeps using the last valid pair.
+ * are missing or do not match, for example during a rotation, it keeps using the last valid pair. If that
+ * lasts for a minute, it emits a process warning.
  *
  * @example
  * ```ts
@@ -41,6 +46,7 @@ export function clientCertificateFiles(options: ClientCertificateFilesOptions): 
   let version = versionOf(paths.certFile);
   let current = open();
   let checkedMs = performance.now();
+  let failure: { readonly sinceMs: number; warning?: string } | undefined;
 
   return request => {
     if (request.path.endsWith('/login') || performance.now() - checkedMs >= 1000) {
@@ -50,8 +56,14 @@ export function clientCertificateFiles(options: ClientCertificateFilesOptions): 
       try {
         if (found !== version) current = open();
         version = found;
-      } catch {
-        // The previous pair stays in use, and the next check tries again.
+        failure = undefined;
+      } catch (error) {
+        failure ??= { sinceMs: checkedMs };
+        const warning = `clientCertificateFiles keeps the previous certificate: ${messageOf(error)}`;
+        if (checkedMs - failure.sinceMs >= rotationMs && warning !== failure.warning) {
+          failure.warning = warning;
+          process.emitWarning(warning);
+        }
       }
     }
     return current(request);

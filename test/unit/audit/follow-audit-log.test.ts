@@ -210,3 +210,10 @@ it('tokenEntries yields each entry from followAuditLog at once, even for a reque
   for await (const entry of tokenEntries(vault, log, { token })) found.push(entry);
   expect(whileQuiet).toEqual(lines);
 });
+
+it('followAuditLog reports a new file without entries once, and reads it when it has one', async () => {
+  write(1);
+  const rotate = () => [renameSync(path, `${path}.1`), writeFileSync(path, '<json:object/>\n')];
+  expect(await follow([rotate, () => {}, () => events.push('corrected'), () => write(2)])).toEqual([1, 2]);
+  expect(events).toEqual(['1 not-an-entry', 'corrected', 'rotated']);
+});
