@@ -45,10 +45,12 @@ export class FolderIncompleteError extends VaultError implements FolderReport {
     }
     const reasons = [...counts].map(([label, count]) => `${count} ${label}`).join(', ');
     const advice = counts.has('conflict') ? '; "overwrite" replaces other data at the target' : '';
+    const cause = left.find(({ error }) => error)?.error;
+    const failure = cause === undefined ? '' : `. The first failure was: ${cause.message}`;
     super(
       counts.has('ABORTED') ? 'ABORTED' : 'NOT_CONVERGED',
-      `${where}: ${done.length} done, ${left.length} left (${reasons}); see "left", then run it again${advice}`,
-      { cause: left.find(({ error }) => error)?.error },
+      `${where}: ${done.length} done, ${left.length} left (${reasons}); see "left", then run it again${advice}${failure}`,
+      { cause },
     );
     this.done = done;
     this.skipped = skipped;

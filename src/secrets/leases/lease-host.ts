@@ -1,5 +1,4 @@
 import type { VaultErrorCode } from '../../core/errors.ts';
-import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
@@ -45,5 +44,5 @@ export interface LeaseHost {
 export interface LeaseFailure {
   readonly code?: VaultErrorCode | undefined;
   readonly stale?: boolean;
-  readonly approval?: PendingApproval | undefined;
+  readonly error?: unknown;
 }

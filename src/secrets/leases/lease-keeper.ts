@@ -2,11 +2,13 @@ import { publish } from '#platform';
 import { inForeground } from '../../core/background.ts';
 import { clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
+import { isVaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { priorityController } from '../../core/priority.ts';
 import { addCleanup } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
+import { approvalOf } from '../../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import { never } from '../../renewal/state.ts';
@@ -202,8 +204,17 @@ export class LeaseKeeper implements LeaseHost {
   emit(type: LeaseEvent['type'], name: string, expiresMs: number, failure?: LeaseFailure): void {
     const expiresAt = this.dateOf(expiresMs);
     const at = new Date(this.#clock.nowMs());
-    const { code, approval, stale } = failure ?? {};
-    const event: LeaseEvent = { type, at, name, expiresAt, code, approval, ...(stale && { stale }) };
+    const { code, error, stale } = failure ?? {};
+    const event: LeaseEvent = {
+      type,
+      at,
+      name,
+      expiresAt,
+      code,
+      ...(isVaultError(error) && { message: error.message }),
+      approval: approvalOf(error),
+      ...(stale && { stale }),
+    };
     publish('lease', () => event);
     this.feed.publish(event);
   }

@@ -140,6 +140,8 @@ export interface LeaseEvent {
   readonly expiresAt: Date | undefined;
   /** Why a request failed. On `lost`, `CREDENTIALS_REJECTED` means that `reissue` was called. */
   readonly code: VaultErrorCode | undefined;
+  /** The message of the request's error. That of any other error is withheld, since it may quote a secret. */
+  readonly message?: string;
   /** Set if a control group has to approve the request. `Lease.problem` is then the error itself. */
   readonly approval: PendingApproval | undefined;
   /**

@@ -3,7 +3,6 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { priorityController } from '../../core/priority.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import { approvalOf } from '../../http/errors/approval-pending.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
@@ -285,7 +284,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     // needed to unwrap the response later.
     if (type === 'issue-failed' || !loginsSuspended(this.#state)) this.#problem = error;
     const stale = type === 'issue-failed' && this.#isStale;
-    this.#host.emit(type, this.#name, this.#expiresMs, { code, approval: approvalOf(error), stale });
+    this.#host.emit(type, this.#name, this.#expiresMs, { code, error, stale });
   }
 
   get #isStale(): boolean {
@@ -358,7 +357,11 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
         expiresMs: 0,
         holds: 0,
       };
-      return { version, grant: leaseGrant(this.#name, response, sentMs) };
+      const grant = leaseGrant(this.#name, response, sentMs);
+      // A lease that can be renewed or had to be replaced does expire. Its TTL is rounded to 0 in the last half
+      // second of a batch token.
+      const isEnding = grant.ttlMs === 0 && (grant.renewable || this.#issued !== undefined);
+      return { version, grant: isEnding ? { ...grant, ttlMs: 500 } : grant };
     } catch (error) {
       if (version === undefined) binding.release();
       else void this.#discard(version);
@@ -392,7 +395,12 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     } catch (error) {
       // Only a closing set aborts a revocation, when its time is up.
       const code = isVaultError(error) ? error.code : 'SERVER_ERROR';
-      this.#host.emit('revoke-failed', this.#name, never, { code: code === 'ABORTED' ? 'TIMEOUT' : code });
+      this.#host.emit(
+        'revoke-failed',
+        this.#name,
+        never,
+        code === 'ABORTED' ? { code: 'TIMEOUT' } : { code, error },
+      );
     }
   }
 }

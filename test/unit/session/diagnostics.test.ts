@@ -196,8 +196,9 @@ it('every diagnostics message has exactly its documented fields, and no secret t
   for (const { channel, message } of messages) {
     const kind = `${channel} ${(message as { type: string }).type}`;
     seen.set(kind, Object.keys(message as object));
-    // Only some events of a lease have `stale`.
-    const names = Object.keys(message as object).filter(name => !(channel === 'lease' && name === 'stale'));
+    // Only some events of a lease have `stale`, and only those about an error have `message`.
+    const optional = { lease: ['stale', 'message'], cache: ['message'] }[channel] ?? [];
+    const names = Object.keys(message as object).filter(name => !optional.includes(name));
     expect([kind, names.sort()]).toEqual([kind, [...(fields[kind] ?? [])].sort()]);
   }
   expect(Object.keys(fields).filter(kind => !seen.has(kind))).toEqual([]);
