@@ -160,7 +160,11 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
     if (!interim) planLogin(context, nowMs, 'renewal-refused');
     return;
   }
-  if (!interim) draft.plan = noPlan;
+  // Only a renewal can save this token, and its policy may be corrected before it expires.
+  const halfMs = (token.expiresMs - nowMs) / 2;
+  const retries = failure.code === 'PERMISSION_DENIED' && halfMs >= shortestHalfMs;
+  if (!interim)
+    draft.plan = retries ? { atMs: nowMs + halfMs, action: 'renew', reason: 'renewal-failing' } : noPlan;
   if (mayLookUp(token)) startProbe(context, token, false);
 }
 

@@ -1,4 +1,4 @@
-import { inForeground } from '../core/background.ts';
+import { inForeground, keepProcessAlive } from '../core/background.ts';
 import { checkNumber } from '../core/check-number.ts';
 import type { Clock } from '../core/clock.ts';
 import { InvalidInputError } from '../core/errors.ts';
@@ -46,7 +46,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
       settled: token => renewal.tokens.settle(token),
     };
     this.vault = linkSession(vault.withAuthority(linkSession(authority, this)), this);
-    if (onEvent !== undefined) this.onEvent(onEvent);
+    if (onEvent !== undefined) renewal.report.feed.listen(onEvent);
     this.#stopWatching = method.watch?.(() => renewal.credentialsChanged()) ?? (() => {});
     if (signal !== undefined) {
       const stop = onAbort(signal, () => void this.close());
@@ -68,11 +68,35 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   get events(): AsyncIterable<SessionEvent> {
+    this.#outliveFirstLogin();
     return this.#renewal.report.feed;
   }
 
   onEvent(listener: (event: SessionEvent) => void): () => void {
-    return this.#renewal.report.feed.listen(listener);
+    const unsubscribe = this.#renewal.report.feed.listen(listener);
+    const release = this.#outliveFirstLogin();
+    return () => {
+      release();
+      unsubscribe();
+    };
+  }
+
+  /**
+   * Keeps the process alive until the first login attempt has ended, because a listener may be waiting for its
+   * event. Returns a function that ends this early.
+   */
+  #outliveFirstLogin(): () => void {
+    const { state, report } = this.#renewal;
+    if (state.work?.id !== 1) return () => {};
+    const letExit = keepProcessAlive();
+    const unsubscribe = report.feed.listen(({ type }) => {
+      if (type === 'login' || type === 'login-failed' || type === 'closed') release();
+    });
+    const release = (): void => {
+      letExit();
+      unsubscribe();
+    };
+    return release;
   }
 
   health(): SessionHealth {
@@ -101,11 +125,12 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   async open(): Promise<void> {
-    const { openWithinMs = 30_000, signal } = this.#options;
+    const { openWithinMs = 30_000, signal, onEvent } = this.#options;
     try {
       signal?.throwIfAborted();
       checkNumber('openWithinMs', openWithinMs, { min: 0 });
       this.#renewal.step({ type: 'open' });
+      if (onEvent !== undefined) this.#outliveFirstLogin();
       if (openWithinMs > 0) await this.#wait(undefined, openWithinMs, false);
     } catch (error) {
       if (signal?.aborted) throw abortedError(signal, 'openSession');

@@ -19,7 +19,8 @@ import type { SessionOptions } from './session-options.ts';
  * - Rejected credentials are not sent again; see {@link AuthMethod}. A login that needs control group
  *   approval is not retried either, until the credentials change or you call `login()`.
  *
- * The session does not keep the process alive, except while a request waits for a token.
+ * The session does not keep the process alive, except while a request waits for a token, or a listener for
+ * the first login attempt.
  *
  * The session also logs in again if its token is a batch token or has few uses left, if the server rejects a
  * renewal, and if renewals have failed until 85 percent of the TTL. After a 403, it does not look up a batch

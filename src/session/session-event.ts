@@ -20,7 +20,7 @@ export type SessionEvent =
       readonly policies: readonly string[];
       readonly expiresAt: Date | undefined;
       readonly renewable: boolean;
-      /** A warning for operators if the token is a root token or never expires. */
+      /** A warning for operators if the token is a root token or has no known expiry. */
       readonly warning: string | undefined;
     }
   | {
@@ -53,7 +53,7 @@ export type SessionEvent =
       readonly accessor: string;
       readonly code: VaultErrorCode;
       readonly message: string;
-      /** True if this token cannot be renewed at all. */
+      /** True if the server rejected the renewal, so that waiting alone does not help. */
       readonly refused: boolean;
       readonly nextAt: Date | undefined;
     }

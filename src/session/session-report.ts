@@ -8,6 +8,7 @@ import type { RenewalConfig } from '../renewal/config.ts';
 import { timeoutMsOf } from '../renewal/plan.ts';
 import {
   type Failure,
+  type HeldToken,
   type LoginReason,
   loginsSuspended,
   never,
@@ -65,11 +66,6 @@ export class SessionReport {
     this.accessor = accessor;
     this.#lastError = undefined;
     const held = this.#state().token;
-    const warning = policies.includes('root')
-      ? 'this is a root token; use a role with only the policies that this service needs'
-      : held?.expiresMs === never
-        ? 'this token never expires'
-        : undefined;
     const { expiresAt } = this;
     const renewable = held?.renewable ?? false;
     this.emit({
@@ -80,7 +76,7 @@ export class SessionReport {
       policies,
       expiresAt,
       renewable,
-      warning,
+      warning: warningFor(policies, held),
     });
   }
 
@@ -146,4 +142,13 @@ export class SessionReport {
   closedError(): VaultError {
     return new VaultError('SESSION_CLOSED', 'session: closed; open another one');
   }
+}
+
+function warningFor(policies: readonly string[], token: HeldToken | undefined): string | undefined {
+  if (policies.includes('root'))
+    return 'this is a root token; use a role with only the policies that this service needs';
+  if (token?.expiresMs !== never) return undefined;
+  return token.replaceable || policies.length > 0
+    ? 'this token never expires'
+    : 'the expiry of this token is unknown; it needs "read" on auth/token/lookup-self';
 }
