@@ -10,6 +10,7 @@ import { waitAtMost, waitForBackground } from '../core/wait.ts';
 import { PermissionDeniedError, type ResponseError } from '../http/errors/error-from-response.ts';
 import type { TokenAuthority } from '../http/request/call.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
+import { withLastFailure } from '../renewal/last-failure.ts';
 import { mayLookUp, never, usable } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
@@ -133,7 +134,8 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
       if (onEvent !== undefined) this.#outliveFirstLogin();
       if (openWithinMs > 0) await this.#wait(undefined, openWithinMs, false);
     } catch (error) {
-      if (signal?.aborted) throw abortedError(signal, 'openSession');
+      if (signal?.aborted)
+        throw withLastFailure(abortedError(signal, 'openSession'), this.#renewal.report.lastError);
       throw error;
     }
   }
@@ -231,7 +233,9 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   #wait(signal: AbortSignal | undefined, waitMs: number, takes = true): Promise<string> {
     const waiting = this.#renewal.waiting.add(signal, this.#clock.monotonicMs() + waitMs, takes);
     this.#renewal.step({ type: 'wanted' });
-    return waiting;
+    return waiting.catch((error: unknown) => {
+      throw withLastFailure(error, this.#renewal.report.lastError);
+    });
   }
 
   /** The usual advice of a 403 is wrong if the token of the login that it caused is invalid too. */

@@ -53,13 +53,12 @@ export class SessionReport {
     return dateOf(this.#clock, this.#state().token?.expiresMs ?? never);
   }
 
+  get lastError(): unknown {
+    return this.#rejectedTokensError() ?? this.#lastError;
+  }
+
   health(nowMs: number): SessionHealth {
-    return healthOf(
-      this.#state(),
-      nowMs,
-      atMs => dateOf(this.#clock, atMs),
-      this.#rejectedTokensError() ?? this.#lastError,
-    );
+    return healthOf(this.#state(), nowMs, atMs => dateOf(this.#clock, atMs), this.lastError);
   }
 
   loggedIn({ accessor, policies }: SessionToken, reason: LoginReason): void {

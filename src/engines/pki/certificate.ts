@@ -6,6 +6,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import { loginFailure, withLastFailure } from '../../renewal/last-failure.ts';
 import type { Session } from '../../session/session.ts';
 import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
 import { LiveCertificate } from './live-certificate.ts';
@@ -53,7 +54,7 @@ export async function certificate(
   let last: VaultError | undefined;
   try {
     const first = live.obtain(error => {
-      last = error;
+      if (!signal?.aborted) last = error;
       return error.retryable || outages.includes(error.code);
     }, signal);
     if (await waitAtMost(openWithinMs, first, { clock: vault.clock })) return live;
@@ -63,7 +64,9 @@ export async function certificate(
     );
   } catch (error) {
     live.close();
-    throw signal?.aborted ? abortedError(signal, 'certificate') : error;
+    throw signal?.aborted
+      ? withLastFailure(abortedError(signal, 'certificate'), last ?? loginFailure(sessionOf(source)))
+      : error;
   }
 }
 

@@ -6,12 +6,14 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { priorityController } from '../../core/priority.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
 import { classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { PlainRenewalEvent, RenewalEffect } from '../../renewal/event.ts';
+import { loginFailure, withLastFailure } from '../../renewal/last-failure.ts';
 import { type Failure, type Grant, initialRenewal, never, type RenewalState } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token-follower.ts';
@@ -57,6 +59,7 @@ export class LiveCertificate implements CertificateHandle {
   readonly #replacementWait = new ReplacementWait();
   #state: RenewalState = initialRenewal;
   #attempt: AbortController | undefined;
+  #lastError: VaultError | undefined;
   #cancelTimer: (() => void) | undefined;
 
   constructor(vault: VaultClient, session: Session | undefined, options: CertificateOptions) {
@@ -117,13 +120,11 @@ export class LiveCertificate implements CertificateHandle {
     this.#catchUp();
     if (this.#state.closed) throw closedError();
     if (this.#waitMs() === 0) return this.current;
-    let cause: VaultError | undefined;
     const left = new AbortController();
     const next = abortable<CertificateVersion>(left, (resolve, reject) =>
-      this.#outcomes.listen(outcome => {
+      this.#outcomes.listen(() => {
         if (this.#state.closed) reject(closedError());
         else if (this.#waitMs() === 0) resolve(this.current);
-        else if (isVaultError(outcome)) cause = outcome;
       }),
     );
     const wait = { clock: this.#clock, signal, where: 'certificate' };
@@ -136,10 +137,13 @@ export class LiveCertificate implements CertificateHandle {
         if (this.#waitMs() === 0) break;
         leftMs -= sliceMs;
       }
+    } catch (error) {
+      throw withLastFailure(error, this.#lastFailure);
     } finally {
       left.abort();
     }
     if (this.#held.newestWorks) return this.current;
+    const cause = this.#lastFailure;
     const message = `certificate: no valid certificate within ${timeoutMs} ms${cause ? `; ${cause.message}` : ''}`;
     throw new VaultError('TIMEOUT', message, { retryable: true, cause });
   }
@@ -177,6 +181,10 @@ export class LiveCertificate implements CertificateHandle {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
+  }
+
+  get #lastFailure(): VaultError | undefined {
+    return this.#lastError ?? loginFailure(sessionOf(this.#vault));
   }
 
   /** How much longer `ready` should wait for a new certificate. */
@@ -275,6 +283,7 @@ export class LiveCertificate implements CertificateHandle {
   async #adopt(work: number, issued: IssuedVersion, binding: TokenBinding): Promise<void> {
     const { version, expiring } = issued;
     const { serialNumber, expiresAt, warnings } = version;
+    this.#lastError = undefined;
     this.#held.add(issued, binding);
     this.#step({ type: 'loginDone', work, grant: grantOf(issued) });
     // This lets a synchronous listener take the certificate first, so that `health()` reflects it.
@@ -305,6 +314,7 @@ export class LiveCertificate implements CertificateHandle {
   }
 
   #failed(error: VaultError): void {
+    this.#lastError = error;
     this.#outcomes.publish(error);
     this.#emit({ type: 'issue-failed', code: error.code, message: error.message });
   }

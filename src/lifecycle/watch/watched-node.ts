@@ -3,8 +3,8 @@ import { type NodeCall, queryNode } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
+import { loginFailure } from '../../renewal/last-failure.ts';
 import { withoutSession } from '../../seal/watch/poll-node.ts';
-import type { Session } from '../../session/session.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';
 import type { HaNode } from '../../sys/routes.ts';
 import type { NodeView } from './cluster-view.ts';
@@ -144,7 +144,7 @@ export class WatchedNode {
       this.#report = { autopilot, removed: await this.#removed(autopilot) };
     } catch (thrown) {
       if (!isVaultError(thrown) || thrown.code === 'ABORTED') throw thrown;
-      const error = (thrown.code === 'TIMEOUT' && loginFailure(this.#vault)) || thrown;
+      const error = thrown.code === 'TIMEOUT' ? explainTimeout(thrown, this.#vault) : thrown;
       this.autopilot = undefined;
       if (error.code === 'TIMEOUT') {
         if (this.audit === 'fine') this.audit = 'silent';
@@ -205,11 +205,13 @@ function isNodeFailure(error: unknown): error is VaultError {
 }
 
 /** A request that times out while it waits for a token says nothing about the node, unless logins hang too. */
-function loginFailure(vault: VaultClient): VaultError | undefined {
-  const health = sessionOf<Session>(vault)?.health();
-  if (health?.ready !== false || !('reason' in health)) return undefined;
-  if (health.reason.code === 'TIMEOUT' || health.reason.code === 'SESSION_EXPIRED') return undefined;
-  return new VaultError('SESSION_EXPIRED', `session: ${health.what}`, { retryable: true });
+function explainTimeout(timeout: VaultError, vault: VaultClient): VaultError {
+  const cause = loginFailure(sessionOf(vault));
+  if (cause === undefined || cause.code === 'TIMEOUT') return timeout;
+  return new VaultError('SESSION_EXPIRED', `the session has no token: ${cause.message}`, {
+    cause,
+    retryable: true,
+  });
 }
 
 function failedView(address: string, error: VaultError): NodeView {

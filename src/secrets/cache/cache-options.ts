@@ -50,6 +50,8 @@ export interface CacheEvent {
   readonly ageMs: number;
   /** The error code, if the secret could not be read from the server. */
   readonly code: VaultErrorCode | undefined;
+  /** The message of that error. */
+  readonly message?: string;
   /** Set if a control group has to approve a read. The next reads throw the error itself. */
   readonly approval: PendingApproval | undefined;
 }

@@ -4,6 +4,7 @@ import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors
 import { eventCauses } from '../../core/event-cause.ts';
 import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { loginFailure } from '../../renewal/last-failure.ts';
 import { isPastDeadline } from '../deadline.ts';
 import { isMisconfiguration } from './is-misconfiguration.ts';
 
@@ -56,6 +57,8 @@ export interface RunningRead {
   progressMs: number;
   /** Resolves when no address of the server accepts connections. The read keeps retrying. */
   readonly unreachable: Promise<VaultError>;
+  /** The error of the last attempt that the client has retried. */
+  retried?: VaultError;
 }
 
 /** Returns the `unreachable` promise of a read, and the `onUnreachable` request option that resolves it. */
@@ -108,9 +111,7 @@ export class Outage {
       return await waitFor(this.#observe(read), { signal, where: this.#where });
     } catch (error) {
       if (!isPastDeadline(signal)) throw error;
-      return new VaultError('TIMEOUT', `${this.#where}: no response before the deadline`, {
-        retryable: true,
-      });
+      return this.#timedOut(read, 'before the deadline');
     }
   }
 
@@ -128,6 +129,11 @@ export class Outage {
       if (late === undefined) throw error;
       return late.value;
     }
+  }
+
+  /** Returns what delays a read that is still running: a failed login, or a failed attempt of its own. */
+  lastFailure(read: RunningRead): VaultError | undefined {
+    return loginFailure(this.#session) ?? read.retried;
   }
 
   /** Records the outcome of a finished read, which may start or end an outage. */
@@ -159,9 +165,15 @@ export class Outage {
       stopListening?.();
     }
     this.#remember(read);
-    return new VaultError('TIMEOUT', `${this.#where}: no response within ${fallbackAfterMs} ms`, {
-      retryable: true,
-    });
+    return this.#timedOut(read, `within ${fallbackAfterMs} ms`);
+  }
+
+  #timedOut(read: RunningRead, when: string): VaultError {
+    const cause = this.lastFailure(read);
+    const problem = cause
+      ? `no secret ${when}; the last failure was: ${cause.message}`
+      : `no response ${when}`;
+    return new VaultError('TIMEOUT', `${this.#where}: ${problem}`, { cause, retryable: true });
   }
 
   #waitMs({ progressMs }: RunningRead): number {

@@ -3,17 +3,14 @@ import { backgroundController, inForeground } from '../../core/background.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
-import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
-import {
-  type ApprovalPendingError,
-  approvalOf,
-  type PendingApproval,
-} from '../../http/errors/approval-pending.ts';
+import { type ApprovalPendingError, approvalOf } from '../../http/errors/approval-pending.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import { withLastFailure } from '../../renewal/last-failure.ts';
 import type { Requester } from '../../routes.ts';
 import { isPastDeadline } from '../deadline.ts';
 import type { SecretData } from '../routes.ts';
@@ -218,22 +215,25 @@ export class SecretCache {
   async #resultOf<Data>(read: InFlightRead, request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
     const { fallback, signal } = request.options ?? {};
     const awaitResponse = (): Promise<CachedSecret<Data>> =>
-      waitFor(read.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' });
-    let code: VaultErrorCode;
+      waitFor(read.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' }).catch(
+        (error: unknown) => {
+          throw signal?.aborted ? withLastFailure(error, this.#outage.lastFailure(read)) : error;
+        },
+      );
+    let reason: VaultError | undefined;
     try {
-      const reason = fallback === undefined ? undefined : await this.#outage.wait(read, signal);
+      reason = fallback === undefined ? undefined : await this.#outage.wait(read, signal);
       if (reason === undefined) return await awaitResponse();
-      code = reason.code;
       this.#leaveRunning(read, request);
     } catch (error) {
       if (!isUnavailable(error)) throw error;
-      code = error.code;
-      this.#emit('refresh-failed', request, 0, code);
+      reason = error;
+      this.#emit('refresh-failed', request, 0, error);
       if (fallback === undefined || !isOutage(error)) throw error;
     }
     const data = await this.#fallBack(fallback, request);
     if (data === undefined) return await awaitResponse();
-    this.#emit('fallback', request, 0, code);
+    this.#emit('fallback', request, 0, reason);
     return { data, metadata: undefined, from: 'fallback', ageMs: 0 };
   }
 
@@ -251,7 +251,7 @@ export class SecretCache {
       this.#emit('fallback-failed', request, 0);
     } catch (failure) {
       if (signal?.aborted && !isPastDeadline(signal)) throw failure;
-      this.#emit('fallback-failed', request, 0, isVaultError(failure) ? failure.code : undefined);
+      this.#emit('fallback-failed', request, 0, failure);
     }
     return undefined;
   }
@@ -262,10 +262,7 @@ export class SecretCache {
   #leaveRunning<Data>(read: InFlightRead, request: CachedRequest<Data>): void {
     if (read.inBackground) return;
     read.inBackground = true;
-    read.done.catch((error: unknown) => {
-      const code = isVaultError(error) ? error.code : undefined;
-      this.#emit('refresh-failed', request, 0, code, approvalOf(error));
-    });
+    read.done.catch((error: unknown) => this.#emit('refresh-failed', request, 0, error));
   }
 
   /**
@@ -296,7 +293,15 @@ export class SecretCache {
     const identity = this.#identity;
     try {
       const { onUnreachable, controller } = read;
-      const call = { timeoutMs: request.options?.timeoutMs, signal: controller.signal, onUnreachable };
+      const onRetry = (error: VaultError): void => {
+        read.retried = error;
+      };
+      const call = {
+        timeoutMs: request.options?.timeoutMs,
+        signal: controller.signal,
+        onUnreachable,
+        onRetry,
+      };
       const { data, metadata } = await request.load(call);
       this.#outage.ended(read);
       // If the session logged in as someone else meanwhile, the response may belong to either identity.
@@ -333,10 +338,11 @@ export class SecretCache {
     type: CacheEvent['type'],
     { mount, path }: { readonly mount: string; readonly path: string },
     ageMs: number,
-    code?: VaultErrorCode,
-    approval?: PendingApproval,
+    error?: unknown,
   ): void {
-    const event: CacheEvent = { type, at: new Date(this.#clock.nowMs()), mount, path, ageMs, code, approval };
+    const at = new Date(this.#clock.nowMs());
+    const failure = isVaultError(error) ? { code: error.code, message: error.message } : { code: undefined };
+    const event: CacheEvent = { type, at, mount, path, ageMs, ...failure, approval: approvalOf(error) };
     publish('cache', () => event);
     this.#feed.publish(event);
   }

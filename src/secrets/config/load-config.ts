@@ -1,9 +1,10 @@
 import { ChangeNotifier } from '../../core/change-notifier.ts';
-import { InvalidInputError } from '../../core/errors.ts';
+import { InvalidInputError, type VaultError } from '../../core/errors.ts';
 import { isRecord, stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
+import { withLastFailure } from '../../renewal/last-failure.ts';
 import { Outage, type RunningRead, watchReachability } from '../cache/outage.ts';
 import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
@@ -102,7 +103,11 @@ export async function loadConfig<Config>(
   const { from, schema, fallback, watch = false, onChange } = all;
   const { vault, report } = poller;
   const { unreachable, onUnreachable } = watchReachability();
-  const call = { ...poller.call, onUnreachable };
+  let running: RunningRead;
+  const onRetry = (error: VaultError): void => {
+    running.retried = error;
+  };
+  const call = { ...poller.call, onUnreachable, onRetry };
   const { clock } = poller.client;
   const read = configSecrets([from ?? []].flat(), { vault, clock, call, dataOnly: !watch });
   // With a fallback, a deadline ends only the wait for the server, so `start` has to obey the signal itself.
@@ -119,7 +124,7 @@ export async function loadConfig<Config>(
     const reading = read(() => {
       running.progressMs = clock.monotonicMs();
     });
-    const running: RunningRead = { done: reading, progressMs: clock.monotonicMs(), unreachable };
+    running = { done: reading, progressMs: clock.monotonicMs(), unreachable };
     const waits = new Outage(clock, 'loadConfig', sessionOf(source));
     const outage = fallback && (await reasonToFallBack(waits, running, signal));
     if (outage) {
@@ -130,7 +135,11 @@ export async function loadConfig<Config>(
         if (!poller.closed) report.fallbackFailed(error);
       }
     }
-    return { version: await waitFor(load(reading), { signal, where: 'loadConfig' }), reading };
+    try {
+      return { version: await waitFor(load(reading), { signal, where: 'loadConfig' }), reading };
+    } catch (error) {
+      throw signal?.aborted ? withLastFailure(error, waits.lastFailure(running)) : error;
+    }
   }
 
   async function deliver({ config }: Version<Config>): Promise<void> {

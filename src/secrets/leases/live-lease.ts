@@ -2,10 +2,12 @@ import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { priorityController } from '../../core/priority.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
+import { loginFailure, withLastFailure } from '../../renewal/last-failure.ts';
 import {
   type Grant,
   initialRenewal,
@@ -109,7 +111,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       }
       if (this.#stopped)
         throw new VaultError('SESSION_CLOSED', `${this.#name}: closed or revoked; issue a new lease`);
-      if (leftMs <= 0) throw notReadyError(this.#name, timeoutMs, this.#problem);
+      if (leftMs <= 0) throw notReadyError(this.#name, timeoutMs, this.#lastFailure);
       if (this.#waiting.size === 0) this.#step({ type: 'wanted' });
       if (!works && this.#state.loginsRejected && this.#state.work === undefined) throw this.#problem;
       // The wait is split into short slices, so that a process freeze does not use up the timeout.
@@ -120,7 +122,13 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
         wake = resolve;
       });
       this.#waiting.add(wake);
-      await waitAtMost(sliceMs, changed, wait).finally(() => this.#waiting.delete(wake));
+      try {
+        await waitAtMost(sliceMs, changed, wait);
+      } catch (error) {
+        throw withLastFailure(error, this.#lastFailure);
+      } finally {
+        this.#waiting.delete(wake);
+      }
       leftMs -= Math.min(sliceMs, clock.monotonicMs() - fromMs);
     }
   }
@@ -188,6 +196,10 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   get #versions(): LeaseVersions<Data> {
     // This is always set, because no caller receives the lease before `first` has finished.
     return this.#issued as LeaseVersions<Data>;
+  }
+
+  get #lastFailure(): unknown {
+    return this.#problem ?? loginFailure(sessionOf(this.#host.vault));
   }
 
   get #tokenExpiresMs(): number {

@@ -74,7 +74,9 @@ it('an aborted moveFolder reports how many secrets remain', async () => {
   });
   await expect(moving).rejects.toMatchObject({
     code: 'ABORTED',
-    message: 'moveFolder: 1 done, 2 left (1 ABORTED, 1 not-tried); see "left", then run it again',
+    message: expect.stringMatching(
+      /^moveFolder: 1 done, 2 left \(1 ABORTED, 1 not-tried\); see "left", then run it again. The first failure was: .*aborted by the caller/,
+    ),
   });
 });
 
