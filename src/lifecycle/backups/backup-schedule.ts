@@ -5,6 +5,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
 import { checkRetention } from './backup-retention.ts';
+import { checkBackupStore } from './backup-store.ts';
 import { checkTimes } from './backup-times.ts';
 import { RunningSchedule } from './running-schedule.ts';
 
@@ -55,5 +56,6 @@ export function backupSchedule(
   if (plan.lease === undefined && 'lease' in options && options.lease !== undefined)
     throw new InvalidInputError('options.lease', 'has no effect here; put it into the plan');
   if (plan.keep !== undefined) checkRetention(plan.keep);
+  checkBackupStore(plan.store, 'list');
   return new RunningSchedule(client, plan, options);
 }

@@ -61,6 +61,8 @@ export function formatPrometheus(
     if (reserved.includes(name)) throw new InvalidInputError(where, 'the name is reserved; choose another');
     if (typeof value !== 'string') throw new InvalidInputError(where, 'must be a string');
   }
+  if (typeof status !== 'object' || status === null)
+    throw new InvalidInputError('status', 'must be the status of watchCluster or auditAlerts');
   const metrics = 'nodes' in status ? metricsOf(status) : auditMetricsOf(status);
   return metrics.map(metric => formatMetric(metric, labels)).join('');
 }

@@ -10,7 +10,7 @@ import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { unreadable } from '../files/read-small-file.ts';
-import { redactPath } from '../files/redact-path.ts';
+import { redactPath, rejectKeyAsPath } from '../files/redact-path.ts';
 import { type FileEvent, LogFollower } from './log-follower.ts';
 import { readPosition } from './position-file.ts';
 
@@ -103,7 +103,9 @@ function checkPaths(path: string, { positionFile, rotatedFolder }: FollowAuditLo
     if (value !== undefined && (typeof value !== 'string' || value === ''))
       throw new InvalidInputError(name, 'must be a path, as a string');
   }
-  if (positionFile !== undefined && resolve(positionFile) === resolve(path))
+  if (positionFile === undefined) return;
+  rejectKeyAsPath('positionFile', positionFile);
+  if (resolve(positionFile) === resolve(path))
     throw new InvalidInputError('positionFile', 'is the log itself; choose another file');
 }
 

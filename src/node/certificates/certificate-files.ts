@@ -11,6 +11,7 @@ import type {
   CertificateVersion,
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
+import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { checkCertificate } from './follow-certificate.ts';
 import { writeVersion } from './write-version.ts';
 
@@ -79,6 +80,7 @@ export async function certificateFiles(
   if (typeof options?.folder !== 'string' || options.folder === '') {
     throw new InvalidInputError('folder', 'must be the path of a folder');
   }
+  rejectKeyAsPath('folder', options.folder);
   const { reload, onError = warn, onEvent, retryMs = 5000, signal } = options;
   if (reload !== undefined && typeof reload !== 'function')
     throw new InvalidInputError('reload', 'must be a function');
