@@ -11,7 +11,7 @@ import {
   formatManifest,
   manifestName,
 } from './backup-manifest.ts';
-import type { BackupStore } from './backup-store.ts';
+import { type BackupStore, checkBackupStore } from './backup-store.ts';
 import { expectRequestError, explainFullStore } from './store-errors.ts';
 import { verifyBackup } from './verify-backup.ts';
 
@@ -52,6 +52,7 @@ export async function takeBackup(
 ): Promise<BackupManifest> {
   const vault = clientOf(client);
   const { prefix = 'vault', readBack = true, fence, confirm, ...saveOptions } = options;
+  checkBackupStore(store, 'list');
   checkPrefix(prefix);
   const takenAtMs = vault.clock.nowMs();
   const stored = await waitFor(Promise.resolve(store.list()), {

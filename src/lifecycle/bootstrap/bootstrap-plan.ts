@@ -3,7 +3,7 @@ import type { VaultClient } from '../../client.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { AutopilotUpdate } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import type { KeyStore } from '../../seal/stores/key-store.ts';
+import { checkKeyStore, type KeyStore } from '../../seal/stores/key-store.ts';
 import type { AuditRequest, InitRequest, InitResult, MountRequest } from '../../sys/routes.ts';
 import { checkLeaderCaCert, type JoinPlan } from '../members/join-node.ts';
 import { checkInitPlan, type KeySink } from './init-cluster.ts';
@@ -117,6 +117,7 @@ export function checkPlan(plan: BootstrapPlan): void {
       'must say how many key shares to create (or recovery_shares, with auto-unseal)',
     );
   }
+  if (plan.keyStore) checkKeyStore('keyStore', plan.keyStore);
   if (typeof plan.onKeys !== 'function' && (plan.onKeys !== undefined || plan.keyStore === undefined)) {
     throw new InvalidInputError(
       'onKeys',

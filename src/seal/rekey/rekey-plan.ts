@@ -3,7 +3,7 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import { checkPgpKey } from '../check-pgp-key.ts';
 import type { ShareSource } from '../shares/share-source.ts';
-import type { ClusterKeys, KeyStore } from '../stores/key-store.ts';
+import { type ClusterKeys, checkKeyStore, type KeyStore } from '../stores/key-store.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 
 export interface RekeyPlan {
@@ -57,6 +57,7 @@ export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
   }
   checkInit(plan);
   for (const [index, key] of (plan.pgp_keys ?? []).entries()) checkPgpKey(key, `pgp_keys[${index}]`);
+  if (plan.keyStore) checkKeyStore('keyStore', plan.keyStore);
   checkStoreScheme(plan.keyStore, plan);
   if (plan.secret_threshold === 1 && plan.allowSingleShare !== true) {
     throw new InvalidInputError(

@@ -39,6 +39,7 @@ const holderFiles = (path: string, name = 'Bob') =>
 
 const name = 'x.snap' as never;
 const { signal } = new AbortController();
+const scheme = { secret_shares: 3, secret_threshold: 2 };
 
 it.each<[string, (vault: VaultClient) => unknown, RegExp]>([
   ['saveSnapshot with a file name', vault => lifecycle.saveSnapshot(vault, name), /^sink: .*fileSink/],
@@ -59,6 +60,7 @@ it.each<[string, (vault: VaultClient) => unknown, RegExp]>([
     vault => lifecycle.restoreSnapshot(vault, new Uint8Array(), { shares: name }),
     /^shares: .*shareFiles/,
   ],
+  ['takeBackup with a path', vault => lifecycle.takeBackup(vault, name), /^store: .*backupFolder/],
   ['listBackups with a path', () => lifecycle.listBackups(name), /^store: .*backupFolder/],
   ['findGoodBackup with a path', () => lifecycle.findGoodBackup(name), /^store: .*backupFolder/],
   ['pruneBackups with a path', () => lifecycle.pruneBackups(name, { last: 1 }), /^store: .*backupFolder/],
@@ -76,6 +78,16 @@ it.each<[string, (vault: VaultClient) => unknown, RegExp]>([
   ],
   ['keyStores with a path', () => lifecycle.keyStores([name]), /^stores\[0\]: .*keyFile/],
   ['keyStores without an array', () => lifecycle.keyStores(name), /^stores: .*array/],
+  [
+    'rekeyCluster with a path',
+    vault => lifecycle.rekeyCluster(vault, { ...scheme, shares: [], keyStore: name }),
+    /^keyStore: .*keyFile/,
+  ],
+  [
+    'bootstrapCluster with a path',
+    vault => lifecycle.bootstrapCluster([{ id: 'a', vault }], { init: scheme, keyStore: name }),
+    /^keyStore: .*keyFile/,
+  ],
   ['shareFiles without an array', () => node.shareFiles('alice.txt').next(), /^paths: .*array/],
   ['read with options for fields', vault => vault.read('a/b', { signal }), /^signal: .*third argument/],
   ['list with options for fields', vault => vault.list('a/b', { signal }), /^signal: .*third argument/],
