@@ -109,6 +109,6 @@ try {
   else if (code === 'ABORTED') console.error(`\n${plain(message)}`);
   else console.error(`Error: ${plain(message)}`);
   if (code === 'PERMISSION_DENIED') console.error(tokenHint);
-  if (code === 'NO_ACTIVE_NODE') console.error('Name every node with --node.');
+  if (text.includes('give the client all nodes')) console.error('Name every node with --node.');
   process.exitCode = code === 'ABORTED' ? exit.interrupted : exit.unknown;
 }

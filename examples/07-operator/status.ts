@@ -16,8 +16,8 @@ export const status: Command = {
 
 async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
   const survey = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
-  const untrusted = survey.nodes.find(node => node.untrusted);
-  if (untrusted && !survey.leader) throw new Error(untrusted.problem);
+  const blocked = survey.nodes.find(node => node.untrusted || node.seal.unseen?.code === 'PROTOCOL');
+  if (blocked?.problem && !survey.leader) throw new Error(blocked.problem);
   const urgent = ['NODE-1', 'NODE-2', 'SEAL-4', 'RFT-7', 'AUD-8'];
   if (survey.autopilot.value?.healthy === false) urgent.push('RFT-3');
   const failed = auditCluster(survey).filter(({ id, result }) => result === 'fail' && urgent.includes(id));

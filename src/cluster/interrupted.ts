@@ -15,3 +15,13 @@ export function asInterrupted(error: unknown, what: string, howToResume: string)
     { cause: error, retryable: true },
   );
 }
+
+/**
+ * Adds what is left to do to the message of an error of this package. It stays the same object, because its class
+ * and fields matter to the caller, and it may hold the only copy of new keys.
+ */
+export function withUnfinished(error: unknown, unfinished: string): unknown {
+  if (!isVaultError(error) || error.message.includes(unfinished)) return error;
+  const message = `${error.message}. ${unfinished}`;
+  return Object.assign(error, { message, stack: error.stack?.replace(error.message, () => message) });
+}

@@ -26,9 +26,10 @@ export async function pollAtMost<State>(
   const { clock, timeoutMs, intervalMs, maxIntervalMs = intervalMs } = schedule;
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   let failure: VaultError | undefined;
+  let current: VaultError | undefined;
   try {
     for (let delayMs = intervalMs; ; delayMs = Math.min(delayMs * 2, maxIntervalMs)) {
-      let current = undefined as VaultError | undefined;
+      current = undefined as VaultError | undefined;
       const state = await poll(error => {
         current = error;
       });
@@ -38,7 +39,7 @@ export async function pollAtMost<State>(
       await sleep(clock, delayMs, schedule);
     }
   } catch (error) {
-    throw explainAbort(error, failure);
+    throw explainAbort(error, current ?? failure);
   }
 }
 
@@ -102,6 +103,7 @@ export async function pollUntil<State>(
     let current: VaultError | undefined;
     const record: RecordFailure = error => {
       current = error;
+      failed(error);
     };
     // This timeout runs on the system clock, as do the timeouts of the requests that a poll sends.
     const result = await runAtMost(limitMs, pollSignal => poll(pollSignal, record, limitMs), {

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode } from '../cluster/active-node.ts';
+import { withUnfinished } from '../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
@@ -85,5 +86,10 @@ export async function addEncryptionKey(
       signal,
       missing: now => `the encryption key still has term ${now?.term ?? term}`,
     },
-  );
+  ).catch((error: unknown) => {
+    throw withUnfinished(
+      error,
+      `The rotation was accepted; check that sys.keyStatus() shows a term above ${term}`,
+    );
+  });
 }

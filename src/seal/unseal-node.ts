@@ -30,6 +30,8 @@ export interface UnsealProgress {
    * source.
    */
   readonly refused?: string | undefined;
+  /** The failure that `joinNode` is waiting out. In such a report, `progress` and `threshold` are 0. */
+  readonly problem?: string;
 }
 
 export interface UnsealNodeOptions {

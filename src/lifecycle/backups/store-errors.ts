@@ -41,7 +41,7 @@ export function explainFullStore(error: unknown): never {
   if (!isVaultError(error)) throw error;
   const { code, message, cause, retryable } = error;
   if (!/^(?:ENOSPC|EDQUOT)$/.test(String((cause as { code?: unknown } | undefined)?.code))) throw error;
-  const advised = `${message}. A schedule prunes only after a successful backup, so run pruneBackups(store, keep, { nowMs: Date.now() }) yourself, with a smaller "keep" if that deletes nothing`;
+  const advised = `${message}. A schedule prunes only after a successful backup, so run pruneBackups(store, keep) yourself, with a smaller "keep" if that deletes nothing`;
   if (!(error instanceof InvalidInputError)) throw new VaultError(code, advised, { cause, retryable });
   throw new InvalidInputError(error.where, advised.slice(`${error.where}: `.length), { cause });
 }

@@ -31,12 +31,13 @@ export async function findMissingPermissions(
  */
 async function capabilitiesOf(run: BootstrapRun, admin: VaultClient, paths: string[]): Promise<Capabilities> {
   const capabilities = await pollUntil(
-    async signal => {
+    async (signal, failed) => {
       try {
         return await admin.sys.capabilities.self(paths, { signal });
       } catch (error) {
-        if (isVaultError(error, 'PERMISSION_DENIED')) return undefined;
-        throw error;
+        if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+        failed(error);
+        return undefined;
       }
     },
     found => found !== undefined,

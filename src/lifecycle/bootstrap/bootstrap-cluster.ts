@@ -1,6 +1,6 @@
 import { addressOf, type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { storesInRaft } from '../../cluster/expect-raft.ts';
-import { asInterrupted } from '../../cluster/interrupted.ts';
+import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
@@ -162,6 +162,7 @@ export async function bootstrapCluster(
     };
   } catch (error) {
     if (!isUninitialized && keys.areStored) nameStore(error, plan);
+    if (!planOnly && (initialized || changes.length > 0)) withUnfinished(error, run.unfinished);
     if (!initialized || !dropsRootToken(plan) || run.rootRevoked) throw error;
     throw rootTokenNotStored(
       plan,
@@ -233,7 +234,7 @@ async function applyPlan(
     if (isVaultError(error, 'PERMISSION_DENIED') && !login.hasGivenToken)
       error.message += `. "admin" lacks permission for this: pass a token that has it as "token". ${howToGetRootToken(run.plan)}`;
     const keysNeeded = keyStoreOf(run.plan) === undefined ? ' with "shares" and "token"' : '';
-    throw asInterrupted(error, 'bootstrapCluster', `run this again${keysNeeded} when all nodes are up`);
+    throw asInterrupted(error, 'bootstrapCluster', `run this again${keysNeeded} when the cause is fixed`);
   }
 }
 

@@ -118,6 +118,7 @@ export class BootstrapRun {
   hasInitialToken = false;
   readonly #options: BootstrapOptions;
   #done = 0;
+  #step: BootstrapStep = 'reach';
 
   constructor(nodes: readonly ClusterNode[], plan: BootstrapPlan, options: BootstrapOptions) {
     this.nodes = [...nodes].sort((one, other) => (one.id < other.id ? -1 : 1));
@@ -136,7 +137,16 @@ export class BootstrapRun {
   /** Options for `pollUntil` that all waits of a bootstrap have in common. */
   pollOptions(node: ClusterNode, intervalMs: number): Waiting {
     const { clock } = node.vault;
-    return { ...this.call, clock, timeoutMs: this.timeoutMs, intervalMs, where: 'bootstrapCluster' };
+    const onFailure = ({ message }: Error): void =>
+      this.#publish({ step: this.#step, status: 'progress', detail: message });
+    return {
+      ...this.call,
+      onFailure,
+      clock,
+      timeoutMs: this.timeoutMs,
+      intervalMs,
+      where: 'bootstrapCluster',
+    };
   }
 
   /**
@@ -148,12 +158,13 @@ export class BootstrapRun {
     send: (call: CallOptions) => Promise<Result>,
   ): Promise<Result> {
     const [response] = await pollUntil(
-      async signal => {
+      async (signal, failed) => {
         try {
           return [await send({ signal })];
         } catch (error) {
-          if (isVaultError(error, 'NO_ACTIVE_NODE')) return [];
-          throw error;
+          if (!isVaultError(error, 'NO_ACTIVE_NODE')) throw error;
+          failed(error);
+          return [];
         }
       },
       results => results.length > 0,
@@ -195,8 +206,14 @@ export class BootstrapRun {
     notify(this.#options.onProgress, { done, total: steps.length });
   }
 
+  /** Says how far a run that has failed got. */
+  get unfinished(): string {
+    return `The bootstrap is unfinished; it got as far as the step "${this.#step}"`;
+  }
+
   #publish(event: BootstrapEvent): void {
     const { clock } = (this.nodes[0] as ClusterNode).vault;
+    this.#step = event.step;
     notify(this.#options.onEvent, { type: 'step', at: new Date(clock.nowMs()), ...event });
     if (event.status !== 'progress') this.advance(steps.indexOf(event.step));
   }

@@ -53,14 +53,15 @@ async function register(
   secret_id: string,
 ): Promise<void> {
   await pollUntil(
-    async signal => {
+    async (signal, failed) => {
       try {
         await approle.createCustomSecretId(role, { secret_id }, { signal });
         return true;
       } catch (error) {
         if (isVaultError(error) && /already registered/.test(error.message)) return true;
-        if (isLeaderUnavailable(error)) return false;
-        throw error;
+        if (!isLeaderUnavailable(error)) throw error;
+        failed(error);
+        return false;
       }
     },
     registered => registered,

@@ -1,5 +1,6 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { searchLeader } from '../../cluster/leader-search.ts';
+import { describeNoLeader, type LeaderView } from '../../cluster/no-leader.ts';
 import type { Leader } from '../../sys/routes.ts';
 import { isOnHost } from '../members/find-member.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
@@ -22,7 +23,7 @@ export async function findActiveNode(
     ...run.pollOptions(member, 200),
     pollTimeoutMs: 15_000,
     nodes: () => nodes,
-    missing: () => noLeader(empty),
+    missing: (views: readonly LeaderView[]) => describeNoLeader(views, [noLeader(empty)]),
   };
   const active = await searchLeader(search, ({ leader, views }) => {
     if (leader !== undefined) return run.nodes.find(node => addressOf(node) === leader);
@@ -54,5 +55,5 @@ function noLeader(empty: readonly ClusterNode[]): string {
     empty.length === 0
       ? ''
       : `. ${empty.map(addressOf).join(', ')} ${empty.length === 1 ? 'is' : 'are'} empty: if members lost their disks, too few are left to elect a leader, and planRecovery says how to recover`;
-  return `the cluster has no active node; too few of its nodes are up and unsealed, or none can become active, and their logs say why${advice}`;
+  return `too few nodes are up and unsealed, or none can become active, and their logs say why${advice}`;
 }

@@ -1,6 +1,8 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -77,14 +79,18 @@ async function diagnoseInitFailure(node: ClusterNode, error: unknown): Promise<u
   // A server finishes the initialization even if the client has disconnected, which takes up to 10 s on raft.
   const { clock } = node.vault;
   const deadlineMs = clock.monotonicMs() + 20_000;
+  let failure: unknown;
   do {
     try {
       const { initialized, sealed } = await node.vault.sys.sealStatus();
       if (initialized) return new InitResultLostError(addressOf(node), { sealed, cause: error });
-    } catch {
+      failure = undefined;
+    } catch (statusError) {
       // The node may be restarting, so polling continues until the deadline.
+      failure = statusError;
     }
     await sleep(clock, 500);
   } while (clock.monotonicMs() < deadlineMs);
-  return error;
+  if (failure === undefined) return error;
+  return withUnfinished(error, `It is unknown whether the node was initialized (${messageOf(failure)})`);
 }

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
+import { isBlocked } from '../../http/errors/intermediary.ts';
 import { findRootTokens } from '../../seal/root-token/find-root-tokens.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf } from './init-seed.ts';
@@ -49,7 +50,11 @@ export async function checkInitialToken(run: BootstrapRun, vault: VaultClient): 
     };
   } catch (error) {
     // An administrator need not be allowed to list tokens.
-    if (isVaultError(error) && error.code !== 'ABORTED') return unknown;
-    throw error;
+    if (isBlocked(error)) return unknown;
+    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    return {
+      ...unknown,
+      nextSteps: [`check with findRootTokens that no root token is left (${error.message})`],
+    };
   }
 }

@@ -44,7 +44,9 @@ export async function joinOthers(
     run.report('join', 'started', node);
     try {
       const options = { ...run.unsealOptions(), signal, timeoutMs: run.timeoutMs };
-      const { nextSteps } = await joinMember(node, plan, options);
+      const { nextSteps } = await joinMember(node, plan, options, ({ message }) =>
+        run.report('join', 'progress', node, message),
+      );
       run.ledger.notes.push(...nextSteps);
     } catch (error) {
       if (isAboutNodeId(error)) wrongId.abort(error);

@@ -1,4 +1,5 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { mainFailure } from '../../cluster/node-failure.ts';
 import { type NodeResult, queryNodes } from '../../cluster/query-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -14,12 +15,15 @@ import type { BootstrapRun } from './bootstrap-run.ts';
 export async function reachNodes(run: BootstrapRun): Promise<readonly SealStatus[]> {
   run.report('reach', 'started');
   const results = await pollUntil(
-    signal =>
-      queryNodes(
+    async (signal, failed) => {
+      const seen = await queryNodes(
         run.nodes.map(node => node.vault),
         (node, call) => node.sys.sealStatus(call),
         { signal, nodeTimeoutMs: 5000 },
-      ),
+      );
+      failed(mainFailure(seen));
+      return seen;
+    },
     allResponded,
     { ...run.pollOptions(run.nodes[0] as ClusterNode, 250), missing: describeUnreachable },
   );

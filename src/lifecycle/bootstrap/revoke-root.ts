@@ -95,14 +95,15 @@ function skipped(run: BootstrapRun, why: string): RootOutcome {
 async function untilRevoked(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
   const revoked = root.withReads('any');
   await pollUntil(
-    async signal => {
+    async (signal, failed) => {
       try {
         await revoked.auth.token.lookupSelf({ signal });
         return false;
       } catch (error) {
         if (isVaultError(error, 'PERMISSION_DENIED')) return true;
-        if (isLeaderUnavailable(error)) return undefined;
-        throw error;
+        if (!isLeaderUnavailable(error)) throw error;
+        failed(error);
+        return undefined;
       }
     },
     denied => denied === true,

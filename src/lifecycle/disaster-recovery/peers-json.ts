@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 
 /** One member in `peers.json`. */
 export interface Peer {
@@ -42,7 +43,7 @@ function checkClusterAddress(address: string, where: string): void {
   if (/^[a-z]+:\/\//i.test(address)) {
     throw new InvalidInputError(
       where,
-      `is "${address}"; write host:port without a scheme, and the cluster port (8201), not the API port`,
+      `is "${shownName(address)}"; write host:port without a scheme, and the cluster port (8201), not the API port`,
     );
   }
   if (!/^(\[[0-9a-fA-F:.]+\]|[^\s:/[\]]+):\d{1,5}$/.test(address)) {

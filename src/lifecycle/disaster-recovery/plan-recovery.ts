@@ -45,7 +45,7 @@ export function planRecovery(
   if (!('haNodes' in known)) return leastInvasivePlan(known);
   const situation = situationOf(known, options);
   try {
-    return leastInvasivePlan(situation);
+    return withUnclearNodes(leastInvasivePlan(situation), known, situation);
   } catch (error) {
     // Only peers.json needs a cluster address, and it is never guessed.
     if (!(error instanceof InvalidInputError) || situation.nodes.every(node => node.clusterAddress))
@@ -53,8 +53,26 @@ export function planRecovery(
     throw new InvalidInputError(
       'survey',
       'does not show the node_id and the cluster address that peers.json needs; pass a survey from before as "earlier", or describe the nodes yourself',
+      { cause: error },
     );
   }
+}
+
+/** A node that cannot be queried, as with an untrusted certificate, may be healthy. A restart would seal it. */
+function withUnclearNodes(
+  planned: RecoveryPlan,
+  survey: ClusterSurvey,
+  { nodes }: RecoverySituation,
+): RecoveryPlan {
+  const lost = nodes.filter(({ state }) => state === 'lost').map(({ address }) => address);
+  const unclear = survey.nodes.filter(({ state, address }) => state === 'unclear' && !lost.includes(address));
+  if (unclear.length === 0) return planned;
+  const steps = unclear.map(
+    ({ address, problem }) => `${address} may be running; fix this failure and plan again: ${problem}`,
+  );
+  const isAnyDown = nodes.filter(({ state }) => state === 'unreachable').length > unclear.length;
+  if (planned.action !== 'restart' || isAnyDown) return { ...planned, steps: [...steps, ...planned.steps] };
+  return { ...planned, reason: `the state of ${planned.on.join(', ')} is unknown`, steps };
 }
 
 function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -20,7 +21,10 @@ import { staleMountSteps } from './stale-mounts.ts';
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
 
-/** Performs a dry run of adding a node: it returns the effect on the quorum, and changes nothing. */
+/**
+ * Adds a node to a cluster. With `planOnly: true`, it does a dry run instead, which returns the effect on the
+ * quorum and changes nothing.
+ */
 export function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
@@ -155,7 +159,7 @@ async function joinAndCatchUp(
   const { signal, timeoutMs = 120_000 } = options;
   const report = stepReporter(addSteps, node.id, options.onProgress);
   report('plan');
-  const leader = await raftLeader(vault, 'addNode', options);
+  const leader = await raftLeader(vault, 'addNode', options, failure => report('plan', failure));
   await expectSafeJoin(leader, node, join, options).catch((error: unknown) => {
     // A plan rejects its id only if the leader lists that member, as when it has just joined through retry_join.
     if (!(error instanceof InvalidInputError && error.where === 'id')) throw error;
@@ -163,7 +167,9 @@ async function joinAndCatchUp(
   });
   const { raft_committed_index } = await leader.sys.leader({ signal });
   report('join');
-  const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs });
+  const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs }, failure =>
+    report('join', failure),
+  );
   report('catch-up');
   const target = BigInt(raft_committed_index ?? 0);
   const caughtUp = await pollUntil(
@@ -186,10 +192,15 @@ async function joinAndCatchUp(
       intervalMs: 250,
       signal,
       onPoll: () => report('catch-up'),
-      missing: seen =>
-        `${node.id} ${seen?.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`,
+      onFailure: failure => report('catch-up', failure),
+      missing: seen => {
+        if (seen === undefined) return `the state of ${node.id} cannot be read`;
+        return `${node.id} ${seen.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`;
+      },
     },
-  );
+  ).catch((error: unknown) => {
+    throw withUnfinished(error, `${node.id} has joined, but may not have caught up; run this again`);
+  });
   const mountSteps = caughtUp ? await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal) : [];
   report('finished');
   return { id: joined.server.node_id, nextSteps: [...joined.nextSteps, ...mountSteps] };

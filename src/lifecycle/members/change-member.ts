@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -147,7 +148,7 @@ async function applyChange(
   const { planOnly = false, stepDown = false } = options;
   const report = stepReporter(changeSteps, requested.id, options.onProgress);
   report('plan');
-  let leader = await raftLeader(vault, `${requested.kind}Node`, options);
+  let leader = await raftLeader(vault, `${requested.kind}Node`, options, failure => report('plan', failure));
   let plan = await settledPlan(leader, requested, options);
   if (planOnly) {
     await expectSupported(leader, requested, options);
@@ -161,7 +162,7 @@ async function applyChange(
     if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
     expectAllNodes(vault, requested.id);
     report('step-down');
-    leader = await stepDownAndWait(vault, leader, options);
+    leader = await stepDownAndWait(vault, leader, options, failure => report('step-down', failure));
     plan = await settledPlan(leader, requested, options);
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
@@ -194,9 +195,19 @@ async function untilApplied(
       intervalMs: 250,
       signal,
       onPoll: () => report('change'),
-      missing: () => "it was accepted, but the cluster's configuration or autopilot does not show it yet",
+      onFailure: failure => report('change', failure),
+      missing: status =>
+        status === undefined
+          ? 'the members cannot be read'
+          : "it was accepted, but the cluster's configuration or autopilot does not show it yet",
     },
-  );
+  ).catch((error: unknown) => {
+    const steps = ['check the raft configuration', ...nextSteps(undefined)].join(', then ');
+    throw withUnfinished(
+      error,
+      `The request to ${requested.kind} ${requested.id} was accepted, but is not confirmed: ${steps}`,
+    );
+  });
   report('finished');
   return nextSteps(last?.state);
 }

@@ -4,26 +4,21 @@ import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
 /**
- * How many join requests in a row may fail while a configuration error explains it. They take about 8 s, which
- * leaves time for the node's own `retry_join`.
+ * How many join requests in a row may fail while the node has another seal. They take about 8 s, which leaves
+ * time for the node's own `retry_join`.
  */
-export const maxExplainedFailures = 16;
+export const maxSealMismatches = 16;
 
-/** Returns advice if the configuration explains the failure, in which case waiting does not help. */
-export function configurationAdvice(
-  request: RaftJoinRequest,
-  node: SealStatus,
-  cluster: SealStatus,
-): string | undefined {
+/** Returns advice for a failed join request. A missing CA or a wrong address looks the same as a network outage. */
+export function joinAdvice(request: RaftJoinRequest, node: SealStatus, cluster: SealStatus): string {
   if (!isSameSeal(node, cluster))
     return `Its seal is ${node.type} and the cluster's is ${cluster.type}, so give it the seal configuration of the members`;
-  if (!request.leader_api_addr?.startsWith('https:') || request.leader_ca_cert !== undefined)
-    return undefined;
-  return 'If the cluster has a private CA, it needs that as "leader_ca_cert"';
+  const { leader_api_addr: address = '', leader_ca_cert } = request;
+  if (!address.startsWith('https:') || leader_ca_cert !== undefined) return addressAdvice(address);
+  return `If the cluster has a private CA, it needs that as "leader_ca_cert". ${addressAdvice(address)}`;
 }
 
-/** Returns advice for a failure that may also be temporary, as during an election. */
-export function addressAdvice(leaderApiAddress: string): string {
+function addressAdvice(leaderApiAddress: string): string {
   const name = leaderApiAddress.startsWith('https:')
     ? '. If the certificate there is for another name, pass "leader_tls_servername"'
     : '';

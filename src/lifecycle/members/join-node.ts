@@ -4,10 +4,13 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, expectRaftStorage, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { notify } from '../../core/notify.ts';
+import { type OnFailure, pollUntil } from '../../core/poll.ts';
+import { amendError } from '../../http/errors/amend-error.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
@@ -16,8 +19,8 @@ import { type UnsealProgress, unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
-import { addressAdvice, configurationAdvice, maxExplainedFailures } from './join-failure.ts';
-import { JoinTracker } from './join-tracker.ts';
+import { joinAdvice, maxSealMismatches } from './join-failure.ts';
+import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
 import { nonVoterSteps } from './non-voter-steps.ts';
 import { requestChallenge } from './request-challenge.ts';
 
@@ -83,7 +86,7 @@ export interface JoinOptions {
  * for a generated ID or `nonVoter` `GET /sys/storage/raft/autopilot/state`. For an older node, unless they are
  * blocked: `GET /sys/health`, `GET /sys/ha-status`. Token: read on the configuration, for `member`. Retried: until
  * `timeoutMs`, but only for about 8 s if the node fails every join request and has another seal than the
- * cluster, or no `leader_ca_cert` for an HTTPS address.
+ * cluster. `onProgress` reports a failure at once, as `problem`.
  *
  * @throws {@link InvalidInputError} if the node is found to have the `node_id` of another member before it
  *   joins, or if its version cannot lead.
@@ -104,7 +107,9 @@ export async function joinNode(
   plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
-  const { server, nextSteps } = await joinMember(node, plan, options);
+  const { server, nextSteps } = await joinMember(node, plan, options, ({ message: problem }) =>
+    notify(options.onProgress, { node: addressOf(node), progress: 0, threshold: 0, sealed: true, problem }),
+  );
   for (const step of nextSteps) console.warn(`joinNode: ${step}`);
   return server;
 }
@@ -119,6 +124,7 @@ export async function joinMember(
   node: ClusterNode,
   plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions,
+  onFailure: OnFailure,
 ): Promise<Joined> {
   const member = clientOf(plan.member, 'member');
   for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
@@ -126,28 +132,33 @@ export async function joinMember(
   checkDurations(options, 'timeoutMs');
   checkLeaderCaCert(plan.tls);
   return await withReusableShares(plan.shares, shares =>
-    untilListed(node, { ...plan, member, shares }, options),
+    untilListed(node, { ...plan, member, shares }, options, onFailure),
   );
 }
 
-async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptions): Promise<Joined> {
+async function untilListed(
+  node: ClusterNode,
+  plan: JoinPlan,
+  options: JoinOptions,
+  onFailure: OnFailure,
+): Promise<Joined> {
   const { signal, timeoutMs = 120_000 } = options;
   const address = addressOf(node);
-  const first = await leaderAmong(plan.member, { signal, timeoutMs });
+  const first = await leaderAmong(plan.member, { signal, timeoutMs, onFailure });
   const target = await first.sys.sealStatus({ signal });
   if (!storesInRaft(target)) await expectRaft(first, 'joinNode', { signal });
   const tracker = new JoinTracker(node);
   let problem = '';
-  let explainedFailures = 0;
+  let sealMismatches = 0;
 
   const listed = await pollUntil(
     // Every request uses the poll's signal, so that no share is submitted after the caller has received an
     // error.
-    async pollSignal => {
+    async (pollSignal, failed) => {
       const status = await tracker.sealStatus(pollSignal);
       if (storesInRaft(target))
         expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
-      tracker.failureAdvice = tracker.unreachedMember = undefined;
+      tracker.failureAdvice = undefined;
       try {
         // The leader is looked up on each attempt, because it may die while the node is joining.
         const member = await leaderAmong(plan.member, { signal: pollSignal });
@@ -164,13 +175,14 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
         if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
         if (!isRetryable(error)) throw error;
         const advice = tracker.failureAdvice;
-        problem = `${address} did not join (${(error as Error).message})`;
+        problem = `${address} did not join (${error.message})`;
         if (isVaultError(error, 'SERVER_ERROR')) problem += '; its log says why';
         if (advice !== undefined) problem += `. ${advice}`;
-        if (tracker.unreachedMember !== undefined) problem += `. ${addressAdvice(tracker.unreachedMember)}`;
-        explainedFailures = advice === undefined ? 0 : explainedFailures + 1;
-        if (explainedFailures < maxExplainedFailures) return undefined;
-        throw new VaultError('NOT_CONVERGED', `joinNode: ${problem}`, { cause: error });
+        sealMismatches = advice === undefined || isSameSeal(status, target) ? 0 : sealMismatches + 1;
+        if (sealMismatches >= maxSealMismatches)
+          throw new VaultError('NOT_CONVERGED', `joinNode: ${problem}`, { cause: error });
+        failed(amendError(error, { message: problem }));
+        return undefined;
       }
     },
     joined => joined !== undefined,
@@ -180,11 +192,17 @@ async function untilListed(node: ClusterNode, plan: JoinPlan, options: JoinOptio
       timeoutMs,
       intervalMs: 500,
       signal,
+      onFailure,
       missing: () =>
         [problem, tracker.adviceIfSealed()].filter(Boolean).join('; ') ||
         `${address} did not join; its log says why`,
     },
-  );
+  ).catch((error: unknown) => {
+    // These errors say themselves what has become of the node.
+    const isExplained = isAboutNodeId(error) || error instanceof InitHalfDoneError;
+    if (!tracker.joinRequested || isExplained) throw error;
+    throw withUnfinished(error, `The join of ${node.id} is unfinished`);
+  });
   const { leader, server, nextSteps } = listed as NonNullable<typeof listed>;
   const roleSteps = plan.nonVoter === true ? await nonVoterSteps(leader, server, signal) : [];
   return { server, nextSteps: [...nextSteps, ...roleSteps] };
@@ -258,9 +276,7 @@ async function attemptJoin(
       ...(plan.nonVoter === true && { non_voter: true, retry: true }),
     };
     const onFailure = (error: unknown): void => {
-      if (!isVaultError(error, 'SERVER_ERROR')) return;
-      tracker.failureAdvice = configurationAdvice(request, status, target);
-      if (isSameSeal(status, target)) tracker.unreachedMember = request.leader_api_addr;
+      if (isVaultError(error, 'SERVER_ERROR')) tracker.failureAdvice = joinAdvice(request, status, target);
     };
     const requestJoin = (): Promise<void> => requestChallenge(node, request, onFailure, signal);
     // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
@@ -320,7 +336,7 @@ function isHalfJoined(error: unknown): boolean {
 }
 
 /** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
-function isRetryable(error: unknown): boolean {
+function isRetryable(error: unknown): error is VaultError {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||
     isVaultError(error, 'NETWORK') ||

@@ -48,10 +48,8 @@ export class JoinTracker {
   joinRequested = false;
   /** The address of the member that the node keeps contacting in the background, if it was told to. */
   backgroundJoinTo: string | undefined;
-  /** Set if the node failed the join request of the current attempt, and its configuration explains that. */
+  /** Set if the node failed the join request of the current attempt. */
   failureAdvice: string | undefined;
-  /** Set if the node failed the join request of the current attempt, and may not have reached this address. */
-  unreachedMember: string | undefined;
   #status: SealStatus | undefined;
   #listed: RaftServer | undefined;
   #before: readonly RaftServer[] | undefined;

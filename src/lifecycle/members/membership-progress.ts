@@ -13,6 +13,8 @@ interface MembershipProgress {
   /** How many steps are finished or were not needed. */
   readonly done: number;
   readonly total: number;
+  /** The failure that this step is waiting out. It is reported when it begins and when it changes. */
+  readonly problem?: string;
 }
 
 export type OnMembershipProgress = ((progress: MembershipProgress) => void) | undefined;
@@ -22,10 +24,16 @@ export function stepReporter<Own extends Step>(
   steps: readonly Own[],
   id: string,
   onProgress: OnMembershipProgress,
-): (step: Own | 'finished') => void {
+): (step: Own | 'finished', failure?: Error) => void {
   const total = steps.length;
-  return step =>
-    notify(onProgress, { step, id, done: step === 'finished' ? total : steps.indexOf(step), total });
+  return (step, failure) =>
+    notify(onProgress, {
+      step,
+      id,
+      done: step === 'finished' ? total : steps.indexOf(step),
+      total,
+      ...(failure && { problem: failure.message }),
+    });
 }
 
 /** Counts the steps of an addition and a removal as those of one replacement. */

@@ -3,7 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, isLeaderUnavailable, leaderAmong } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { type OnFailure, pollUntil, type RecordFailure } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
@@ -13,11 +13,12 @@ export async function raftLeader(
   vault: VaultClient,
   where: string,
   options: CallOptions,
+  onFailure?: OnFailure,
 ): Promise<VaultClient> {
   checkDurations(options, 'timeoutMs');
   checkOptions(options, { obeys: ['planOnly'] });
   const { signal, timeoutMs = 120_000 } = options;
-  const leader = await leaderAmong(vault, { signal, timeoutMs });
+  const leader = await leaderAmong(vault, { signal, timeoutMs, onFailure });
   await expectRaft(leader, where, { signal });
   return leader;
 }
@@ -26,12 +27,14 @@ export async function raftLeader(
 async function currentLeader(
   vault: VaultClient,
   { signal }: MembershipOptions,
+  failed?: RecordFailure,
 ): Promise<VaultClient | undefined> {
   try {
     return await findLeader(vault, { signal });
   } catch (error) {
-    if (isVaultError(error) && error.retryable) return undefined;
-    throw error;
+    if (!isVaultError(error) || !error.retryable) throw error;
+    failed?.(isVaultError(error.cause) ? error.cause : undefined);
+    return undefined;
   }
 }
 
@@ -43,13 +46,14 @@ export function pollLeader<Result>(
   vault: VaultClient,
   first: VaultClient,
   query: (leader: VaultClient, call: CallOptions) => Promise<Result>,
-): (signal: AbortSignal) => Promise<Result | undefined> {
+): (signal: AbortSignal, failed: RecordFailure) => Promise<Result | undefined> {
   let leader = first;
-  return async signal => {
+  return async (signal, failed) => {
     try {
       return await query(leader, { signal, timeoutMs: 5000 });
     } catch (error) {
       if (!isLeaderUnavailable(error)) throw error;
+      failed(error);
       leader = (await currentLeader(vault, { signal })) ?? leader;
       return undefined;
     }
@@ -60,10 +64,11 @@ export async function stepDownAndWait(
   vault: VaultClient,
   old: VaultClient,
   options: MembershipOptions,
+  onFailure: OnFailure,
 ): Promise<VaultClient> {
   await old.sys.stepDown({ signal: options.signal });
   return (await pollUntil(
-    () => currentLeader(vault, options),
+    (_, failed) => currentLeader(vault, options, failed),
     found => found !== undefined && found.nodes[0] !== old.nodes[0],
     {
       clock: vault.clock,
@@ -71,6 +76,7 @@ export async function stepDownAndWait(
       timeoutMs: options.timeoutMs ?? 120_000,
       intervalMs: 200,
       signal: options.signal,
+      onFailure,
       missing: () => `no node other than ${old.nodes[0]} has become the leader`,
     },
   )) as VaultClient;

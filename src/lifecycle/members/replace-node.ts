@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -11,7 +12,7 @@ import type { JoinPlan } from './join-node.ts';
 import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import { memberIdOf } from './member-id.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
-import { partOfReplacement } from './membership-progress.ts';
+import { addSteps, partOfReplacement, stepReporter } from './membership-progress.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -70,7 +71,8 @@ export async function replaceNode(
   }
   const all = withNewNode(client, node);
   const { old, version, plan } = await resumable(`replaceNode ${oldId}`, async () => {
-    const leader = await raftLeader(all, 'replaceNode', options);
+    const report = stepReporter(addSteps, node.id, partOfReplacement('add', onProgress));
+    const leader = await raftLeader(all, 'replaceNode', options, failure => report('plan', failure));
     const { old, newId, isVoter } = await expectOldMember(leader, change, options);
     // A node that has joined already is checked too, because it would take the place of one that can lead.
     const version = await previewVersion(node, leader, signal);
@@ -92,6 +94,8 @@ export async function replaceNode(
   const { id: joinedId, nextSteps } = await addMember(all, node, join, {
     ...options,
     onProgress: partOfReplacement('add', onProgress),
+  }).catch((error: unknown) => {
+    throw withUnfinished(error, `${oldId} was not removed`);
   });
   // A node that was sealed may have turned out to be the old member.
   expectTwoServers(change, joinedId);
@@ -103,9 +107,10 @@ export async function replaceNode(
     });
     return { ...removed, nextSteps: [...nextSteps, ...removed.nextSteps] };
   } catch (error) {
+    if (!(error instanceof QuorumAtRiskError))
+      throw withUnfinished(error, `${node.id} has joined, and ${oldId} may still be a member`);
     // The cluster may have changed while the new node joined. For example, the old node may have become the
     // leader.
-    if (!(error instanceof QuorumAtRiskError)) throw error;
     throw new QuorumAtRiskError(
       error.plan,
       `${node.id} has joined, and ${oldId} is still a member; run this again when that is fixed`,

@@ -4,6 +4,6 @@ export async function resumable<T>(what: string, work: () => Promise<T>): Promis
   try {
     return await work();
   } catch (error) {
-    throw asInterrupted(error, what, 'run this again when a node leads');
+    throw asInterrupted(error, what, 'run this again when the cause is fixed');
   }
 }

@@ -3,10 +3,12 @@ import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import type { LeaderView } from '../../cluster/no-leader.ts';
+import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { eachNode, queryNodes } from '../../cluster/query-nodes.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
+import type { RecordFailure } from '../../core/poll.ts';
 
 /** The state of the nodes in one poll. */
 export interface ApplyStatus {
@@ -80,7 +82,7 @@ export class ApplyWatcher {
     this.#restore = restore;
   }
 
-  async poll(): Promise<ApplyStatus> {
+  async poll(failed: RecordFailure): Promise<ApplyStatus> {
     const { leader: uploadedTo, latencyMs, roundTripMs, signal } = this.#restore;
     const limits = { signal, nodeTimeoutMs: unresponsiveMs + latencyMs };
     const sentMs = systemClock.monotonicMs();
@@ -94,9 +96,10 @@ export class ApplyWatcher {
       Promise.all(eachNode(this.#vault).map(queryNode)),
       queryNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
     ]);
+    failed(mainFailure(views));
     // Only the current leader's data counts, because the node that received the upload may have died since.
     const active = views.find(view => view.leader?.is_self === true);
-    const data = active && (await this.#dataOf(active.address));
+    const data = active && (await this.#dataOf(active.address, failed));
     if (active !== undefined && data !== undefined && this.#restored?.leader !== active.address) {
       // The index is read again, because the first response may be from before the leader applied the
       // snapshot.
@@ -120,7 +123,9 @@ export class ApplyWatcher {
       unresponsive: views
         .filter(({ address, leader }) => leader === undefined && !sealed.includes(address))
         .map(view => view.address),
-      down: views.filter(({ problem }) => problem === 'NETWORK').map(view => view.address),
+      down: views
+        .filter(({ error }) => error?.code === 'NETWORK' && isOutage(error))
+        .map(view => view.address),
       leader: active && data && { address: active.address, data },
     };
   }
@@ -129,7 +134,7 @@ export class ApplyWatcher {
    * Returns which data the active node has. It has the snapshot's once the sentinel, or the token itself, no
    * longer exists.
    */
-  async #dataOf(active: string): Promise<'new' | 'old' | 'unknown' | undefined> {
+  async #dataOf(active: string, failed: RecordFailure): Promise<'new' | 'old' | 'unknown' | undefined> {
     if (this.#restored?.leader === active) return 'new';
     const { leader, sentinel: path, latencyMs, signal } = this.#restore;
     if (path === undefined) {
@@ -148,6 +153,7 @@ export class ApplyWatcher {
       return 'old';
     } catch (error) {
       if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED')) return 'new';
+      if (isVaultError(error)) failed(error);
       return isLeaderUnavailable(error) ? undefined : undefinedIfRejected(error);
     }
   }

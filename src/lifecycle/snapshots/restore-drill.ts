@@ -1,7 +1,10 @@
 import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
-import { findLeader, isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { searchLeader } from '../../cluster/leader-search.ts';
+import { describeNoLeader, type LeaderView } from '../../cluster/no-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -30,6 +33,8 @@ import { unsealKeyOf } from './unseal-key.ts';
 import { untilProbed } from './until-probed.ts';
 
 const where = 'restoreDrill';
+const logAdvice =
+  "check the server's log: a restored server must be able to write to the backup's audit devices";
 
 /**
  * Tests that a cluster can be recovered from a snapshot and its key shares. It restores the snapshot on
@@ -143,10 +148,21 @@ class Drill {
       await this.#step('restart', () => first.restart());
       await this.#step('unseal', () => this.#unseal(first));
     }
-    // Until the node has won its own election, it names the leader of the snapshot's cluster, and would
-    // forward requests to that leader.
-    await findLeader(first.vault, { signal, timeoutMs });
-    const member = await this.#step('login', async () => await this.#plan.login(first.vault));
+    const member = await this.#step('login', async () => {
+      // Until the node has won its own election, it names the leader of the snapshot's cluster, and would
+      // forward requests to that leader.
+      const missing = (views: readonly LeaderView[]): string => describeNoLeader(views, [logAdvice]);
+      const search = {
+        nodes: () => first.vault,
+        clock: first.vault.clock,
+        where,
+        timeoutMs,
+        signal,
+        missing,
+      };
+      await searchLeader(search, ({ leader }) => leader);
+      return await this.#plan.login(first.vault);
+    });
     if (this.#isAutoUnseal && shares !== undefined)
       await this.#step('unseal', () => this.#rehearse(member, shares));
     const joinPlan = { member, shares: this.#isAutoUnseal ? undefined : shares, tls: join };
@@ -170,12 +186,13 @@ class Drill {
         ? describeSeal(this.#mark)
         : `the key shares of the snapshot's time as "shares"`;
     await pollUntil(
-      async pollSignal => {
+      async (pollSignal, failed) => {
         try {
           return await node.vault.sys.sealStatus({ signal: pollSignal });
         } catch (error) {
           if (!isLeaderUnavailable(error)) throw error;
           // `restart` may return before the new process is listening.
+          failed(error);
           return undefined;
         }
       },
@@ -209,9 +226,15 @@ class Drill {
   /** Polls the canary, because a node that has just joined may not have its data yet. */
   async #checkCanary(node: VaultClient, canary: (node: VaultClient) => Promise<boolean>): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
-    const missing = `the canary is not on ${node.nodes[0]}`;
+    const missing = `the canary did not succeed on ${node.nodes[0]}`;
     // Waiting does not correct a wrong value, so a quarter of the time limit is enough.
-    await untilProbed(node, canary, { where, timeoutMs: timeoutMs / 4, signal, missing });
+    await untilProbed(node, canary, { where, timeoutMs: timeoutMs / 4, signal, missing }).catch(
+      (error: unknown) => {
+        // A server that cannot audit a request responds with nothing but "internal error".
+        const isServerError = isVaultError(error) && isVaultError(error.cause, 'SERVER_ERROR');
+        throw isServerError ? withUnfinished(error, `The backup may be intact; ${logAdvice}`) : error;
+      },
+    );
   }
 
   async #step<T>(step: DrillStep, work: () => Promise<T>): Promise<T> {

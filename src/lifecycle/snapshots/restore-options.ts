@@ -14,6 +14,8 @@ export interface RestoreProgress {
   readonly totalBytes: number | undefined;
   /** The nodes that have applied the snapshot, in the phase `apply`. */
   readonly appliedNodes: readonly string[];
+  /** The failure that this phase is waiting out. It is reported when it begins and when it changes. */
+  readonly problem?: string;
 }
 
 export interface RestoreSnapshotOptions {
@@ -70,6 +72,15 @@ export function reportProgress(
   done: number,
   total?: number,
   appliedNodes: readonly string[] = [],
+  failure?: Error,
 ): void {
-  notify(onProgress, { phase, done, total, transferredBytes: done, totalBytes: total, appliedNodes });
+  notify(onProgress, {
+    phase,
+    done,
+    total,
+    transferredBytes: done,
+    totalBytes: total,
+    appliedNodes,
+    ...(failure && { problem: failure.message }),
+  });
 }

@@ -8,6 +8,7 @@ import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import type { OnFailure } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
@@ -121,7 +122,9 @@ async function restore(
   const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
   const good = await verifySource(open, { signal, unsealKey, contents, time, onProgress });
 
-  const target = await findTarget(vault, signal);
+  const target = await findTarget(vault, signal, failure =>
+    reportProgress(options, 'verify', good.archiveBytes, undefined, [], failure),
+  );
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
   const clusterKeys = await readKeys(leader, signal);
@@ -184,7 +187,11 @@ interface Target {
   readonly latencyMs: number;
 }
 
-async function findTarget(vault: VaultClient, signal: AbortSignal | undefined): Promise<Target> {
+async function findTarget(
+  vault: VaultClient,
+  signal: AbortSignal | undefined,
+  onFailure: OnFailure,
+): Promise<Target> {
   const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
   expectRaftStorage(statuses, where);
   // A request that times out loses its connection, and a new one takes three round trips.
@@ -192,7 +199,7 @@ async function findTarget(vault: VaultClient, signal: AbortSignal | undefined): 
     Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
     slowNodeTimeoutMs,
   );
-  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * latencyMs, signal });
+  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * latencyMs, signal, onFailure });
   const address = leader.nodes[0] as string;
   const available = statuses
     .filter(node => node.address === address || node.status?.sealed === false)

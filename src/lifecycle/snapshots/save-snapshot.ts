@@ -11,6 +11,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { explainAbort } from '../../core/poll.ts';
 import { sleep, waitAtMost } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
@@ -34,6 +35,8 @@ export interface SaveProgress {
   readonly totalBytes: undefined;
   /** The average rate of the current attempt. */
   readonly bytesPerSecond: number;
+  /** The failure that holds up the search for the leader. In such a report, `node` is empty. */
+  readonly problem?: string;
 }
 
 export interface SaveSnapshotOptions {
@@ -61,6 +64,7 @@ export interface SavedSnapshot extends SnapshotFacts {
 }
 
 const where = 'saveSnapshot';
+const notStarted = { node: '', done: 0, transferredBytes: 0, totalBytes: undefined, bytesPerSecond: 0 };
 
 /** How long to wait for a sink to clean up after a failure. */
 const discardMs = 5000;
@@ -110,16 +114,22 @@ export async function saveSnapshot(
   expectRaftStorage(nodes, where);
   const failures: string[] = [];
   const errors: unknown[] = [];
+  const withLastFailure = (error: unknown): never => {
+    throw explainAbort(error, errors.at(-1));
+  };
   for (let attempt = 1; attempt <= attempts; attempt++) {
-    const leader = await leaderFor(vault, where, { timeoutMs: leaderTimeoutMs, signal });
+    const onFailure = ({ message: problem }: Error): void =>
+      notify(options.onProgress, { ...notStarted, attempt, problem });
+    const search = { timeoutMs: leaderTimeoutMs, signal, onFailure };
+    const leader = await leaderFor(vault, where, search).catch(withLastFailure);
     try {
       return { ...(await saveOnce(leader, target, options, attempt)), attempts: attempt };
     } catch (error) {
-      if (!isRetryable(error)) throw error;
+      if (!isRetryable(error)) return withLastFailure(error);
       failures.push(`attempt ${attempt} at ${leader.nodes[0]}: ${(error as Error).message}`);
       errors.push(error);
     }
-    if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where });
+    if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where }).catch(withLastFailure);
   }
   const reasons = [suspectSeal(nodes, errors) ?? [], failures].flat();
   throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: nothing was stored; ${reasons.join('; ')}`, {

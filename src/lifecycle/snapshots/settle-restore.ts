@@ -48,7 +48,8 @@ export async function settleRestore(
     uploadedTo: leader,
     timeoutMs,
     signal,
-    onPoll: ({ applied }) => reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied),
+    onPoll: ({ applied }, failure) =>
+      reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied, failure),
   });
   if (outcome === 'lost' || (outcome === 'unknown' && probe === undefined))
     throw unconfirmedRestoreError(outcome, leader, view);

@@ -1,5 +1,7 @@
 import type { VaultClient } from '../../client.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { ApplyStatus, ApplyWatcher } from './apply-watcher.ts';
 
@@ -24,7 +26,7 @@ export interface ApplyWaitOptions {
   readonly uploadedTo: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  readonly onPoll: (view: ApplyStatus) => void;
+  readonly onPoll: (view: ApplyStatus, failure?: VaultError) => void;
 }
 
 /**
@@ -53,29 +55,33 @@ export async function untilApplied(
     );
   };
   try {
-    const view = await pollUntil(() => watcher.poll(), isCertain, {
+    const view = await pollUntil((_, failed) => watcher.poll(failed), isCertain, {
       clock,
       where,
       timeoutMs: Math.max(timeoutMs, 1000),
       intervalMs: 250,
       signal,
       onPoll,
+      onFailure: failure => {
+        // A node does not respond while it applies a snapshot.
+        if (last !== undefined && !isOutage(failure)) onPoll(last, failure);
+      },
       missing: seen =>
         `applied on ${seen?.applied.join(', ') || 'no node'} of ${vault.nodes.join(', ')}` +
         `${seen !== undefined && seen.sealed.length > 0 ? `; sealed: ${seen.sealed.join(', ')}` : ''}`,
     });
     return { outcome: (candidate as { readonly outcome: ApplyOutcome }).outcome, view };
   } catch (error) {
-    if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
+    const accepted = 'The server accepted the snapshot and may still apply it';
+    if (!isVaultError(error, 'NOT_CONVERGED')) throw withUnfinished(error, accepted);
     // The cluster has the snapshot once the leader has it, even if a follower is still behind.
     if (last?.leader?.data === 'new') return { outcome: 'applied', view: last };
     if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last };
-    throw new VaultError(
-      'NOT_CONVERGED',
-      `${error.message}. The server accepted the snapshot and may still apply it; check the logs of these nodes. ` +
-        `If ${wait.uploadedTo} runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`,
-      { cause: error },
-    );
+    const advice =
+      isVaultError(error.cause) && !isOutage(error.cause)
+        ? ''
+        : `. If ${wait.uploadedTo} runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
+    throw withUnfinished(error, `${accepted}; check the logs of these nodes${advice}`);
   }
 }
 

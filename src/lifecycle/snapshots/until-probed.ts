@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollUntil, type RecordFailure } from '../../core/poll.ts';
 
 export interface ProbeOptions {
   readonly where: string;
@@ -21,13 +21,12 @@ export async function untilProbed(
   probe: (node: VaultClient) => Promise<boolean>,
   { where, timeoutMs, signal, missing }: ProbeOptions,
 ): Promise<void> {
-  let failure = '';
-  const poll = async (): Promise<boolean> => {
+  const poll = async (_: AbortSignal, failed: RecordFailure): Promise<boolean> => {
     try {
       return await probe(node);
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
-      failure = ` (${error.message})`;
+      failed(error);
       return false;
     }
   };
@@ -37,6 +36,6 @@ export async function untilProbed(
     timeoutMs,
     intervalMs: 250,
     signal,
-    missing: () => `${missing}${failure}`,
+    missing: () => missing,
   });
 }

@@ -1,5 +1,6 @@
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode, type NodeState } from '../../cluster/node-state.ts';
 import { sealTypeOf } from '../../cluster/seal-type.ts';
 import { changesBetween, unknownBetween, type VersionChange } from '../../cluster/version-changes.ts';
@@ -76,9 +77,13 @@ export function nodesDownError(run: UpgradeRun, nodes: readonly NodeState[]): Va
     (nodes.length > 2 || (!run.planOnly && outOfService.every(node => awaitsUnseal(run, node))));
   const hint =
     canTakeOver && !run.takeOver ? '. If an earlier run stopped this one, set "takeOver" to restart it' : '';
+  const cause = mainFailure(outOfService);
+  const advice =
+    cause && !isOutage(cause) ? '' : `. Start and unseal every member, or remove those that are lost${hint}`;
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: ${outOfService.map(describeNode).join(', ')}. No node was restarted. Start and unseal every member, or remove those that are lost${hint}`,
+    `${where}: ${outOfService.map(describeNode).join(', ')}. No node was restarted${advice}`,
+    { cause },
   );
 }
 

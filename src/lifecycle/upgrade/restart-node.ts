@@ -65,7 +65,8 @@ export async function verifyAndUnseal(
   const read = () => readNode(node, call.signal);
   const started = await untilStarted(run, node, expectedVersion);
   const { status } = started;
-  if (status === undefined) throw restartError(`${id} did not come back: ${describeNode(started)}`);
+  if (status === undefined)
+    throw restartError(`${id} did not come back: ${describeNode(started)}`, started.error);
   if (!matchesVersion(status.version, expectedVersion))
     throw restartError(
       `${id} came back with ${status.version} instead of ${expectedVersion}, and got no share`,
@@ -86,6 +87,7 @@ export async function verifyAndUnseal(
   if (!isUnsealed(unsealed))
     throw restartError(
       `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}`,
+      unsealed.error,
     );
 }
 

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -19,6 +20,7 @@ import {
   checkUpgradePlan,
   type UpgradeOptions,
   type UpgradePlan,
+  type UpgradeProgress,
   type UpgradeReport,
 } from './upgrade-plan.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
@@ -82,17 +84,23 @@ export async function upgradeCluster(
   const checked = checkUpgradePlan(plan);
   const { signal, timeoutMs, pauseMs, onProgress, planOnly, takeOver } = checkUpgradeOptions(options);
   return await withReusableShares(plan.shares, async shares => {
+    let progress: UpgradeProgress;
+    const onFailure = (error: VaultError): void => {
+      if (!isOutage(error)) notify(onProgress, { ...progress, problem: error.message });
+    };
     const run: UpgradeRun = {
       vault: client,
       plan: { ...checked, shares },
       planOnly: Boolean(planOnly),
       takeOver: takeOver === true,
-      call: { where, signal, timeoutMs },
+      call: { where, signal, timeoutMs, onFailure },
       finished: new Set(),
       leaderVersions: new Set(),
       unchecked: new Set(),
-      progress: (step, id) =>
-        notify(onProgress, { step, id, done: run.finished.size, total: client.nodes.length }),
+      progress(step, id) {
+        progress = { step, id, done: run.finished.size, total: client.nodes.length };
+        notify(onProgress, progress);
+      },
     };
     const prepared = await prepareUpgrade(run);
     const { pending, leader, downtime, backup, wrongShares } = prepared;

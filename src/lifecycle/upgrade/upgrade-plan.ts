@@ -75,6 +75,8 @@ export interface UpgradeProgress {
   /** How many nodes are finished. */
   readonly done: number;
   readonly total: number;
+  /** A failure that this step is waiting out, and that a restart does not explain. */
+  readonly problem?: string;
 }
 
 export interface UpgradeReport {

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import type { OnFailure } from '../../core/poll.ts';
 import type { UpgradePlan, UpgradeProgress } from './upgrade-plan.ts';
 
 export const where = 'upgradeCluster';
@@ -18,6 +19,7 @@ export interface UpgradeRun {
     readonly where: string;
     readonly signal: AbortSignal | undefined;
     readonly timeoutMs: number;
+    readonly onFailure: OnFailure;
   };
   /** The addresses of the nodes that are upgraded and unsealed. */
   readonly finished: Set<string>;

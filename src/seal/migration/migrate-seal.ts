@@ -1,5 +1,5 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
-import { asInterrupted } from '../../cluster/interrupted.ts';
+import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
@@ -53,11 +53,13 @@ export async function migrateSeal(
   checkMigrationPlan(plan);
   for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   const timeoutMs = checkTimeLimit('timeoutMs', options.timeoutMs ?? 120_000);
-  try {
-    return await withReusableShares(plan.shares, (shares = plan.shares) =>
-      new MigrationRun(nodes, { ...plan, shares }, { ...options, timeoutMs }).run(),
-    );
-  } catch (error) {
-    throw asInterrupted(error, 'migrateSeal', 'run it again with the same plan');
-  }
+  return await withReusableShares(plan.shares, async (shares = plan.shares) => {
+    const migration = new MigrationRun(nodes, { ...plan, shares }, { ...options, timeoutMs });
+    try {
+      return await migration.run();
+    } catch (cause) {
+      const error = asInterrupted(cause, 'migrateSeal', 'run it again with the same plan');
+      throw migration.unfinished === undefined ? error : withUnfinished(error, migration.unfinished);
+    }
+  });
 }

@@ -1,7 +1,8 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isActive } from '../../cluster/leader-search.ts';
+import { describeFailure } from '../../cluster/node-failure.ts';
 import { queryNode } from '../../cluster/query-nodes.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
 export type NodeSeal = Pick<
@@ -15,9 +16,9 @@ export type NodeSeal = Pick<
 /** The state of one node during a seal migration. */
 export interface MigratingNode {
   readonly node: ClusterNode;
-  /** `undefined` if the node gave no usable response, in which case `problem` says why. */
+  /** `undefined` if the node gave no usable response, in which case `error` says why. */
   readonly seal: NodeSeal | undefined;
-  readonly problem: string | undefined;
+  readonly error: VaultError | undefined;
   readonly active: boolean;
   /** `undefined` unless it is unsealed and knows of a leader. */
   readonly appliedIndex: bigint | undefined;
@@ -32,10 +33,11 @@ export async function readNodeState(
     queryNode(node.vault, (vault, call) => vault.request('GET /sys/seal-status', call), limits),
     queryNode(node.vault, (vault, call) => vault.request('GET /sys/leader', call), limits),
   ]);
+  const known = seal.response ?? (leader && sealFromError(seal.error));
   return {
     node,
-    seal: seal.response ?? (leader && sealFromError(seal.error)),
-    problem: seal.error?.message,
+    seal: known,
+    error: known === undefined ? seal.error : undefined,
     active: leader !== undefined && isActive(leader),
     appliedIndex: leader?.leader_address ? BigInt(leader.raft_applied_index ?? 0) : undefined,
   };
@@ -78,8 +80,8 @@ export function nextToRestart(nodes: readonly MigratingNode[]): MigratingNode | 
   );
 }
 
-export function describeNode({ node, seal, problem, active, appliedIndex }: MigratingNode): string {
-  if (seal === undefined) return `${node.id} does not respond (${problem})`;
+export function describeNode({ node, seal, error, active, appliedIndex }: MigratingNode): string {
+  if (seal === undefined) return describeFailure(node.id, error as VaultError);
   const role = seal.sealed ? 'sealed' : active ? 'active' : 'a standby';
   const index = appliedIndex === undefined ? '' : ` at index ${appliedIndex}`;
   return `${node.id} is ${role}${index} (${seal.type}${seal.migration ? ', migration pending' : ''})`;

@@ -41,6 +41,8 @@ export interface SealMigrationProgress {
   readonly node: string;
   /** How many steps were reported so far. The total depends on the state of the nodes. */
   readonly done?: number;
+  /** A failure that holds up the next step, and that a restart does not explain. The other fields are repeated. */
+  readonly problem?: string;
 }
 
 export interface MigrateSealOptions {

@@ -1,10 +1,11 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollUntil, type RecordFailure } from '../../core/poll.ts';
 import { waitFor } from '../../core/wait.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { rehearseShares } from '../shares/rehearse-shares.ts';
@@ -49,11 +50,20 @@ export class MigrationRun {
   /** The nodes that this run has seen start and unseal with only the new seal configured. */
   readonly #verified = new Set<ClusterNode>();
   #steps = 0;
+  #progress: SealMigrationProgress | undefined;
+  #hasBegun = false;
 
   constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
     this.#nodes = nodes;
     this.#plan = plan;
     this.#options = options;
+  }
+
+  /** Says what is left to do, if the migration has begun. */
+  get unfinished(): string | undefined {
+    if (!this.#hasBegun) return undefined;
+    const left = this.#nodes.filter(node => !this.#verified.has(node)).map(({ id }) => id);
+    return `The migration is unfinished (nodes left: ${left.join(', ') || 'none'}): keep both seals and the shares until a run with the same plan succeeds`;
   }
 
   async run(): Promise<SealMigrationReport> {
@@ -96,6 +106,7 @@ export class MigrationRun {
   async #unsealRestarted(): Promise<void> {
     const states = await this.#readStates(this.#options.signal);
     checkSeals(states, this.#plan);
+    this.#hasBegun = states.some(({ seal }) => seal?.migration);
     if (states.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
       throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
     await unsealEach(this.#nodes, async node => {
@@ -161,14 +172,18 @@ export class MigrationRun {
   async #stepDown(node: ClusterNode): Promise<void> {
     const { clock, sys } = node.vault;
     this.#report('stepping-down', node);
+    let failure: VaultError | undefined;
     let requestedAtMs = Number.NEGATIVE_INFINITY;
-    await this.#until(`another node to take over from ${node.id}`, async (states, signal) => {
+    await this.#until(`another node to take over from ${node.id}`, async (states, signal, failed) => {
       const leader = leaderAmong(states);
       if (leader?.node !== node) return leader;
+      if (failure !== undefined) failed(failure);
       if (clock.monotonicMs() - requestedAtMs < stepDownAgainMs) return undefined;
       requestedAtMs = clock.monotonicMs();
+      failure = undefined;
       await sys.stepDown({ signal }).catch(error => {
         if (!isLeaderUnavailable(error)) throw error;
+        failure = error;
       });
       return undefined;
     });
@@ -186,6 +201,7 @@ export class MigrationRun {
     const { signal } = this.#options;
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
+    this.#hasBegun = true;
     let seal: NodeSeal;
     try {
       const restarted = this.#plan.restart(node, { keepPreviousSeal, signal });
@@ -262,14 +278,19 @@ export class MigrationRun {
   /** Polls all nodes until `find` returns a value. */
   async #until<Found>(
     what: string,
-    find: (states: NodeStates, signal: AbortSignal) => Found | undefined | Promise<Found | undefined>,
+    find: (
+      states: NodeStates,
+      signal: AbortSignal,
+      failed: RecordFailure,
+    ) => Found | undefined | Promise<Found | undefined>,
   ): Promise<Found> {
     const { signal, timeoutMs } = this.#options;
     let states: NodeStates = [];
     const found = await pollUntil(
-      async pollSignal => {
+      async (pollSignal, failed) => {
         states = await this.#readStates(pollSignal);
-        return await find(states, pollSignal);
+        failed(mainFailure(states));
+        return await find(states, pollSignal, failed);
       },
       result => result !== undefined,
       {
@@ -278,6 +299,10 @@ export class MigrationRun {
         timeoutMs,
         intervalMs: 250,
         signal,
+        onFailure: error => {
+          if (this.#progress !== undefined && !isOutage(error))
+            notify(this.#options.onProgress, { ...this.#progress, problem: error.message });
+        },
         missing: () =>
           `waiting for ${what}. ${states.map(describeNode).join('; ')}. Fix the cause and run this again`,
       },
@@ -290,7 +315,8 @@ export class MigrationRun {
   }
 
   #report(step: SealMigrationProgress['step'], { id }: ClusterNode): void {
-    notify(this.#options.onProgress, { step, node: id, done: ++this.#steps });
+    this.#progress = { step, node: id, done: ++this.#steps };
+    notify(this.#options.onProgress, this.#progress);
   }
 }
 

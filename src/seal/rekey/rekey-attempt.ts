@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
@@ -106,19 +107,29 @@ export class RekeyAttempt {
     this.#pending = undefined;
     if (this.#nonces.size === 0 && !this.#startUnconfirmed) return;
     const { where } = this.#call;
+    let cause: unknown;
     for (let round = 0; round < 5; round++) {
       // A former leader may have kept the rekey, and would resume it when it is elected again.
-      await Promise.all(this.#vault.nodes.map(address => this.#cancelAt(this.#vault.withNode(address))));
+      await Promise.allSettled(
+        this.#vault.nodes.map(address => this.#cancelAt(this.#vault.withNode(address))),
+      );
       // Without an active node there is no pending rekey.
       const leader = await activeNode(this.#vault, { where, timeoutMs: 10_000 }).catch((error: unknown) => {
-        if (isVaultError(error, 'NOT_CONVERGED') || isVaultError(error, 'SEALED')) return undefined;
-        throw error;
+        if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'SEALED')) throw error;
+        if (isVaultError(error.cause) && !isOutage(error.cause)) this.#reportNotCancelled(error);
+        return undefined;
       });
-      if (leader === undefined || (await this.#cancelAt(leader))) return;
+      try {
+        if (leader === undefined || (await this.#cancelAt(leader))) return;
+      } catch (error) {
+        cause = error;
+      }
     }
+    const reason = cause === undefined ? '' : ` (${messageOf(cause)})`;
     throw new VaultError(
       'NOT_CONVERGED',
-      `${where}: the rekey that this call started could not be cancelled; the token may have expired. It changes no share. Cancel it with "bao operator rotate-keys -cancel" or "vault operator rekey -cancel"`,
+      `${where}: the rekey that this call started could not be cancelled${reason}. It changes no share. Cancel it with "bao operator rotate-keys -cancel" or "vault operator rekey -cancel"`,
+      { cause },
     );
   }
 
@@ -130,9 +141,12 @@ export class RekeyAttempt {
     try {
       await this.cancel();
     } catch (error) {
-      const detail = messageOf(error);
-      notify(this.#call.onEvent, { type: 'step', step: 'not-cancelled', detail });
+      this.#reportNotCancelled(error);
     }
+  }
+
+  #reportNotCancelled(error: unknown): void {
+    notify(this.#call.onEvent, { type: 'step', step: 'not-cancelled', detail: messageOf(error) });
   }
 
   /**
@@ -142,17 +156,13 @@ export class RekeyAttempt {
   async #cancelAt(node: VaultClient): Promise<boolean> {
     const call = { timeoutMs: 3000 };
     const isPending = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
-    try {
-      const api = await rekeyRoutes(node, this.#call.where, call);
-      const status = await api.status(call);
-      if (!isPending(status)) return true;
-      await api.cancel(status.nonce, call);
-      if (isPending(await api.status(call))) return false;
-      this.cancelled.add(status.nonce ?? '');
-      return true;
-    } catch {
-      return false;
-    }
+    const api = await rekeyRoutes(node, this.#call.where, call);
+    const status = await api.status(call);
+    if (!isPending(status)) return true;
+    await api.cancel(status.nonce, call);
+    if (isPending(await api.status(call))) return false;
+    this.cancelled.add(status.nonce ?? '');
+    return true;
   }
 
   async #begin(): Promise<PendingRekey> {
@@ -237,7 +247,7 @@ export class RekeyAttempt {
     notify(onEvent, {
       type: 'step',
       step: 'leader-changed',
-      detail: 'starting again with the same shares',
+      detail: `starting again with the same shares (${cause.message})`,
     });
   }
 }

@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
@@ -95,7 +97,10 @@ export async function rekeyCluster(
 ): Promise<RekeyReport> {
   const vault = clientOf(source);
   checkRekeyPlan(plan, options);
-  const call = ceremonyCall(vault, where, options);
+  let progress: RekeyProgress = { step: 'started', done: 0, total: 2 };
+  const onFailure = ({ message: problem }: Error): void =>
+    notify(options.onProgress, { ...progress, problem });
+  const call = { ...ceremonyCall(vault, where, options), onFailure };
   const stored = (plan.pgp_keys ?? []).length > 0 ? [] : sharesOf(await plan.keyStore?.load());
   checkStoreScheme(plan.keyStore, plan); // A store that has just opened has a scheme to check.
   const { signal, onProgress } = call;
@@ -108,7 +113,10 @@ export async function rekeyCluster(
       call,
       before: await readKeyGeneration(leader, signal),
       isRaft: (await leader.sys.sealStatus({ signal })).storage_type === 'raft',
-      report: progress => notify(onProgress, { ...progress, total: 2 }),
+      report(next) {
+        progress = { ...next, total: 2 };
+        notify(onProgress, progress);
+      },
       mayBeValid: false,
     }),
   );
@@ -116,17 +124,19 @@ export async function rekeyCluster(
   const outcome = await withRekeyPermission(
     vault,
     call,
-    () => stateOf(run),
+    () => `${validShares(run)}. Log in again, and run the same plan with "takeOver"`,
     () => replaceShares(run, stored),
-  );
+  ).catch((error: unknown) => {
+    // The errors of a request or a wait do not say which shares are valid.
+    if (!isVaultError(error) || error.code === 'INVALID_INPUT' || /\bvalid\b(?! yet)/.test(error.message))
+      throw error;
+    throw withUnfinished(error, `The rekey is unfinished. ${validShares(run)}`);
+  });
   const report = await completeReport(run, outcome);
   run.report({ step: 'finished', done: 2 });
   return report;
 }
 
-function stateOf({ mayBeValid }: RekeyRun): string {
-  const valid = mayBeValid
-    ? 'Either set of shares may be valid: keep both'
-    : 'The old shares are still valid';
-  return `${valid}. Log in again, and run the same plan with "takeOver"`;
+function validShares({ mayBeValid }: RekeyRun): string {
+  return mayBeValid ? 'Either set of shares may be valid: keep both' : 'The old shares are still valid';
 }

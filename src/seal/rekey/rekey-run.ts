@@ -28,6 +28,8 @@ export interface RekeyProgress {
   readonly total: number;
   /** With `compromised`: how much longer the wait after the rotation of the keyring should take. */
   readonly remainingMs?: number;
+  /** The failure that holds up the search for the leader. The other fields are repeated. */
+  readonly problem?: string;
 }
 
 /** The state that the steps of one `rekeyCluster` call share. */

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollUntil, type RecordFailure } from '../../core/poll.ts';
 import { readCoreRecords } from '../key-generation/read-key-generation.ts';
 import { addEncryptionKey } from '../rotate-keyring.ts';
 import { untilReplicated } from '../until-replicated.ts';
@@ -38,7 +38,19 @@ export async function retireKeyring(
     const names = (await readCoreRecords(leader, signal))?.keys() ?? [];
     return ![...names].some(name => name.startsWith('core/upgrade/'));
   };
-  await pollUntil(() => onActiveNode(vault, call, isRecordDeleted), Boolean, {
+  const poll = (_: AbortSignal, failed: RecordFailure): Promise<boolean> =>
+    onActiveNode(
+      vault,
+      {
+        ...call,
+        onFailure(error) {
+          failed(error);
+          call.onFailure?.(error);
+        },
+      },
+      isRecordDeleted,
+    );
+  await pollUntil(poll, Boolean, {
     clock,
     where,
     signal,

@@ -93,6 +93,7 @@ function describe(accessor: string, info: TokenInfo): RootTokenInfo {
     createdAt: new Date(info.creation_time * 1000),
     path: info.path,
     displayName: info.display_name,
-    ttlSeconds: info.ttl,
+    // A token in its last half second has a `ttl` of 0 too.
+    ttlSeconds: info.expire_time ? Math.max(info.ttl, 1) : info.ttl,
   };
 }

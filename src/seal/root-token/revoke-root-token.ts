@@ -47,8 +47,7 @@ export async function revokeRootToken(
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');
   const problem = await findSuccessorProblem(successor, root, own.accessor, signal);
-  if (problem !== undefined)
-    throw new InvalidInputError('successor', `${problem}; the root token is still valid`);
+  if (problem !== undefined) throw unfitSuccessor(problem);
   await revokeWithRetries(root, 'revokeRootToken');
 }
 
@@ -77,9 +76,8 @@ async function findSuccessorProblem(
     const mayChange = paths.some(path => capabilities[path]?.includes('update'));
     return mayChange ? undefined : `may change none of its own policies (update on ${paths.join(', ')})`;
   } catch (error) {
-    if (isVaultError(error, 'PERMISSION_DENIED'))
-      return 'cannot look up its own token: it is invalid, or lacks the policy "default"';
-    throw error;
+    if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+    throw unfitSuccessor('cannot look up its own token: it is invalid, or lacks the policy "default"', error);
   }
 }
 
@@ -96,4 +94,8 @@ async function knowsToken(
     if (unknownTokenCodes.some(code => isVaultError(error, code))) return false;
     throw error;
   }
+}
+
+function unfitSuccessor(problem: string, cause?: unknown): InvalidInputError {
+  return new InvalidInputError('successor', `${problem}; the root token is still valid`, { cause });
 }

@@ -1,7 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
 import { fromBase64 } from '../../core/bytes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { Secret } from '../../core/secret.ts';
 import { formatShare } from '../../shamir/share-text.ts';
@@ -158,7 +160,7 @@ export class RootAttempt {
         notify(this.#options.onEvent, {
           type: 'step',
           step: 'leader-changed',
-          detail: 'starting again with the same shares',
+          detail: `starting again with the same shares (${error.message})`,
         });
       }
     }
@@ -189,8 +191,11 @@ export class RootAttempt {
         await api.cancel();
         abandoned.delete(nonce ?? '');
       }
-    } catch {
-      // The node is unreachable. If it comes back with the attempt still pending, the next call cancels it.
+    } catch (error) {
+      // If the node comes back with the attempt still pending, the next call cancels it.
+      if (isVaultError(error) && isOutage(error)) return;
+      const detail = `the generation of a root token may still be pending (${messageOf(error)})`;
+      notify(this.#options.onEvent, { type: 'step', step: 'not-cancelled', detail });
     }
   }
 }
@@ -202,7 +207,7 @@ function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
 function responseLostError(cause: VaultError): VaultError {
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: the response to the last share was lost (${cause.code}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
+    `${where}: the response to the last share was lost (${cause.message}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
     { retryable: true, cause },
   );
 }

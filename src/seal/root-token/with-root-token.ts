@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
 import type { ShareSource } from '../shares/share-source.ts';
@@ -81,7 +82,7 @@ export async function revokeWithRetries(root: VaultClient, where: string, earlie
       const which = accessor === '' ? '' : ` (accessor ${accessor})`;
       throw new VaultError(
         'NOT_CONVERGED',
-        `${where}: the root token${which} could not be revoked and is still valid; find it with findRootTokens and revoke it`,
+        `${where}: the root token${which} could not be revoked and is still valid; find it with findRootTokens and revoke it (${messageOf(error)})`,
         { cause: earlier ?? error },
       );
     }

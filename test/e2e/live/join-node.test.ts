@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
@@ -23,7 +26,7 @@ import { startHardenedCluster } from './hardened-cluster.ts';
 import { startTransitSeal } from './transit-seal.ts';
 
 describeOnServers('a new node of a cluster with a private CA', flavor => {
-  it('joins using the CA file in its retry_join stanza, and fails within seconds if it has no CA', async () => {
+  it('joins using the CA file in its retry_join stanza, and reports at once if it has no CA', async () => {
     const authority = createCertificateAuthority();
     const folder = mkdtempSync(join(tmpdir(), 'join-node-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -47,9 +50,39 @@ describeOnServers('a new node of a cluster with a private CA', flavor => {
     const plan = { member: named('node1').vault.withToken(token), shares };
     expect(await joinNode(named('node2'), plan, { timeoutMs: 20_000 })).toMatchObject({ node_id: 'node2' });
 
-    const startedMs = performance.now();
-    expect((await failure(joinNode(named('node3'), plan))).message).toContain('leader_ca_cert');
-    expect(performance.now() - startedMs).toBeLessThan(40_000);
+    const stop = new AbortController();
+    const joining = joinNode(named('node3'), plan, { signal: stop.signal, onProgress: () => stop.abort() });
+    expect(await failure(joining)).toMatchObject({
+      code: 'ABORTED',
+      message: expect.stringContaining('leader_ca_cert'),
+    });
+  }, 180_000);
+
+  it("joins after a network outage of 25 s, if the CA is in the system's trust store", async () => {
+    const authority = createCertificateAuthority();
+    const folder = mkdtempSync(join(tmpdir(), 'join-node-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const env = { SSL_CERT_FILE: join(folder, 'ca.pem') };
+    writeFileSync(env.SSL_CERT_FILE, authority.caPem);
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 2, tls: authority, env });
+    showLogsIfThisTestFails(cluster);
+    const { keys: shares, rootToken: token } = await initAndUnseal({ ...cluster, nodes: [cluster.first] });
+    const clientOf = (id: string): VaultClient =>
+      new VaultClient({ address: cluster.node(id).address, tls: { ca: authority.caPem }, token });
+    const { hostname, port } = new URL(cluster.first.address);
+    const endMs = performance.now() + 25_000;
+    const link = createServer(socket => {
+      if (performance.now() < endMs) socket.destroy();
+      else pipeline(socket, connect(Number(port), hostname), socket, () => {});
+    }).listen(0, hostname);
+    onTestFinished(() => void link.close());
+    await once(link, 'listening');
+    const leaderApiAddress = `https://${hostname}:${(link.address() as AddressInfo).port}`;
+    const plan = { member: clientOf('node1'), shares, leaderApiAddress };
+    expect(await joinNode({ id: 'node2', vault: clientOf('node2') }, plan)).toMatchObject({
+      node_id: 'node2',
+    });
+    expect(performance.now()).toBeGreaterThan(endMs);
   }, 180_000);
 });
 

@@ -8,7 +8,8 @@ export const nodeChecks: readonly Check[] = [
     needs: 'every node',
     severity: 'high',
     title: 'Every node is reachable and part of the cluster',
-    advice: 'Start the node or fix the network to it. planRecovery(survey) returns the steps.',
+    advice:
+      'Start the node if it is down, or fix the connection to it. planRecovery(survey) returns the steps.',
     run(it) {
       for (const node of it.nodes) {
         if (node.cutOff) it.fail(`${nameOf(node)} cannot reach the leader`);
@@ -32,7 +33,11 @@ export const nodeChecks: readonly Check[] = [
       if (nodes.some(({ state }) => state === 'active') || autopilot.value) return;
       const named = nodes.find(({ follows }) => follows && nodes.every(({ address }) => address !== follows));
       const untrusted = nodes.find(node => node.untrusted);
+      const blocked = nodes.find(
+        ({ state, seal }) => state === 'unclear' && seal.unseen?.code === 'PROTOCOL',
+      );
       if (untrusted) it.unknown('the TLS handshake failed, and it may be the leader', untrusted);
+      else if (blocked) it.unknown(`it may be the leader (${blocked.problem})`, blocked);
       else if (named && autopilot.unseen?.code === 'PERMISSION_DENIED')
         it.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
       else

@@ -173,7 +173,7 @@ describe('removeNode during a leader change', () => {
     const error = await failure(removeNode(vault, old));
     expect(error.code).toBe('NETWORK');
     expect(error.message).toMatch(
-      new RegExp(`^remove ${old}: interrupted, .*; run this again when a node leads`),
+      new RegExp(`^remove ${old}: interrupted, .*; run this again when the cause is fixed`),
     );
     // The set of safe changes is different by now, so the plan is computed again.
     expect((await failure(removeNode(vault, old))).message).toContain(`not healthy (${leader}) would stay`);

@@ -127,7 +127,7 @@ describe('restoreDrill', () => {
   it('fails after a quarter of timeoutMs if the "canary" callback, which checks the restored data, keeps returning false', async () => {
     const { drill } = sandboxFor({ ...shamirPlan, canary: async () => false });
     const { message } = await failure(drill({ timeoutMs: 20_000 }));
-    expect(message).toMatch(/"canary" failed: .*within 5 s: the canary is not on/);
+    expect(message).toMatch(/"canary" failed: .*within 5 s: the canary did not succeed on/);
   });
 
   it('rejects a server without raft storage', async () => {
