@@ -94,6 +94,7 @@ function leads({ leader }: LeaderView): boolean {
   return leader !== undefined && isActive(leader);
 }
 
+/** `SESSION_EXPIRED` counts, because the time may have run out during a login. */
 function timedOut({ problem }: LeaderView): boolean {
-  return problem === 'TIMEOUT';
+  return problem === 'TIMEOUT' || problem === 'SESSION_EXPIRED';
 }

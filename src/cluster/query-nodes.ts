@@ -1,6 +1,8 @@
 import type { VaultClient } from '../client.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { sessionOf } from '../core/session-link.ts';
 import { runAtMost } from '../core/wait.ts';
+import { loginFailure } from '../renewal/last-failure.ts';
 
 /** The response of one node, or the error that its request failed with. */
 export type NodeResult<Value> =
@@ -70,11 +72,21 @@ export async function queryNode<Value>(
     const done = await runAtMost(timeoutMs, runQuery, { signal, where: address });
     if (done !== undefined) return { address, response: done.value };
     const message = `${address}: no complete response within ${timeoutMs} ms`;
-    return { address, error: new VaultError('TIMEOUT', message, { retryable: true }) };
+    return { address, error: explainTimeout(new VaultError('TIMEOUT', message, { retryable: true }), node) };
   } catch (error) {
     if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
     return { address, error };
   }
+}
+
+/** A request that times out while it waits for a token says nothing about the node, unless logins hang too. */
+function explainTimeout(timeout: VaultError, node: VaultClient): VaultError {
+  const cause = loginFailure(sessionOf(node));
+  if (cause === undefined || cause.code === 'TIMEOUT') return timeout;
+  return new VaultError('SESSION_EXPIRED', `the session has no token: ${cause.message}`, {
+    cause,
+    retryable: true,
+  });
 }
 
 /** Returns one single-node client for each node. */

@@ -202,7 +202,9 @@ async function untilApplied(
           : "it was accepted, but the cluster's configuration or autopilot does not show it yet",
     },
   ).catch((error: unknown) => {
-    const steps = ['check the raft configuration', ...nextSteps(undefined)].join(', then ');
+    const steps = ['check the raft configuration', ...nextSteps(undefined)].join(
+      '. Once it shows the change, ',
+    );
     throw withUnfinished(
       error,
       `The request to ${requested.kind} ${requested.id} was accepted, but is not confirmed: ${steps}`,

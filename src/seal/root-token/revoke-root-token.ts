@@ -66,8 +66,7 @@ async function findSuccessorProblem(
     if (info.num_uses !== 0) return 'has a token with a limited number of uses; use one without "num_uses"';
     if (!info.accessor)
       return 'has a batch token, which cannot be traced to this cluster; use a service token';
-    if (!(await knowsToken(root, info.accessor, signal)))
-      return 'has a token that this cluster does not know: it is from another cluster, or has just expired';
+    await expectKnownToken(root, info.accessor, signal);
     const policies = [...info.policies, ...(info.identity_policies ?? [])];
     if (policies.includes('root')) return undefined;
     const paths = policies.filter(name => name !== 'default').map(name => `sys/policies/acl/${name}`);
@@ -81,18 +80,20 @@ async function findSuccessorProblem(
   }
 }
 
-async function knowsToken(
+async function expectKnownToken(
   root: VaultClient,
   accessor: string,
   signal: AbortSignal | undefined,
-): Promise<boolean> {
+): Promise<void> {
   try {
     await root.withReads('leader').auth.token.lookupAccessor(accessor, { signal });
-    return true;
   } catch (error) {
     const unknownTokenCodes = ['PERMISSION_DENIED', 'INVALID_REQUEST', 'NOT_FOUND'] as const;
-    if (unknownTokenCodes.some(code => isVaultError(error, code))) return false;
-    throw error;
+    if (!unknownTokenCodes.some(code => isVaultError(error, code))) throw error;
+    throw unfitSuccessor(
+      'has a token that this cluster does not know: it is from another cluster, or has just expired',
+      error,
+    );
   }
 }
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../src/core/clock.ts';
-import { type PollOptions, pollUntil } from '../../../src/core/poll.ts';
+import { VaultError } from '../../../src/core/errors.ts';
+import { type PollOptions, pollUntil, type RecordFailure } from '../../../src/core/poll.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -16,7 +17,7 @@ async function pass(ms: number): Promise<void> {
 }
 
 function poll<Seen>(
-  check: (signal: AbortSignal) => Promise<Seen>,
+  check: (signal: AbortSignal, failed: RecordFailure) => Promise<Seen>,
   options: Partial<PollOptions<Seen>> = {},
   done: (seen: Seen) => boolean = seen => seen === true,
 ): Promise<unknown> {
@@ -134,4 +135,48 @@ describe('pollUntil', () => {
     const error = new Error('no such thing');
     expect(await poll(() => Promise.reject(error))).toBe(error);
   });
+});
+
+describe('pollUntil, when polls record failures,', () => {
+  const first = new VaultError('NETWORK', 'first');
+  const second = new VaultError('PROTOCOL', 'second');
+
+  /** Records these failures in turn, and hangs after the last. */
+  function failing(...errors: (VaultError | undefined)[]) {
+    return async (_: AbortSignal, failed: RecordFailure) =>
+      errors.length > 0 ? failed(errors.shift()) : hang();
+  }
+
+  it('reports each change once, and attaches the last failure to the timeout', async () => {
+    const onFailure = vi.fn();
+    const polling = poll(failing(first, first, second, second), { onFailure });
+    await pass(11_000);
+    expect(onFailure.mock.calls).toEqual([[first], [second]]);
+    expect(await polling).toMatchObject({
+      code: 'NOT_CONVERGED',
+      message: expect.stringMatching(/was: second$/),
+      cause: second,
+    });
+  });
+
+  it('does not blame a failure that is over', async () => {
+    const polling = poll(failing(first, undefined));
+    await pass(11_000);
+    expect(await polling).not.toHaveProperty('cause');
+  });
+
+  it.each([50, 150])(
+    "names the failure in an abort after %i ms, whose cause stays the signal's reason",
+    async ms => {
+      const stop = new AbortController();
+      const polling = poll(failing(first), { signal: stop.signal });
+      await pass(ms);
+      stop.abort('deadline');
+      expect(await polling).toMatchObject({
+        code: 'ABORTED',
+        message: expect.stringMatching(/was: first$/),
+        cause: 'deadline',
+      });
+    },
+  );
 });

@@ -172,7 +172,7 @@ describe('a seal migration', () => {
       origin === cluster.fake.nodes[0]?.url ? 403 : undefined,
     );
     await expect(migrate(cluster, 3, 1000)).rejects.toThrow(
-      /waiting for an active node. node1 does not respond .*node2 is a standby at index \d+ \(shamir\)/,
+      /waiting for an active node. node1 cannot be queried .*403 refused.*node2 is a standby at index \d+ \(shamir\)/,
     );
   });
 

@@ -154,7 +154,7 @@ describe('a bootstrap that expects an existing cluster', () => {
     await run(cluster, { keyStore });
     for (const id of ['node1', 'node2']) cluster.fake.wipe(id);
     const error = await failure(run(cluster, { keyStore }));
-    expect(error.message).toMatch(/no active node; .* lost their disks, .* planRecovery/);
+    expect(error.message).toMatch(/no node is active: .* lost their disks, .* planRecovery/);
     expect(await cluster.nodes[0]?.vault.sys.initialized()).toBe(false);
   });
 });

@@ -18,7 +18,9 @@ describe('addNode', () => {
     const { vault, node, join } = clusterWithSpare();
     await vault.raft.autopilot.configure({ server_stabilization_time: '1h' });
     const error = await failure(addNode(vault, node, join, { timeoutMs: 2000 }));
-    expect(error.message).toBe('addNode: not reached within 2 s: node4 does not vote yet');
+    expect(error.message).toBe(
+      'addNode: not reached within 2 s: node4 does not vote yet. node4 has joined, but may not have caught up; run this again',
+    );
   });
 
   it('times out if the new node is a voter but its applied index stays behind the leader', async () => {

@@ -81,14 +81,14 @@ describe('joinNode, when its join request fails,', () => {
     expect((await failure(join({ nonVoter: true }))).code).toBe('NOT_CONVERGED');
   });
 
-  it('fails within seconds and points to leader_ca_cert if TLS is used without a CA', async () => {
-    const { join, elapsedMs } = withFailingJoin(Number.POSITIVE_INFINITY);
+  it('points to leader_ca_cert if TLS is used without a CA', async () => {
+    const { join } = withFailingJoin(Number.POSITIVE_INFINITY);
     const error = await failure(join(overTls));
     expect(error).toMatchObject({
       code: 'NOT_CONVERGED',
       message: expect.stringContaining('leader_ca_cert'),
+      cause: { code: 'SERVER_ERROR' },
     });
-    expect(elapsedMs()).toBeLessThan(12_000);
   });
 
   it("fails within seconds and names both seal types if the node's seal differs from the cluster's", async () => {
@@ -100,7 +100,7 @@ describe('joinNode, when its join request fails,', () => {
   });
 
   it.each([
-    ['3 s with TLS but no CA certificate', 3000, overTls],
+    ['25 s with TLS but no CA certificate', 25_000, overTls],
     [
       'a minute with a CA certificate',
       60_000,

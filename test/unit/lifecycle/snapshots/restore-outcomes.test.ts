@@ -182,7 +182,9 @@ it('restoreSnapshot says that nodes with auto-unseal will unseal themselves if t
 
 it('restoreSnapshot names the sealed nodes when it times out', async () => {
   const error = await failure(restore({ after: { 0: ['leader', 'sealed'] } }));
-  expect(error.message).toContain('; sealed: http://10.0.0.2:8200. The server accepted the snapshot');
+  expect(error.message).toMatch(
+    /; sealed: http:\/\/10.0.0.2:8200; the last failure was: .*sealed.*\. The server accepted the snapshot/,
+  );
 });
 
 it('restoreSnapshot that is aborted after the upload says what to do if the snapshot was applied', async () => {

@@ -150,7 +150,7 @@ describe('restoreSnapshot with "shares" does not seal and unseal the standbys to
       seen => responseOf(200, JSON.stringify({ ...seen, is_self: true })),
       'is active',
     ],
-    ['stops responding', () => response(502), 'is a standby at raft index unknown'],
+    ['stops responding', () => response(502), 'cannot be queried (GET /sys/leader: 502'],
   ])('while another voter %s', async (_, respond, state) => {
     const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
     const vault = connect(async request => {

@@ -1,0 +1,245 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Transport } from '../../../src/http/transport.ts';
+import { appRole, openSession } from '../../../src/index.ts';
+import * as lifecycle from '../../../src/lifecycle/index.ts';
+import { members, Site } from '../../package/conventions/causes/site.ts';
+import { failure } from '../../support/failure.ts';
+import { responseOf } from '../../support/response-of.ts';
+import { memoryStore } from '../seal/memory-store.ts';
+import { MemoryStore } from './memory-store.ts';
+import { snapshotOf } from './snapshot-reader/random-tree.ts';
+
+const failingWith =
+  (code: string): Transport =>
+  () =>
+    Promise.reject(Object.assign(new Error(code), { code }));
+const expired = failingWith('CERT_HAS_EXPIRED');
+const refused = failingWith('ECONNREFUSED');
+const denied: Transport = async () => responseOf(403, '{"errors":["permission denied"]}');
+const gateway =
+  (status: number): Transport =>
+  async () =>
+    responseOf(status, '<html></html>');
+const init = { secret_shares: 3, secret_threshold: 2 };
+const nodesOf = (site: Site) => members.map(id => site.node(id));
+
+async function openSite(): Promise<Site> {
+  const site = new Site('openbao-2.7');
+  await site.issueToken();
+  await site.clock.advance(15_000);
+  return site;
+}
+
+const procedures = {
+  joinNode: (site, call) =>
+    lifecycle.joinNode(site.node('node4'), { member: site.vault, shares: site.shares }, call),
+  addNode: (site, call) => lifecycle.addNode(site.vault, site.node('node4'), { shares: site.shares }, call),
+  removeNode: ({ vault }, call) => lifecycle.removeNode(vault, 'node3', call),
+  replaceNode: (site, call) =>
+    lifecycle.replaceNode(
+      site.vault,
+      { oldId: 'node3', node: site.node('node4'), join: { shares: site.shares } },
+      call,
+    ),
+  takeBackup: ({ vault }, call) => lifecycle.takeBackup(vault, new MemoryStore(), call),
+  restoreSnapshot: async ({ vault, root }, call) =>
+    lifecycle.restoreSnapshot(vault, await snapshotOf(root), call),
+  rekeyCluster: ({ vault, shares }, call) =>
+    lifecycle.rekeyCluster(vault, { ...init, shares, keyStore: memoryStore() }, call),
+  upgradeCluster: ({ vault, fake, shares }, call) =>
+    lifecycle.upgradeCluster(vault, { shares, restart: ({ id }) => fake.restart(id) }, call),
+  bootstrapCluster: (site, call) =>
+    lifecycle.bootstrapCluster(
+      nodesOf(site),
+      { init, onKeys() {}, mounts: { a: { type: 'kv' } } },
+      { token: site.token, ...call },
+    ),
+  migrateSeal: (site, call) =>
+    lifecycle.migrateSeal(
+      nodesOf(site),
+      {
+        from: 'shamir',
+        to: 'transit',
+        shares: site.shares,
+        restart: ({ id }) => site.fake.restart(id, { seal: { type: 'transit' } }),
+      },
+      call,
+    ),
+  withRootToken: ({ vault, shares }, call) => lifecycle.withRootToken(vault, shares, async () => {}, call),
+  rotateKeyring: ({ vault }, call) => lifecycle.rotateKeyring(vault, call),
+  initCluster: (site, call) => lifecycle.initCluster(site.node('node4'), init, { onKeys() {}, ...call }),
+} satisfies Record<string, (site: Site, call: object) => Promise<unknown>>;
+
+/** Lets `broken` handle all requests after the first write to a matching path. */
+function breakAfter(site: Site, path: RegExp, broken: Transport): void {
+  site.network = request => {
+    if (request.method !== 'GET' && path.test(request.path)) site.network = broken;
+    return site.fake.transport(request);
+  };
+}
+
+it.each([
+  'joinNode',
+  'addNode',
+  'removeNode',
+  'replaceNode',
+  'takeBackup',
+  'restoreSnapshot',
+  'rekeyCluster',
+  'upgradeCluster',
+  'bootstrapCluster',
+  'migrateSeal',
+] as const)(
+  '%s reports an expired certificate while it waits, and succeeds once that is renewed',
+  async name => {
+    const site = await openSite();
+    if (name === 'migrateSeal') breakAfter(site, /step-down/, expired);
+    else site.network = expired;
+    const problems: string[] = [];
+    const listen = ({ problem, detail = '' }: { problem?: string; detail?: string }): void => {
+      if (problem === undefined && !detail.includes('CERT')) return;
+      problems.push(problem ?? detail);
+      site.network = site.fake.transport;
+    };
+    await site.finish<unknown>(procedures[name](site, { onProgress: listen, onEvent: listen }));
+    expect(problems).toEqual([expect.stringContaining('has expired')]);
+  },
+);
+
+describe('a procedure that stops halfway', () => {
+  it.each([
+    ['joinNode', /raft\/join/, denied, /The join of node4 is unfinished/],
+    ['removeNode', /remove-peer/, denied, /remove node3 was accepted, but is not confirmed/],
+    ['replaceNode', /raft\/join/, denied, /node3 was not removed/],
+    ['replaceNode', /remove-peer/, denied, /node4 has joined, and node3 may still be a member/],
+    ['restoreSnapshot', /snapshot/, expired, /has expired.*may still apply it(?!.*SIGKILL)/],
+    ['restoreSnapshot', /snapshot/, refused, /ECONNREFUSED.*may still apply it.*SIGKILL/],
+    ['rekeyCluster', /root\/init/, expired, /has expired.*The old shares are still valid/],
+    ['rekeyCluster', /root\/verify/, expired, /has expired.*keep both/],
+    ['upgradeCluster', /unseal/, expired, /has expired.*finished nodes: none/],
+    ['bootstrapCluster', /mounts\/a/, expired, /has expired.*The bootstrap is unfinished/],
+    ['rotateKeyring', /rotate/, denied, /The rotation was accepted/],
+  ] as const)('%s says what is unfinished after %s (%#)', async (name, path, broken, message) => {
+    const site = await openSite();
+    breakAfter(site, path, broken);
+    expect((await site.finish(failure(procedures[name](site, { timeoutMs: 20_000 })))).message).toMatch(
+      message,
+    );
+  });
+
+  it('migrateSeal names the nodes that are left when its token expires, and none before it has begun', async () => {
+    const site = await openSite();
+    const { token } = site;
+    site.token = 'expired';
+    expect((await site.finish(failure(procedures.migrateSeal(site, {})))).message).not.toContain(
+      'unfinished',
+    );
+    site.token = token;
+    const onProgress = () => Object.assign(site, { token: 'expired' });
+    expect(await site.finish(failure(procedures.migrateSeal(site, { onProgress })))).toMatchObject({
+      code: 'PERMISSION_DENIED',
+      status: 403,
+      stack: expect.stringContaining('The migration is unfinished (nodes left: node1'),
+    });
+  });
+
+  it('initCluster says if it cannot tell whether the node was initialized', async () => {
+    const site = await openSite();
+    site.network = request => {
+      if (request.method === 'GET') return site.fake.transport(request);
+      site.network = expired;
+      return gateway(504)(request);
+    };
+    expect((await site.finish(failure(procedures.initCluster(site, {})))).message).toMatch(
+      /unknown whether .*has expired/,
+    );
+  });
+
+  it.each([
+    ['rekeyCluster', true, expired],
+    ['rekeyCluster', false, refused],
+    ['withRootToken', true, expired],
+    ['withRootToken', false, refused],
+  ] as const)(
+    '%s reports "not-cancelled" only if the leader may still run (%s)',
+    async (name, isReported, broken) => {
+      const site = await openSite();
+      breakAfter(site, /init|attempt/, broken);
+      const steps: unknown[] = [];
+      const onEvent = ({ step }: { step?: string }) => steps.push(step);
+      await site.finish(failure(procedures[name](site, { onEvent, timeoutMs: 1000 })));
+      expect(steps.includes('not-cancelled')).toBe(isReported);
+    },
+  );
+});
+
+it.each([
+  ['a refused connection', 'fail', /^start /, refused],
+  ["a gateway's 502", 'fail', /502/, gateway(502)],
+  ["a gateway's 403", 'unknown', /may be running.*403/, gateway(403)],
+  ['an expired certificate', 'unknown', /may be running.*has expired/, expired],
+])(
+  'with %s, the check for a leader has the result "%s", and the advice fits',
+  async (_, result, step, network) => {
+    const { vault } = Object.assign(await openSite(), { network });
+    const survey = await lifecycle.surveyCluster(vault, { depth: 'status' });
+    expect(lifecycle.auditCluster(survey).find(({ id }) => id === 'NODE-2')).toMatchObject({ result });
+    expect(lifecycle.planRecovery(survey).steps[0]).toMatch(step);
+    expect((await failure(lifecycle.findLeader(vault))).message.includes('planRecovery')).toBe(
+      result === 'fail',
+    );
+  },
+);
+
+it("findLeader blames the leader's certificate, and not a standby that is down", async () => {
+  const site = await openSite();
+  const broken = { [site.fake.node('node1').url]: expired, [site.fake.node('node3').url]: refused };
+  site.network = request => (broken[request.origin] ?? site.fake.transport)(request);
+  expect(await failure(lifecycle.findLeader(site.vault))).toMatchObject({
+    code: 'NO_ACTIVE_NODE',
+    message: expect.not.stringContaining('planRecovery'),
+    cause: { message: expect.stringContaining('has expired') },
+  });
+});
+
+it('findLeader names the failed login of a session that has no token', async () => {
+  const site = await openSite();
+  const session = await site.finish(openSession(site.vault, appRole({ roleId: 'app', secretId: 'app' })));
+  onTestFinished(() => session.close({ revoke: false }));
+  site.network = expired;
+  await site.finish(site.sleep(70_000));
+  const { message } = await failure(lifecycle.findLeader(session, { nodeTimeoutMs: 10 }));
+  expect(message).toMatch(/has expired(?!.*planRecovery)/);
+});
+
+it.each([
+  [
+    'never becomes active',
+    'login',
+    /sys\/leader/,
+    200,
+    '{"ha_enabled":true,"is_self":false,"leader_address":""}',
+  ],
+  ['fails every request', 'canary', /secret/, 500, '{"errors":["internal error"]}'],
+])(
+  'restoreDrill points to the audit devices if the restored server %s',
+  async (_, step, path, status, body) => {
+    const site = await openSite();
+    const { fake, shares, clock } = site;
+    const restart = async (): Promise<void> => {
+      fake.restart('node4');
+      site.network = async request =>
+        path.test(request.path) ? responseOf(status, body) : fake.transport(request);
+    };
+    const plan: lifecycle.RestoreDrillPlan = {
+      source: await snapshotOf(site.root),
+      shares,
+      start: async () => ({ nodes: [{ ...site.node('node4'), restart }], async stop() {} }),
+      login: node => node,
+      canary: async node => 'data' in (await node.read('secret/data/app/db')),
+    };
+    expect(
+      await site.finish(failure(lifecycle.restoreDrill(plan, { clock, timeoutMs: 30_000 }))),
+    ).toMatchObject({ step, message: expect.stringContaining('audit devices') });
+  },
+);
