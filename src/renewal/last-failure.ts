@@ -1,11 +1,4 @@
-import { isVaultError, VaultError } from '../core/errors.ts';
-import { amendError } from '../http/errors/amend-error.ts';
-
-/** Says in the message of `ABORTED` why the wait took so long. Its `cause` remains the signal's reason. */
-export function withLastFailure(error: unknown, last: unknown): unknown {
-  if (!isVaultError(error, 'ABORTED') || !isVaultError(last)) return error;
-  return amendError(error, { message: `${error.message}; the last failure was: ${last.message}` });
-}
+import { VaultError } from '../core/errors.ts';
 
 /** `Session` satisfies it. A program's own stand-in may lack `health`. */
 interface ReportsHealth {

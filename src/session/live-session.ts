@@ -3,6 +3,7 @@ import { checkNumber } from '../core/check-number.ts';
 import type { Clock } from '../core/clock.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { abortedError, onAbort } from '../core/on-abort.ts';
+import { explainAbort } from '../core/poll.ts';
 import { Secret } from '../core/secret.ts';
 import { acceptCleanups, type SessionCleanup } from '../core/session-cleanup.ts';
 import { linkSession } from '../core/session-link.ts';
@@ -10,7 +11,6 @@ import { waitAtMost, waitForBackground } from '../core/wait.ts';
 import { PermissionDeniedError, type ResponseError } from '../http/errors/error-from-response.ts';
 import type { TokenAuthority } from '../http/request/call.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
-import { withLastFailure } from '../renewal/last-failure.ts';
 import { mayLookUp, never, usable } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
@@ -135,7 +135,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
       if (openWithinMs > 0) await this.#wait(undefined, openWithinMs, false);
     } catch (error) {
       if (signal?.aborted)
-        throw withLastFailure(abortedError(signal, 'openSession'), this.#renewal.report.lastError);
+        throw explainAbort(abortedError(signal, 'openSession'), this.#renewal.report.lastError);
       throw error;
     }
   }
@@ -234,7 +234,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     const waiting = this.#renewal.waiting.add(signal, this.#clock.monotonicMs() + waitMs, takes);
     this.#renewal.step({ type: 'wanted' });
     return waiting.catch((error: unknown) => {
-      throw withLastFailure(error, this.#renewal.report.lastError);
+      throw explainAbort(error, this.#renewal.report.lastError);
     });
   }
 

@@ -3,10 +3,11 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { loginFailure, withLastFailure } from '../../renewal/last-failure.ts';
+import { loginFailure } from '../../renewal/last-failure.ts';
 import type { Session } from '../../session/session.ts';
 import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
 import { LiveCertificate } from './live-certificate.ts';
@@ -65,7 +66,7 @@ export async function certificate(
   } catch (error) {
     live.close();
     throw signal?.aborted
-      ? withLastFailure(abortedError(signal, 'certificate'), last ?? loginFailure(sessionOf(source)))
+      ? explainAbort(abortedError(signal, 'certificate'), last ?? loginFailure(sessionOf(source)))
       : error;
   }
 }

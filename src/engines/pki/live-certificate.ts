@@ -5,6 +5,7 @@ import { type Clock, dateOf } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
@@ -13,7 +14,7 @@ import { classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { PlainRenewalEvent, RenewalEffect } from '../../renewal/event.ts';
-import { loginFailure, withLastFailure } from '../../renewal/last-failure.ts';
+import { loginFailure } from '../../renewal/last-failure.ts';
 import { type Failure, type Grant, initialRenewal, never, type RenewalState } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token-follower.ts';
@@ -138,7 +139,7 @@ export class LiveCertificate implements CertificateHandle {
         leftMs -= sliceMs;
       }
     } catch (error) {
-      throw withLastFailure(error, this.#lastFailure);
+      throw explainAbort(error, this.#lastFailure);
     } finally {
       left.abort();
     }

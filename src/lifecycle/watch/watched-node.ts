@@ -1,9 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type NodeCall, queryNode } from '../../cluster/query-nodes.ts';
-import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { sessionOf } from '../../core/session-link.ts';
+import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
-import { loginFailure } from '../../renewal/last-failure.ts';
 import { withoutSession } from '../../seal/watch/poll-node.ts';
 import { type HealthState, readHealth } from '../../sys/health.ts';
 import type { HaNode } from '../../sys/routes.ts';
@@ -142,9 +140,8 @@ export class WatchedNode {
       );
       this.#reset(autopilot);
       this.#report = { autopilot, removed: await this.#removed(autopilot) };
-    } catch (thrown) {
-      if (!isVaultError(thrown) || thrown.code === 'ABORTED') throw thrown;
-      const error = thrown.code === 'TIMEOUT' ? explainTimeout(thrown, this.#vault) : thrown;
+    } catch (error) {
+      if (!isVaultError(error) || error.code === 'ABORTED') throw error;
       this.autopilot = undefined;
       if (error.code === 'TIMEOUT') {
         if (this.audit === 'fine') this.audit = 'silent';
@@ -202,16 +199,6 @@ export class WatchedNode {
 
 function isNodeFailure(error: unknown): error is VaultError {
   return isVaultError(error) && error.code !== 'ABORTED' && error.code !== 'INVALID_INPUT';
-}
-
-/** A request that times out while it waits for a token says nothing about the node, unless logins hang too. */
-function explainTimeout(timeout: VaultError, vault: VaultClient): VaultError {
-  const cause = loginFailure(sessionOf(vault));
-  if (cause === undefined || cause.code === 'TIMEOUT') return timeout;
-  return new VaultError('SESSION_EXPIRED', `the session has no token: ${cause.message}`, {
-    cause,
-    retryable: true,
-  });
 }
 
 function failedView(address: string, error: VaultError): NodeView {

@@ -6,11 +6,11 @@ import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type ApprovalPendingError, approvalOf } from '../../http/errors/approval-pending.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { withLastFailure } from '../../renewal/last-failure.ts';
 import type { Requester } from '../../routes.ts';
 import { isPastDeadline } from '../deadline.ts';
 import type { SecretData } from '../routes.ts';
@@ -217,7 +217,7 @@ export class SecretCache {
     const awaitResponse = (): Promise<CachedSecret<Data>> =>
       waitFor(read.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' }).catch(
         (error: unknown) => {
-          throw signal?.aborted ? withLastFailure(error, this.#outage.lastFailure(read)) : error;
+          throw signal?.aborted ? explainAbort(error, this.#outage.lastFailure(read)) : error;
         },
       );
     let reason: VaultError | undefined;

@@ -2,9 +2,9 @@ import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { InvalidInputError, type VaultError } from '../../core/errors.ts';
 import { isRecord, stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
-import { withLastFailure } from '../../renewal/last-failure.ts';
 import { Outage, type RunningRead, watchReachability } from '../cache/outage.ts';
 import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
@@ -138,7 +138,7 @@ export async function loadConfig<Config>(
     try {
       return { version: await waitFor(load(reading), { signal, where: 'loadConfig' }), reading };
     } catch (error) {
-      throw signal?.aborted ? withLastFailure(error, waits.lastFailure(running)) : error;
+      throw signal?.aborted ? explainAbort(error, waits.lastFailure(running)) : error;
     }
   }
 

@@ -1,13 +1,14 @@
 import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
-import { loginFailure, withLastFailure } from '../../renewal/last-failure.ts';
+import { loginFailure } from '../../renewal/last-failure.ts';
 import {
   type Grant,
   initialRenewal,
@@ -125,7 +126,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       try {
         await waitAtMost(sliceMs, changed, wait);
       } catch (error) {
-        throw withLastFailure(error, this.#lastFailure);
+        throw explainAbort(error, this.#lastFailure);
       } finally {
         this.#waiting.delete(wake);
       }
