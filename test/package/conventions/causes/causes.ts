@@ -55,7 +55,8 @@ export const causes: Readonly<Record<string, Cause>> = {
   },
   'a missing capability': {
     breaks: 'capability',
-    named: /permission denied|token (?:lacks|needs)|(?:lacks|lost its) permission|may change none|policies grant access/,
+    named:
+      /permission denied|token (?:lacks|needs)|(?:lacks|lost its) permission|may change none|policies grant access/,
     begin: site => setPolicy(site, 'path "other" { capabilities = ["read"] }'),
     end: site => setPolicy(site, allowAll),
   },

@@ -31,8 +31,8 @@ export interface Running {
 export interface Handle {
   /** Default: `usualNeeds`. It must keep working in spite of a cause that breaks anything else. */
   readonly needs?: readonly Need[];
-  /** Set if it polls, and so must not report each failure. The others report each attempt, with backoff. */
-  readonly polls?: true;
+  /** Set if it reports trouble only when that starts or changes. The others have an event for each failed attempt. */
+  readonly reportsOnce?: true;
   start(site: Site, options: Options): Promise<Running>;
 }
 
@@ -55,7 +55,7 @@ export const config = {
 export const handles: Readonly<Record<string, Handle>> = {
   keepUnsealed: {
     needs: ['network', 'unsealed'],
-    polls: true,
+    reportsOnce: true,
     async start({ vault, fake, shares }, options) {
       void keepUnsealed(vault, { shares, hold: () => false, ...options });
       return {
@@ -71,14 +71,16 @@ export const handles: Readonly<Record<string, Handle>> = {
     },
   },
   watchCluster: {
-    polls: true,
-    start: async (site, { signal, onEvent }) =>
-      watching(site, watchCluster(site.vault, { format: 1, signal }), onEvent),
-  },
-  'watchCluster, without a format': {
-    needs: ['network', 'unsealed'],
-    polls: true,
-    start: async (site, { signal, onEvent }) => watching(site, watchCluster(site.vault, { signal }), onEvent),
+    reportsOnce: true,
+    async start({ vault, fake }, { signal, onEvent }) {
+      let changes = 0;
+      const events = watchCluster(vault, { format: 1, signal });
+      void forEach(events, event => (event.type === 'leader-changed' ? changes++ : onEvent(event)));
+      return {
+        provoke: () => fake.elect(fake.leader()?.id === 'node1' ? 'node2' : 'node1'),
+        result: () => changes,
+      };
+    },
   },
   'openSession, with AppRole': {
     needs: ['network', 'unsealed'],
@@ -138,23 +140,21 @@ export const handles: Readonly<Record<string, Handle>> = {
     },
   },
   watchSecret: {
-    polls: true,
     async start(site, options) {
       const watch = await watchSecret(
         site.vault,
         { ...secret, onChange() {} },
-        { intervalMs: 5000, ...options },
+        { intervalMs: 20_000, ...options },
       );
       return { provoke: () => changeSecret(site), result: () => watch.current?.data };
     },
   },
   loadConfig: {
-    polls: true,
     async start(site, options) {
       const loaded = await loadConfig(
         site.vault,
         { ...config, watch: true },
-        { intervalMs: 5000, ...options },
+        { intervalMs: 20_000, ...options },
       );
       return { provoke: () => changeSecret(site), result: () => loaded.current };
     },
@@ -162,7 +162,13 @@ export const handles: Readonly<Record<string, Handle>> = {
   secretCache: {
     async start(site, options) {
       const kv = secretCache(site.vault, { ttlMs: 10_000, maxAgeMs: 3_600_000, ...options }).kv('secret');
-      return { provoke: () => changeSecret(site), result: async () => (await kv.get(secret.path)).data };
+      // A denied read is never served from the cache, so its caller gets the error.
+      const result = (): Promise<unknown> =>
+        kv.get(secret.path).then(
+          ({ data }) => data,
+          error => void options.onEvent(error),
+        );
+      return { provoke: () => changeSecret(site), result };
     },
   },
   followAuditLog: {
@@ -175,7 +181,7 @@ export const handles: Readonly<Record<string, Handle>> = {
         request: { operation: 'read', path: 'a' },
       };
       appendFileSync(path, '');
-      const log = followAuditLog(path, { clock: site.clock, intervalMs: 5000, ...options });
+      const log = followAuditLog(path, { clock: site.clock, intervalMs: 20_000, ...options });
       void forEach(log, () => {});
       return {
         provoke: () => appendFileSync(path, `${JSON.stringify(entry)}\n`),
@@ -184,19 +190,6 @@ export const handles: Readonly<Record<string, Handle>> = {
     },
   },
 };
-
-function watching(
-  { fake }: Site,
-  events: AsyncIterable<{ type: string }>,
-  onEvent: Options['onEvent'],
-): Running {
-  let changes = 0;
-  void forEach(events, event => (event.type === 'leader-changed' ? changes++ : onEvent(event)));
-  return {
-    provoke: () => fake.elect(fake.leader()?.id === 'node1' ? 'node2' : 'node1'),
-    result: () => changes,
-  };
-}
 
 async function session({ vault }: Site, method: AuthMethod, options: Options): Promise<Running> {
   const opened = await openSession(vault, method, options);

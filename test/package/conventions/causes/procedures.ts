@@ -5,11 +5,13 @@ import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { spool } from '../../../../src/node/index.ts';
 import { assertCapabilities } from '../../../../src/policy/index.ts';
 import * as secrets from '../../../../src/secrets/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { MemoryStore } from '../../../unit/lifecycle/memory-store.ts';
 import { snapshotOf } from '../../../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { mountPki } from '../../../unit/node/certificates/tools.ts';
 import { memoryStore } from '../../../unit/seal/memory-store.ts';
 import type { Need } from './causes.ts';
+import { Reported } from './expect-named.ts';
 import { certificateNeeds, config, secret, webCertificate } from './handles.ts';
 import { members, type Site } from './site.ts';
 
@@ -20,13 +22,12 @@ export interface Call {
 export interface Procedure<Prepared = unknown> {
   /** Default: `usualNeeds`. It must succeed in spite of a cause that breaks anything else. */
   readonly needs?: readonly Need[];
+  /** Set if only one product has this operation. */
+  readonly only?: FakeFlavor;
   /** Runs before the cause begins. */
   prepare?(site: Site): Prepared | Promise<Prepared>;
   run(site: Site, call: Call, prepared: Prepared): Promise<unknown>;
 }
-
-/** Thrown for a procedure that returns its failures in a report. */
-export class Reported extends Error {}
 
 const prepared = <Prepared>(procedure: Procedure<Prepared>): Procedure => procedure;
 const snapshot = ({ root }: Site): Promise<Uint8Array> => snapshotOf(root);
@@ -174,8 +175,12 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     run: (site, call) => lifecycle.addNode(site.vault, site.node('node4'), { shares: site.shares }, call),
   },
   removeNode: { run: ({ vault }, call) => lifecycle.removeNode(vault, 'node3', { stepDown: true, ...call }) },
-  demoteNode: { run: ({ vault }, call) => lifecycle.demoteNode(vault, 'node3', { stepDown: true, ...call }) },
+  demoteNode: {
+    only: 'openbao-2.7',
+    run: ({ vault }, call) => lifecycle.demoteNode(vault, 'node3', { stepDown: true, ...call }),
+  },
   promoteNode: {
+    only: 'openbao-2.7',
     prepare: ({ root }) => lifecycle.demoteNode(root, 'node3'),
     run: ({ vault }, call) => lifecycle.promoteNode(vault, 'node3', call),
   },

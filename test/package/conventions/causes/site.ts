@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { Clock } from '../../../../src/core/clock.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { VaultClient } from '../../../../src/index.ts';
 import type { ClusterNode } from '../../../../src/lifecycle/index.ts';
@@ -22,6 +23,8 @@ export class Site {
   /** The client of the test, which bypasses `network`. */
   readonly root: VaultClient;
   token = '';
+  /** Timers fire no sooner than this, as on a busy machine. That saves most polls of a long wait. */
+  shortestWaitMs = 0;
   tokenTtl = '24h';
   network: Transport;
   beforeRequest: (() => unknown) | undefined;
@@ -94,7 +97,7 @@ export class Site {
       isPending = false;
     });
     const limitMs = performance.now() + 15_000;
-    for (await this.clock.settle(); isPending; await this.clock.advance(this.clock.timers > 0 ? 500 : 0))
+    for (await this.clock.settle(); isPending; await this.clock.advance(this.clock.timers > 0 ? 1000 : 0))
       if (performance.now() > limitMs) throw new Error('the job neither succeeds nor fails');
     return await work;
   }
@@ -108,6 +111,11 @@ export class Site {
 
   #client(ids: readonly string[], transport: Transport): VaultClient {
     const [address = '', ...nodes] = ids.map(id => this.fake.node(id).url);
-    return new VaultClient({ address, nodes, transport, clock: this.clock, random: () => 0.5 });
+    const clock: Clock = {
+      nowMs: () => this.clock.nowMs(),
+      monotonicMs: () => this.clock.monotonicMs(),
+      schedule: (ms, callback) => this.clock.schedule(Math.max(ms, this.shortestWaitMs), callback),
+    };
+    return new VaultClient({ address, nodes, transport, clock, random: () => 0.5 });
   }
 }
