@@ -3,7 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Short files that run for long, or wait for real time. */
 const long = [
   /\/(?:history|histories|failure-sequences|snapshots\/auto-unseal|failing-observers)\.test\.ts$/,
-  /\/(?:histories|fixed-seeds|more-seeds|failover\/fake|failures|package|one-rule|growth|fidelity|sha256|cluster-run)\.slow\.ts$/,
+  /\/(?:causes|histories|fixed-seeds|more-seeds|failover\/fake|failures|package|one-rule|growth|fidelity|sha256|cluster-run)\.slow\.ts$/,
   /\/common-mistakes\.contract\.ts$/,
 ];
 

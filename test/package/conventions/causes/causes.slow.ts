@@ -4,7 +4,7 @@ import { assert, describe, expect, it, onTestFinished } from 'vitest';
 import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { failureOf } from '../../../support/failure.ts';
 import { isGroup } from '../methods.ts';
-import { allExports, fieldsOf, has, isClient } from '../signatures.ts';
+import { allExports, fieldsOf, has, isClient, signatureOf } from '../signatures.ts';
 import { causes, usualNeeds } from './causes.ts';
 import { expectNamed, expectText, textOf } from './expect-named.ts';
 import { handles, type Running } from './handles.ts';
@@ -19,6 +19,7 @@ const percentages = isComplete ? [25, 50, 75, 95] : [];
 it('the table has a row for each export that takes a client or returns a handle', () => {
   const hasClient = (type: ts.Type, depth = 0): boolean =>
     isClient(type) ||
+    type.getCallSignatures().some(call => signatureOf('', call).parameters.some(one => isClient(one.type))) ||
     (depth < 2 &&
       fieldsOf(type.getNumberIndexType() ?? type).some(field => hasClient(field.type, depth + 1)));
   const wanted = allExports
@@ -29,7 +30,9 @@ it('the table has a row for each export that takes a client or returns a handle'
     .filter(({ name, result }) => !isGroup(result) && name !== 'api' && name !== 'sysKeys')
     .map(({ name }) => name);
   const rows = Object.keys({ ...procedures, ...handles }).map(name => name.split(',')[0]);
-  expect(wanted).toEqual(expect.arrayContaining(['takeBackup', 'migrateSeal', 'followAuditLog']));
+  expect(wanted).toEqual(
+    expect.arrayContaining(['takeBackup', 'migrateSeal', 'restoreDrill', 'followAuditLog']),
+  );
   expect(wanted.filter(name => !rows.includes(name))).toEqual([]);
 });
 
@@ -100,7 +103,9 @@ describe.each(rowsOf(handles))(
         if (isAffected) {
           await use(site, running, 240_000);
           expectText(textOf(events), cause, 'events');
-          if (running.health) expect.soft(running.health().state).not.toBe('fresh');
+          const health = running.health?.();
+          if (health) expect.soft(health.state).not.toBe('fresh');
+          if (health && 'reason' in health) expectText(textOf(health.reason), cause, 'health()');
           if (reportsOnce) {
             events.length = 0;
             await use(site, running, 60_000);
@@ -136,6 +141,7 @@ async function expectWorking(site: Site, running: Running, when: string): Promis
   await use(site, running, 20_000);
   const before = await resultOf(site, running);
   await site.finish(running.provoke?.());
+  // File I/O and compression take real time, so both limits must have passed.
   const [virtualMs, realMs] = [site.clock.monotonicMs() + 600_000, performance.now() + 2000];
   for (
     let now = before;
@@ -148,8 +154,9 @@ async function expectWorking(site: Site, running: Running, when: string): Promis
   if (running.health) expect(running.health().state).toBe('fresh');
 }
 
+/** Lets time pass while a program keeps using the handle. */
 async function use(site: Site, running: Running, forMs: number): Promise<void> {
-  for (let ms = 0; ms < forMs; ms += 20_000) {
+  for (const endMs = site.clock.monotonicMs() + forMs; site.clock.monotonicMs() < endMs; ) {
     await site.finish(site.sleep(20_000));
     await resultOf(site, running);
   }

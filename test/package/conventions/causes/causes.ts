@@ -46,7 +46,7 @@ export const causes: Readonly<Record<string, Cause>> = {
   })),
   'an expired token': {
     breaks: 'token',
-    named: /permission denied|invalid token|token.* (?:expired|is invalid|was rejected)/,
+    named: /permission denied|invalid (?:token|accessor)|token.* (?:expired|is invalid|was rejected)/,
     async begin(site) {
       await site.root.write('auth/token/renew', { token: site.token, increment: '1s' });
       await site.sleep(2000);

@@ -7,7 +7,7 @@ export class Reported extends Error {}
 
 /** No cause of the table is an election or the loss of a node. */
 const wrongAdvice =
-  /\belect|quorum(?!-)|disaster|planRecovery|peers\.json|all nodes(?! are sealed)|lost node/i;
+  /\belect|quorum(?!-)|disaster|planRecovery|peers\.json|(?<!waiting for )all nodes(?! are sealed)|lost node/i;
 
 export function expectText(text: string, { named }: Cause, what: string): void {
   expect.soft(named.test(text), `${what} must name the cause: ${text}`).toBe(true);
