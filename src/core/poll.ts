@@ -7,6 +7,14 @@ export type OnFailure = (error: VaultError) => void;
 /** With this a poll records a failure that it tolerates, because a later poll may succeed. */
 export type RecordFailure = (error: VaultError | undefined) => void;
 
+/** Returns the options for a poll's requests, whose retries can outlast the poll and would hide the failure. */
+export function pollCall(
+  signal: AbortSignal,
+  failed: RecordFailure,
+): { readonly signal: AbortSignal; readonly onRetry: OnFailure } {
+  return { signal, onRetry: failed };
+}
+
 interface PollSchedule extends WaitOptions {
   readonly clock: Clock;
   readonly timeoutMs: number;

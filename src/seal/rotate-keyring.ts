@@ -2,6 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { activeNode } from '../cluster/active-node.ts';
 import { withUnfinished } from '../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { messageOf } from '../core/is-error.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
 import { sysKeys } from '../sys/sys-keys.ts';
@@ -46,9 +47,10 @@ export async function rotateKeyring(
     const { storage_type } = await vault.sys.sealStatus({ signal, timeoutMs });
     const nextSteps = storage_type === 'raft' ? stepsAfterRotation(await untilReplicated(vault, signal)) : [];
     return { ...status, nextSteps };
-  } catch {
+  } catch (error) {
     // The key is in use by now, so no failure or abort may hide that.
-    return { ...status, nextSteps: stepsAfterRotation({ missed: [], isComplete: false }) };
+    const [step] = stepsAfterRotation({ missed: [], isComplete: false });
+    return { ...status, nextSteps: [`${step} The automatic check failed: ${messageOf(error)}.`] };
   }
 }
 

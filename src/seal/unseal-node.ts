@@ -4,7 +4,7 @@ import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
-import { pollUntil } from '../core/poll.ts';
+import { pollCall, pollUntil } from '../core/poll.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { checkSealOptions } from './check-options.ts';
@@ -163,8 +163,8 @@ export async function unsealOnce(
     const wrongShares = found.wrong.map(share => share.name);
     if (!attempt.status.sealed) return { ...attempt.status, wrongShares };
     const unsealed = await pollUntil(
-      async pollSignal => {
-        const status = await vault.sys.sealStatus({ signal: pollSignal });
+      async (pollSignal, failed) => {
+        const status = await vault.sys.sealStatus(pollCall(pollSignal, failed));
         // Vault may find only now that it has been removed, and then seals itself for good.
         if (status.sealed && status.removed_from_cluster) checkCanUnseal(status, node);
         if (status.sealed) await options.whileSealed?.(pollSignal);

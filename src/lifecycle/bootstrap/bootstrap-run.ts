@@ -2,7 +2,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { type PollOptions, pollUntil } from '../../core/poll.ts';
+import { type PollOptions, pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftConfiguration, RaftServer } from '../../raft/routes.ts';
@@ -160,7 +160,7 @@ export class BootstrapRun {
     const [response] = await pollUntil(
       async (signal, failed) => {
         try {
-          return [await send({ signal })];
+          return [await send(pollCall(signal, failed))];
         } catch (error) {
           if (!isVaultError(error, 'NO_ACTIVE_NODE')) throw error;
           failed(error);

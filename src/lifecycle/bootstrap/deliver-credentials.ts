@@ -4,7 +4,7 @@ import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { roleName } from './changes/roles.ts';
@@ -55,7 +55,7 @@ async function register(
   await pollUntil(
     async (signal, failed) => {
       try {
-        await approle.createCustomSecretId(role, { secret_id }, { signal });
+        await approle.createCustomSecretId(role, { secret_id }, pollCall(signal, failed));
         return true;
       } catch (error) {
         if (isVaultError(error) && /already registered/.test(error.message)) return true;

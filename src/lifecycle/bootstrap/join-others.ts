@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { describeMembers } from '../members/find-member.ts';
@@ -83,10 +83,10 @@ async function untilVoters(
   const all = run.nodes.length;
   let lastDetail = '';
   const { seen } = await pollUntil(
-    async signal => {
-      const seen = await member.raft.configuration({ signal });
+    async (signal, failed) => {
+      const seen = await member.raft.configuration(pollCall(signal, failed));
       expectListed(run, active, seen);
-      const state = await member.raft.autopilot.state({ signal });
+      const state = await member.raft.autopilot.state(pollCall(signal, failed));
       return { seen, healthy: state === undefined || state.healthy };
     },
     ({ seen, healthy }) => notVoting(run, seen).length === 0 && healthy,

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollCall, pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
@@ -97,7 +97,7 @@ async function untilRevoked(run: BootstrapRun, node: ClusterNode, root: VaultCli
   await pollUntil(
     async (signal, failed) => {
       try {
-        await revoked.auth.token.lookupSelf({ signal });
+        await revoked.auth.token.lookupSelf(pollCall(signal, failed));
         return false;
       } catch (error) {
         if (isVaultError(error, 'PERMISSION_DENIED')) return true;

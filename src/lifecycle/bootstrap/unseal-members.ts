@@ -1,7 +1,7 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollCall, pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { unsealEach } from '../../seal/unseal-each.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
@@ -97,7 +97,7 @@ function isSealedElsewhere(error: unknown): boolean {
 
 async function untilAutoUnsealed(run: BootstrapRun, node: ClusterNode): Promise<void> {
   await pollUntil(
-    signal => node.vault.sys.sealStatus({ signal }),
+    (signal, failed) => node.vault.sys.sealStatus(pollCall(signal, failed)),
     status => !status.sealed,
     {
       pollTimeoutMs: 5000,

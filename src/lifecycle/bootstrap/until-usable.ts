@@ -1,6 +1,6 @@
 import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { isKv2, isUpgraded } from './changes/mounts.ts';
 import type { Login } from './find-login.ts';
@@ -22,10 +22,12 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
       // The node must serve these reads itself, instead of forwarding them to the leader.
       const vault = login.at(node).withReads('any');
       await pollUntil(
-        async signal => {
-          if (appliedIndexOf(await node.vault.sys.leader({ signal })) < target)
+        async (signal, failed) => {
+          if (appliedIndexOf(await node.vault.sys.leader(pollCall(signal, failed))) < target)
             return ['the latest writes of the leader'];
-          const ready = await Promise.all(engines.map(path => isUpgraded(vault, path, { signal })));
+          const ready = await Promise.all(
+            engines.map(path => isUpgraded(vault, path, pollCall(signal, failed))),
+          );
           return engines.filter((_, index) => !ready[index]);
         },
         left => left.length === 0,

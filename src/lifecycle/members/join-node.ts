@@ -9,7 +9,7 @@ import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { type OnFailure, pollUntil } from '../../core/poll.ts';
+import { type OnFailure, pollCall, pollUntil } from '../../core/poll.ts';
 import { amendError } from '../../http/errors/amend-error.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
@@ -155,7 +155,7 @@ async function untilListed(
     // Every request uses the poll's signal, so that no share is submitted after the caller has received an
     // error.
     async (pollSignal, failed) => {
-      const status = await tracker.sealStatus(pollSignal);
+      const status = await tracker.sealStatus(pollCall(pollSignal, failed));
       if (storesInRaft(target))
         expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
       tracker.failureAdvice = undefined;
@@ -283,7 +283,7 @@ async function attemptJoin(
     if (tracker.backgroundJoinTo !== request.leader_api_addr) await requestJoin();
     if (request.retry === true) tracker.backgroundJoinTo = request.leader_api_addr;
     tracker.joinRequested = true;
-    current = await tracker.sealStatus(signal);
+    current = await tracker.sealStatus({ signal });
     if (!current.initialized) return false;
     // With auto-unseal the node has answered its challenge already.
     if (current.sealed && isShamir(current) && isNew)

@@ -4,6 +4,7 @@ import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { RaftServer } from '../../raft/routes.ts';
+import type { CallOptions } from '../../routes.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { isRunningElsewhere } from './check-node-id.ts';
 import { describeMembers, findMember } from './find-member.ts';
@@ -70,8 +71,8 @@ export class JoinTracker {
   }
 
   /** Returns the seal status of the node. */
-  async sealStatus(signal: AbortSignal | undefined): Promise<SealStatus> {
-    const status = await this.#node.vault.sys.sealStatus({ signal });
+  async sealStatus(call: CallOptions): Promise<SealStatus> {
+    const status = await this.#node.vault.sys.sealStatus(call);
     // Only a restart makes a node forget its challenge, and a restart also ends its background join.
     if (this.#status?.initialized === true && !status.initialized) this.backgroundJoinTo = undefined;
     this.#status = status;
@@ -105,7 +106,7 @@ export class JoinTracker {
     const isRunning = await isRunningElsewhere(this.#node, member, leader, signal);
     this.#hasCheckedHost = true;
     // The running member may be this very node, if it has been unsealed meanwhile.
-    if (!isRunning || !(await this.sealStatus(signal)).sealed) return;
+    if (!isRunning || !(await this.sealStatus({ signal })).sealed) return;
     this.#ruledOutId = member.node_id;
     this.#listed = undefined;
   }

@@ -3,7 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, isLeaderUnavailable, leaderAmong } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { type OnFailure, pollUntil, type RecordFailure } from '../../core/poll.ts';
+import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
@@ -50,7 +50,7 @@ export function pollLeader<Result>(
   let leader = first;
   return async (signal, failed) => {
     try {
-      return await query(leader, { signal, timeoutMs: 5000 });
+      return await query(leader, { ...pollCall(signal, failed), timeoutMs: 5000 });
     } catch (error) {
       if (!isLeaderUnavailable(error)) throw error;
       failed(error);

@@ -8,7 +8,7 @@ import { describeNoLeader, type LeaderView } from '../../cluster/no-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
@@ -188,7 +188,7 @@ class Drill {
     await pollUntil(
       async (pollSignal, failed) => {
         try {
-          return await node.vault.sys.sealStatus({ signal: pollSignal });
+          return await node.vault.sys.sealStatus(pollCall(pollSignal, failed));
         } catch (error) {
           if (!isLeaderUnavailable(error)) throw error;
           // `restart` may return before the new process is listening.

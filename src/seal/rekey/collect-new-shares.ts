@@ -1,4 +1,5 @@
 import { isVaultError } from '../../core/errors.ts';
+import type { OnFailure } from '../../core/poll.ts';
 import { diagnose } from '../../shamir/diagnose.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { oneIsWrong } from '../shares/find-working-shares.ts';
@@ -19,6 +20,8 @@ interface Verifying {
   readonly state: string;
   /** The last check before the shares are sent. */
   readonly beforeVerifying?: () => Promise<void>;
+  /** Receives the failures that can make the outcome `unknown`. */
+  readonly onFailure?: OnFailure;
 }
 
 /**
@@ -37,7 +40,11 @@ export async function collectAndVerify(intake: ShareIntake, verifying: Verifying
     checkAllSupplied(intake.taken, plan, state);
     await beforeVerifying?.();
     stopIfAborted(call);
-    const outcome = await verifyNewShares(api, intake.taken.slice(0, plan.secret_threshold));
+    const outcome = await verifyNewShares(
+      api,
+      intake.taken.slice(0, plan.secret_threshold),
+      verifying.onFailure,
+    );
     if (outcome !== 'refused') return outcome;
     if (!(await intake.retype(intake.taken, oneIsWrong).catch(sayWhichAreValid))) return outcome;
   }

@@ -35,10 +35,16 @@ export async function completeReport(
   const isNeeded = before.seal === 'shamir' || plan.compromised;
   const { missed = [], isComplete = true } = (isNeeded && replication) || {};
   const areNew = earlier !== 'finished';
+  const markSteps: string[] = [];
   const mark = areNew
     ? await activeNode(vault, { where: call.where })
         .then(readKeyGeneration)
-        .catch(() => undefined)
+        .catch((error: unknown) => {
+          markSteps.push(
+            `The new key generation could not be read, and was not recorded: ${messageOf(error)}.`,
+          );
+          return undefined;
+        })
     : before;
   const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
@@ -59,6 +65,7 @@ export async function completeReport(
       missed: (run.missedRotation ?? []).filter(node => !missed.includes(node)),
       isComplete: true,
     }),
+    ...markSteps,
     ...stepsForMissingCopies(plan.keyStore),
     ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),

@@ -147,7 +147,17 @@ async function activateShares(
   const newShares = openIntake(source, plan.secret_threshold, call, 'new');
   try {
     const { api } = attempt;
-    const outcome = await collectAndVerify(newShares, { api, plan, call, state: oldSharesStillValid });
+    let reason = 'the leader changed';
+    const onFailure = ({ message }: Error): void => {
+      reason = `the verification failed (${message})`;
+    };
+    const outcome = await collectAndVerify(newShares, {
+      api,
+      plan,
+      call,
+      state: oldSharesStillValid,
+      onFailure,
+    });
     const set = newShares.taken.slice(0, plan.secret_threshold);
     const done = 'the new shares were verified and are valid';
     if (outcome === 'valid') return newSharesAreValid(call, done);
@@ -166,7 +176,7 @@ async function activateShares(
       return newSharesAreValid(call, done);
     return {
       valid: 'old',
-      detail: 'the leader changed before the new shares became valid; start again with an empty key store',
+      detail: `${reason} before the new shares became valid; start again with an empty key store`,
     };
   } finally {
     await newShares.close();

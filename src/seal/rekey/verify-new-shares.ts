@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import type { OnFailure } from '../../core/poll.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { isDenied } from '../ceremony.ts';
@@ -20,7 +21,11 @@ export function stopIfAborted({ signal, where }: RekeyCall): void {
  * the leader changed; {@link areSharesValid} then determines whether they are valid. If it throws, they are not
  * valid.
  */
-export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare[]): Promise<Verification> {
+export async function verifyNewShares(
+  api: RekeyApi,
+  shares: readonly TakenShare[],
+  onFailure?: OnFailure,
+): Promise<Verification> {
   let mayBeValid = false;
   for (let round = 1; round <= 3; round++) {
     let sent = 0;
@@ -41,6 +46,7 @@ export async function verifyNewShares(api: RekeyApi, shares: readonly TakenShare
       mayBeValid ||= sent === shares.length;
       const isRejected = isVaultError(error, 'INVALID_REQUEST') && sent === shares.length;
       if (isRejected && (await isPending(api))) return 'refused';
+      if (isVaultError(error)) onFailure?.(error);
     }
   }
   return 'unknown';

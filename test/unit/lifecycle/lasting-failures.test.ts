@@ -143,6 +143,15 @@ describe('a procedure that stops halfway', () => {
     });
   });
 
+  it('rekeyCluster names a gateway that blocks the verification', async () => {
+    const site = await openSite();
+    site.network = request => (request.path.endsWith('verify') ? gateway(403) : site.fake.transport)(request);
+    expect(await site.finish(procedures.rekeyCluster(site, {}))).toMatchObject({
+      valid: 'old',
+      detail: expect.stringContaining('403'),
+    });
+  });
+
   it('initCluster says if it cannot tell whether the node was initialized', async () => {
     const site = await openSite();
     site.network = request => {
@@ -199,6 +208,16 @@ it("findLeader blames the leader's certificate, and not a standby that is down",
     code: 'NO_ACTIVE_NODE',
     message: expect.not.stringContaining('planRecovery'),
     cause: { message: expect.stringContaining('has expired') },
+  });
+});
+
+it('an abort names the failure of a request that a poll is still retrying', async () => {
+  const site = await openSite();
+  breakAfter(site, /remove-peer/, refused);
+  const removing = lifecycle.removeNode(site.node('node1').vault, 'node3', { signal: site.deadline(15_000) });
+  expect(await site.finish(failure(removing))).toMatchObject({
+    code: 'ABORTED',
+    message: expect.stringContaining('ECONNREFUSED'),
   });
 });
 

@@ -1,4 +1,5 @@
 import { type Duration, durationMs } from '../../../core/duration.ts';
+import { isVaultError } from '../../../core/errors.ts';
 import type { Fields } from './change.ts';
 
 /** Normalizes a value, so that equivalent spellings compare as equal. */
@@ -64,7 +65,8 @@ export function count(value: unknown): unknown {
 export function seconds(value: unknown): unknown {
   try {
     return Math.trunc(durationMs((value || 0) as Duration) / 1000);
-  } catch {
+  } catch (error) {
+    if (!isVaultError(error, 'INVALID_INPUT')) throw error;
     return value;
   }
 }
