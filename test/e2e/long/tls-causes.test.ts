@@ -2,12 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { assert, expect, it, onTestFinished } from 'vitest';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
-import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';
 import { causes } from '../../package/conventions/causes/causes.ts';
 import { expectNamed, expectText, textOf } from '../../package/conventions/causes/expect-named.ts';
 import {
@@ -15,6 +13,8 @@ import {
   type FlavorId,
   type IssuedCertificate,
   initAndUnseal,
+  plainRequest,
+  type ServerNode,
   startCluster,
   waitUntil,
 } from '../../servers/index.ts';
@@ -26,7 +26,7 @@ const oldCa = createCertificateAuthority('old CA');
 const newCa = createCertificateAuthority('new CA');
 const bundle = oldCa.caPem + newCa.caPem;
 const login = appRole({ roleId: 'app', secretId: 'app' });
-/** Open connections hide a new certificate for a minute, and a backup then searches for the leader. */
+/** A backup searches for the leader before it fails, and a session retries with backoff. */
 const patiently = { timeoutMs: 180_000 };
 
 type Job = (
@@ -95,7 +95,8 @@ describeOnServers('a cluster with TLS', ({ id }) => {
     const { events, session, untilWorking } = await startHandles(site, oldCa.caPem);
 
     await site.serve(newCa.issue());
-    await site.restartStandby();
+    // Open connections and resumed TLS sessions hide a new certificate until the node restarts.
+    await Promise.all(site.nodes.map(node => node.restart()));
     for (const [name, list] of Object.entries(events)) {
       await waitUntil(
         `the ${name} reports it`,
@@ -117,11 +118,13 @@ describeOnServers('a cluster with TLS', ({ id }) => {
     const { events, untilWorking } = await startHandles(site, bundle);
 
     await site.serve(newCa.issue());
-    await sleep(maxAgeMs); // After this, every connection has seen the new certificate.
-    await site.restartStandby();
+    await site.restartInTurn(); // This forces a full handshake with each node.
     await untilWorking();
 
-    expect(Object.values(events).flat().filter(isAlarm)).toEqual([]);
+    const alarms = Object.values(events).flat().filter(isAlarm);
+    expect(textOf(alarms)).not.toMatch(/certificate/);
+    // Any restart can break the connection of a renewal, which is then retried.
+    expect(alarms.filter(({ type }) => type !== 'renewal-failed')).toEqual([]);
     await lifecycle.takeBackup(site.client(newCa.caPem), new MemoryStore());
   });
 });
@@ -152,16 +155,27 @@ async function startSite(flavor: FlavorId) {
     }
   }
 
-  async function restartStandby(): Promise<void> {
-    const { leader_address } = await client(bundle).sys.leader();
-    await cluster.nodes.findLast(node => node.address !== leader_address)?.restart();
+  /** Restarts the leader last, after a step-down. Something else must unseal each node. */
+  async function restartInTurn(): Promise<void> {
+    const leader = await lifecycle.findLeader(root);
+    const isLeader = ({ address }: ServerNode): boolean => leader.nodes.includes(address);
+    for (const node of [...cluster.nodes.filter(one => !isLeader(one)), ...cluster.nodes.filter(isLeader)]) {
+      const untilStandby = (): Promise<unknown> =>
+        waitUntil(`${node.id} follows a leader`, async () => {
+          const { body } = await plainRequest(node, 'GET', 'sys/leader');
+          return Boolean(body?.['leader_address']) && body?.['leader_address'] !== node.address;
+        });
+      if (isLeader(node)) await leader.sys.stepDown().then(untilStandby);
+      await node.restart();
+      await untilStandby();
+    }
   }
 
   const root = client(bundle);
   await root.write('sys/auth/approle', { type: 'approle' });
   await root.write('auth/approle/role/app', { role_id: 'app', token_period: '15s' });
   await root.write('auth/approle/role/app/custom-secret-id', { secret_id: 'app' });
-  return { shares, client, serve, restartStandby };
+  return { shares, client, serve, restartInTurn, nodes: cluster.nodes };
 }
 
 /** Each handle has its own connections, as in three programs. */
@@ -184,7 +198,10 @@ async function startHandles({ client, shares }: Awaited<ReturnType<typeof startS
 
   async function untilWorking(): Promise<void> {
     await Promise.all([
-      until('opened', events.keeper, 0),
+      waitUntil(
+        'each node is unsealed',
+        () => events.keeper.filter(({ type }) => type === 'opened').length === 3,
+      ),
       until('saved', events.schedule),
       until('renewed', events.session),
     ]);
