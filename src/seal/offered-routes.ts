@@ -48,7 +48,7 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
     'UNSUPPORTED_BY_SERVER',
     `${where}: the token is missing, has expired or lacks permission: ${token}, or ${option}`,
     {
-      cause: withTokenError,
+      cause: onOpenBao ? withTokenError : withoutTokenError,
     },
   );
 }
