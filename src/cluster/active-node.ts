@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
+import { amendError } from '../core/amend-error.ts';
 import { explainAbort, type OnFailure } from '../core/poll.ts';
 import { sleep } from '../core/wait.ts';
-import { amendError } from '../http/errors/amend-error.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
 import { searchLeader } from './leader-search.ts';
 import { describeNoLeader } from './no-leader.ts';

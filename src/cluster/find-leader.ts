@@ -27,6 +27,8 @@ export interface FindLeaderOptions {
 
 interface LeaderWait extends FindLeaderOptions {
   readonly onFailure?: OnFailure | undefined;
+  /** Replaces the error's advice about elections and lost nodes. */
+  readonly advice?: readonly string[];
 }
 
 /**
@@ -92,10 +94,10 @@ export async function leaderFor(
 }
 
 /** Waits until a node is active, the timeout expires, or no node can become active without an operator. */
-async function waitForLeader(
+export async function waitForLeader(
   vault: VaultClient,
   where: string,
-  { signal, timeoutMs = 0, nodeTimeoutMs, discover, onFailure }: LeaderWait,
+  { signal, timeoutMs = 0, nodeTimeoutMs, discover, onFailure, advice }: LeaderWait,
   leadsElsewhere?: (views: readonly LeaderView[]) => boolean,
 ): Promise<VaultClient> {
   const { clock } = vault;
@@ -127,7 +129,7 @@ async function waitForLeader(
     });
   } catch (error) {
     if (!isVaultError(error, 'NOT_CONVERGED')) throw error;
-    throw sealed?.error ?? noLeaderError(where, last);
+    throw sealed?.error ?? noLeaderError(where, last, advice);
   }
 }
 

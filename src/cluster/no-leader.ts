@@ -10,9 +10,16 @@ export interface LeaderView {
   readonly error?: VaultError | undefined;
 }
 
-export function noLeaderError(where: string, views: readonly LeaderView[]): VaultError {
+export function noLeaderError(
+  where: string,
+  views: readonly LeaderView[],
+  advice?: readonly string[],
+): VaultError {
   const cause = mainFailure(views);
-  return new VaultError('NO_ACTIVE_NODE', `${where}: ${describeNoLeader(views)}`, { retryable: true, cause });
+  return new VaultError('NO_ACTIVE_NODE', `${where}: ${describeNoLeader(views, advice)}`, {
+    retryable: true,
+    cause,
+  });
 }
 
 /** Describes the state of each node. It gives no advice if a node that cannot be queried may be the leader. */

@@ -1,8 +1,8 @@
 import type { VaultClient } from '../client.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { loginFailure } from '../core/login-failure.ts';
 import { sessionOf } from '../core/session-link.ts';
 import { runAtMost } from '../core/wait.ts';
-import { loginFailure } from '../renewal/last-failure.ts';
 
 /** The response of one node, or the error that its request failed with. */
 export type NodeResult<Value> =

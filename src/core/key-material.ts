@@ -1,17 +1,18 @@
 import { InvalidInputError } from './errors.ts';
 
-/** The words that only keys and credentials look like. UUIDs and checksums are also used as names. */
-const formats: readonly RegExp[] = [
-  /^(?:hv[sbr]\.[\w-]{24}|[sbr]\.[A-Za-z\d]{24}|b\.AAAAA|eyJ[\w-]+\.eyJ|AGE-SECRET-KEY-|-----BEGIN)/,
-  /^[\da-f]{66}$/i,
-  // The capitals tell a share in base64 from a path of the same length.
-  /^(?=(?:[^A-Z]*[A-Z]){5})[A-Za-z\d+/]{43}[A-Za-z\d+/=]$/,
-];
+/** The words that only credentials look like. UUIDs and checksums are also used as names. */
+const credential =
+  /^(?:hv[sbr]\.[\w-]{24}|[sbr]\.[A-Za-z\d]{24}|b\.AAAAA|eyJ[\w-]+\.eyJ|AGE-SECRET-KEY-|-----BEGIN)/;
+
+/** The capitals tell a share in base64 from a path of the same length. */
+export function isKeyShare(word: string): boolean {
+  return /^(?:[\dA-Fa-f]{66}|(?=(?:[^A-Z]*[A-Z]){5})[A-Za-z\d+/]{43}[A-Za-z\d+/=])$/.test(word);
+}
 
 /** Returns whether a text contains a key share, a token, a JWT, PEM or an age identity. */
-export function hasKeyMaterial(text: string): boolean {
+function hasKeyMaterial(text: string): boolean {
   const words = String(text).split(/[\s"',]|=(?=[\w+/-])/);
-  return words.some(word => formats.some(format => format.test(word)));
+  return words.some(word => credential.test(word) || isKeyShare(word));
 }
 
 /** Rejects a key in place of a name that would be printed, stored or sent in the clear. */

@@ -1,3 +1,4 @@
+import { amendError } from './amend-error.ts';
 import type { Clock } from './clock.ts';
 import { isVaultError, VaultError } from './errors.ts';
 import { runAtMost, sleep, type WaitOptions } from './wait.ts';
@@ -51,10 +52,13 @@ export async function pollAtMost<State>(
   }
 }
 
-/** Adds the last failure to the message of an abort, whose `cause` stays the signal's reason. Returns other errors unchanged. */
+/**
+ * Adds the last failure to the message of an abort, whose `cause` stays the signal's reason. Returns other
+ * errors unchanged.
+ */
 export function explainAbort(error: unknown, failure: unknown): unknown {
   if (!isVaultError(error, 'ABORTED') || !isVaultError(failure)) return error;
-  return new VaultError('ABORTED', withFailure(error.message, failure), { cause: error.cause });
+  return amendError(error, { message: withFailure(error.message, failure) });
 }
 
 function withFailure(message: string, failure: VaultError | undefined): string {

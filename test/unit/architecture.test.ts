@@ -19,7 +19,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   sys: ['core', 'http'],
   raft: ['core', 'http'],
   auth: ['core', 'http'],
-  api: ['core', 'http'],
+  api: ['core', 'http', '#platform'],
   renewal: ['core', 'http'],
   session: ['core', 'http', 'renewal', 'auth', '#platform'],
   secrets: ['core', 'http', 'renewal', '#platform'],

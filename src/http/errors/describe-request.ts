@@ -1,3 +1,5 @@
+import { isKeyShare } from '../../core/key-material.ts';
+
 /** The parts of a request that an error may name. */
 export interface RequestName {
   readonly route: string;
@@ -45,9 +47,15 @@ function hideInPath(path: string): string {
   return isCredential ? `${parent}[not shown]` : path;
 }
 
-/** Returns the values of the parameters whose names say that they are credentials. */
+function isCredentialParameter(name: string, value: unknown): boolean {
+  return credentialParameter.test(name) || (typeof value === 'string' && isKeyShare(value));
+}
+
+/** Returns the values of the parameters whose names or formats say that they are credentials. */
 export function credentialParameters({ params = {} }: RequestName): readonly unknown[] {
-  return Object.entries(params).flatMap(([name, value]) => (credentialParameter.test(name) ? [value] : []));
+  return Object.entries(params).flatMap(([name, value]) =>
+    isCredentialParameter(name, value) ? [value] : [],
+  );
 }
 
 /**
@@ -60,7 +68,7 @@ export function describeRequest({ route, params, query }: RequestName): string {
     .replace(' /v1/', ' /')
     .replace(/\{\+?(\w+)\}/g, (placeholder, name: string) => {
       const value = params?.[name];
-      if (credentialParameter.test(name)) return '[not shown]';
+      if (isCredentialParameter(name, value)) return '[not shown]';
       return typeof value === 'string' ? value.replace(/^\/|\/$/g, '') : placeholder;
     });
   return hideCredentials(filled);

@@ -1,6 +1,6 @@
+import { amendError } from '../../core/amend-error.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
-import { amendError } from '../errors/amend-error.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
 import { isBlocked, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
 

@@ -1,6 +1,7 @@
 /** Determines and reports the overall outcome of a request's attempts. */
+
+import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { amendError } from '../errors/amend-error.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 import type { Call } from '../request/call.ts';
 import type { PreparedRequest } from '../request/prepare.ts';

@@ -4,7 +4,8 @@ import type { DrillStep } from './restore-drill-plan.ts';
 
 /**
  * Thrown when a restore drill fails. `step` names the part of the recovery that did not work. The drill's
- * servers have been stopped.
+ * servers have been stopped. Its `code` is `RESTORE_NOT_APPLIED`, or `NO_ACTIVE_NODE` if the restored server
+ * does not become active.
  */
 export class DrillFailedError extends VaultError {
   override readonly name: string = 'DrillFailedError';

@@ -1,10 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
-import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { isLeaderUnavailable, waitForLeader } from '../../cluster/find-leader.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
-import { searchLeader } from '../../cluster/leader-search.ts';
-import { describeNoLeader, type LeaderView } from '../../cluster/no-leader.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -148,21 +146,8 @@ class Drill {
       await this.#step('restart', () => first.restart());
       await this.#step('unseal', () => this.#unseal(first));
     }
-    const member = await this.#step('login', async () => {
-      // Until the node has won its own election, it names the leader of the snapshot's cluster, and would
-      // forward requests to that leader.
-      const missing = (views: readonly LeaderView[]): string => describeNoLeader(views, [logAdvice]);
-      const search = {
-        nodes: () => first.vault,
-        clock: first.vault.clock,
-        where,
-        timeoutMs,
-        signal,
-        missing,
-      };
-      await searchLeader(search, ({ leader }) => leader);
-      return await this.#plan.login(first.vault);
-    });
+    await this.#untilActive(first);
+    const member = await this.#step('login', async () => await this.#plan.login(first.vault));
     if (this.#isAutoUnseal && shares !== undefined)
       await this.#step('unseal', () => this.#rehearse(member, shares));
     const joinPlan = { member, shares: this.#isAutoUnseal ? undefined : shares, tls: join };
@@ -211,6 +196,17 @@ class Drill {
       },
     );
     if (shares !== undefined) await unsealNode(node.vault, shares, { signal, timeoutMs });
+  }
+
+  /** Until the node has won its own election, it would forward requests to the leader of the snapshot's cluster. */
+  async #untilActive({ id, vault }: DrillNode): Promise<void> {
+    const { signal, timeoutMs = 120_000 } = this.#options;
+    try {
+      await waitForLeader(vault, id, { signal, timeoutMs, advice: [logAdvice] });
+    } catch (error) {
+      if (!isVaultError(error, 'NO_ACTIVE_NODE')) throw error;
+      throw Object.assign(new DrillFailedError('login', error), { code: error.code, retryable: true });
+    }
   }
 
   async #rehearse(member: VaultClient, shares: readonly (string | Secret)[]): Promise<void> {

@@ -1,12 +1,12 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import { stat, unlink } from 'node:fs/promises';
-import { warn } from '#platform';
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialContext, CredentialSource } from '../../session/methods/credential-source.ts';
+import { warn } from '../platform.ts';
 import { redactPath } from './redact-path.ts';
 import { readSettledFile } from './settled-file.ts';
 

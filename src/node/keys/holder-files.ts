@@ -1,13 +1,13 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { warn } from '#platform';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
+import { warn } from '../platform.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
 import { type Envelope, EnvelopeSealer, fileNames } from './envelopes.ts';
 import type { LineInput } from './hidden-input.ts';

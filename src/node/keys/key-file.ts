@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
-import { warn } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
 import {
   type ClusterKeys,
@@ -19,6 +18,7 @@ import { findExisting } from '../files/disk-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
+import { warn } from '../platform.ts';
 import { publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
 
 /** Enough for 255 PGP-encrypted shares, each in both hex and base64. */

@@ -10,7 +10,8 @@ export interface NodeTransportOptions {
    * The maximum number of connections to one node for your requests. Default 256.
    *
    * While all of them are busy, the client's own work uses up to three spare pools, each with the same limit:
-   * one for sessions and leader probes, one to renew leases and certificates, and one to revoke leases.
+   * one for sessions and leader probes, one to renew leases and certificates, and one to revoke leases. The
+   * probes of a client with `nodes` can use their pool at any time.
    */
   readonly maxSockets?: number | undefined;
   /**

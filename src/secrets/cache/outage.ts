@@ -2,9 +2,9 @@ import { backgroundController } from '../../core/background.ts';
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { eventCauses } from '../../core/event-cause.ts';
+import { loginFailure } from '../../core/login-failure.ts';
 import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { isGatewayFailure } from '../../http/errors/intermediary.ts';
-import { loginFailure } from '../../renewal/last-failure.ts';
 import { isPastDeadline } from '../deadline.ts';
 import { isMisconfiguration } from './is-misconfiguration.ts';
 

@@ -1,6 +1,6 @@
+import { amendError } from '../../core/amend-error.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { amendError } from '../../http/errors/amend-error.ts';
 import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
 import { isPolicyDenial } from '../../http/errors/required-capability.ts';

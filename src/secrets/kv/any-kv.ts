@@ -1,5 +1,5 @@
+import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { amendError } from '../../http/errors/amend-error.ts';
 import { PermissionDeniedError } from '../../http/errors/error-from-response.ts';
 import { isPolicyDenial } from '../../http/errors/required-capability.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';

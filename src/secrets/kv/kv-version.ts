@@ -1,7 +1,7 @@
+import { amendError } from '../../core/amend-error.ts';
 import { backgroundController } from '../../core/background.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitForBackground } from '../../core/wait.ts';
-import { amendError } from '../../http/errors/amend-error.ts';
 import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import type { Call } from '../../http/request/call.ts';

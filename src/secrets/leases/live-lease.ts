@@ -1,6 +1,7 @@
 import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { loginFailure } from '../../core/login-failure.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
@@ -8,7 +9,6 @@ import { waitAtMost } from '../../core/wait.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
-import { loginFailure } from '../../renewal/last-failure.ts';
 import {
   type Grant,
   initialRenewal,

@@ -2,14 +2,8 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
-import { isBlocked, mayBeFromMock } from '../../http/errors/intermediary.ts';
-import { classifyRenewal, isInvalidTokenError } from '../../renewal/classify-failure.ts';
-import {
-  type AuthMethod,
-  alreadyRejectedError,
-  type GrantedToken,
-  type LoginContext,
-} from './auth-method.ts';
+import { isInvalidTokenError } from '../../renewal/classify-failure.ts';
+import { type AuthMethod, alreadyRejectedError } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 
 /**
@@ -17,8 +11,7 @@ import { type Credential, normalizeCredential } from './credential-source.ts';
  * function, or a source such as `tokenFile` from `./node`, which reads the file that an agent writes.
  *
  * The session looks the token up once, which consumes one use of a token with limited uses, and renews it if
- * possible. If the lookup is denied, it learns the TTL from a renewal, which consumes another use. It replaces
- * the token only if the source returns another one, and does not revoke it on close.
+ * possible. It replaces the token only if the source returns another one, and does not revoke it on close.
  *
  * @example
  * ```ts
@@ -67,12 +60,9 @@ export function tokenMethod(token: Credential): AuthMethod {
         };
       } catch (error) {
         if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
-        // If a policy denies the lookup, the token is valid.
+        // If a policy denies the lookup, the token is valid, but its expiry is unknown.
         if (!isInvalidTokenError(error)) {
-          const lifetime = await lifetimeByRenewal(client_token, { vault, signal });
-          const hasExpired = reason === 'expired' && last?.reveal() === client_token;
-          last = secret;
-          if (lifetime.lease_duration > 0 || !hasExpired) return { client_token, given: true, ...lifetime };
+          return { client_token, given: true, lease_duration: 0, renewable: false };
         }
         rejected = secret;
         throw new CredentialsError(
@@ -86,22 +76,4 @@ export function tokenMethod(token: Credential): AuthMethod {
     },
     watch: changed => source.watch(changed),
   };
-}
-
-/** Renews a token to learn its TTL. If that is rejected too, the token is used until a request fails. */
-async function lifetimeByRenewal(
-  token: string,
-  { vault, signal }: Pick<LoginContext, 'vault' | 'signal'>,
-): Promise<Pick<GrantedToken, 'lease_duration' | 'renewable'>> {
-  const call = { authority: { current: () => token }, body: {}, repeat: 'safe', signal } as const;
-  try {
-    const { body } = await vault.send({ ...call, route: 'POST /auth/token/renew-self', needs: ['auth'] });
-    const { lease_duration, renewable } = (body as { auth: GrantedToken }).auth;
-    // After a renewal, 0 means that no time is left.
-    return { lease_duration: lease_duration || 1, renewable };
-  } catch (error) {
-    const { kind, declined } = classifyRenewal(error);
-    if (kind === 'transient' && !declined && !isBlocked(error) && !mayBeFromMock(error)) throw error;
-    return { lease_duration: 0, renewable: false };
-  }
 }

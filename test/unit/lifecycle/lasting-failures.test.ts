@@ -235,14 +235,15 @@ it.each([
   [
     'never becomes active',
     'login',
+    'NO_ACTIVE_NODE',
     /sys\/leader/,
     200,
     '{"ha_enabled":true,"is_self":false,"leader_address":""}',
   ],
-  ['fails every request', 'canary', /secret/, 500, '{"errors":["internal error"]}'],
+  ['fails every request', 'canary', 'RESTORE_NOT_APPLIED', /secret/, 500, '{"errors":["internal error"]}'],
 ])(
   'restoreDrill points to the audit devices if the restored server %s',
-  async (_, step, path, status, body) => {
+  async (_, step, code, path, status, body) => {
     const site = await openSite();
     const { fake, shares, clock } = site;
     const restart = async (): Promise<void> => {
@@ -259,6 +260,6 @@ it.each([
     };
     expect(
       await site.finish(failure(lifecycle.restoreDrill(plan, { clock, timeoutMs: 30_000 }))),
-    ).toMatchObject({ step, message: expect.stringContaining('audit devices') });
+    ).toMatchObject({ step, code, message: expect.stringContaining('audit devices') });
   },
 );

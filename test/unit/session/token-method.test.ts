@@ -36,16 +36,9 @@ async function openDenied(denied: RegExp) {
   return { server, clock: server.clock, session, events };
 }
 
-it('a token whose lookup is denied is renewed until its maximum TTL, and then expires', async () => {
-  const { server, clock, session } = await openDenied(/lookup-self/);
-  await clock.advance(14_000_000);
-  expect(server.alive()).toHaveLength(1);
-  await clock.advance(500_000);
-  expect(session.health().ready).toBe(false);
-});
-
-it('a token that may neither look itself up nor renew is used, with a warning', async () => {
-  const { session, events } = await openDenied(/-self/);
+it('a token whose lookup is denied is used with a warning, and loses no other use', async () => {
+  const { server, session, events } = await openDenied(/lookup-self/);
+  expect(server.count('POST auth/token/renew-self')).toBe(0);
   expect(session.health().state).toBe('fresh');
   expect(events).toMatchObject([{ warning: expect.stringContaining('expiry of this token is unknown') }]);
 });

@@ -1,4 +1,4 @@
-import type { VaultError } from '../../core/errors.ts';
+import type { VaultError } from './errors.ts';
 
 /**
  * Returns a copy with a different message and fields. The original is not modified, because it may be shared

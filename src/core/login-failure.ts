@@ -1,4 +1,4 @@
-import { VaultError } from '../core/errors.ts';
+import { VaultError } from './errors.ts';
 
 /** `Session` satisfies it. A program's own stand-in may lack `health`. */
 interface ReportsHealth {
