@@ -2,16 +2,16 @@ import { InvalidInputError } from './errors.ts';
 
 /** The words that only credentials look like. UUIDs and checksums are also used as names. */
 const credential =
-  /^(?:hv[sbr]\.[\w-]{24}|[sbr]\.[A-Za-z\d]{24}|b\.AAAAA|eyJ[\w-]+\.eyJ|AGE-SECRET-KEY-|-----BEGIN)/;
+  /^(?:hv[sbr]\.(?=.*[A-Z])[\w-]{24}|[sbr]\.[A-Za-z\d]{24}|b\.AAAAA|eyJ[\w-]+\.eyJ|AGE-SECRET-KEY-|-----BEGIN)/;
 
 /** The capitals tell a share in base64 from a path of the same length. */
 export function isKeyShare(word: string): boolean {
-  return /^(?:[\dA-Fa-f]{66}|(?=(?:[^A-Z]*[A-Z]){5})[A-Za-z\d+/]{43}[A-Za-z\d+/=])$/.test(word);
+  return /^(?:[\dA-Fa-f]{66}|(?=(?:[^A-Z]*[A-Z]){9})[A-Za-z\d+/]{43}[A-Za-z\d+/=])$/.test(word);
 }
 
 /** Returns whether a text contains a key share, a token, a JWT, PEM or an age identity. */
 function hasKeyMaterial(text: string): boolean {
-  const words = String(text).split(/[\s"',]|=(?=[\w+/-])/);
+  const words = String(text).split(/[\s"'`(),:]|=(?=[\w+/-])/);
   return words.some(word => credential.test(word) || isKeyShare(word));
 }
 
@@ -23,6 +23,6 @@ export function rejectKeyMaterial(where: string, text: string, advice: string): 
 /** Returns a name for an error message, unless it may be a key or a secret ID, as when arguments are swapped. */
 export function shownName(name: string): string {
   const ambiguous =
-    /\n|^[\da-f-]{36}$|(?:^|[\s"'=])(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,"']|$)/;
+    /\n|\b(?:hv)?s\.[\w-]{24}|^[\da-f-]{36}$|(?:^|[\s"'=])(?:[\da-f]{64,66}|[\d+/A-Za-z]{43}[\d+/=A-Za-z])(?:[\s,"']|$)/;
   return ambiguous.test(name) || hasKeyMaterial(name) ? '(name not shown, it may contain keys)' : name;
 }

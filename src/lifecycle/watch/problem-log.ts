@@ -26,8 +26,9 @@ export class ProblemLog {
     this.#clock = clock;
   }
 
+  /** Each problem once, with the cause that was reported last. */
   get open(): readonly OpenProblem[] {
-    return [...this.#open.values()].map(({ event }) => event);
+    return [...new Map([...this.#open.values()].map(({ event }) => [keyOf(event), event])).values()];
   }
 
   /**
@@ -38,7 +39,8 @@ export class ProblemLog {
     const nowMs = this.#clock.monotonicMs();
     const head = { format: 1, at, clusterId } as const;
     const current = new Map(problems.map(problem => [idOf(problem), problem]));
-    const openKeys = new Set(this.open.map(({ key }) => key));
+    const openKeys = new Set(this.open.map(keyOf));
+    const currentKeys = new Set(problems.map(keyOf));
     const events: WatchEvent[] = [];
     for (const [id, { cause, ...problem }] of current) {
       if (this.#open.has(id)) continue;
@@ -48,7 +50,7 @@ export class ProblemLog {
         severity,
         phase: 'begin',
         ...problem,
-        // When the cause changes, the problem begins again before its previous form has ended.
+        // A new cause begins under its own key. All keys end with the problem, so that no alert clears early.
         key: openKeys.has(keyOf(problem)) ? id : keyOf(problem),
         message: describeProblem(problem) + (cause === undefined ? '' : `: ${messageOf(cause)}`),
       };
@@ -72,7 +74,7 @@ export class ProblemLog {
       this.#leader = leader;
     }
     for (const [id, { event, beganMs }] of this.#open) {
-      if (current.has(id)) continue;
+      if (currentKeys.has(keyOf(event))) continue;
       this.#open.delete(id);
       const durationMs = Math.round(nowMs - beganMs);
       events.push({

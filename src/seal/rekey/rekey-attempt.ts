@@ -240,7 +240,7 @@ export class RekeyAttempt {
     if (++this.#leaderChanges >= maxLeaderChanges) {
       throw new VaultError(
         'NOT_CONVERGED',
-        `${where}: interrupted ${maxLeaderChanges} times, the last time by ${cause.message}; the current shares stay valid`,
+        `${where}: interrupted ${maxLeaderChanges} times, the last time by ${cause.message}`,
         { retryable: true, cause },
       );
     }

@@ -127,10 +127,14 @@ export async function rekeyCluster(
     () => `${validShares(run)}. Log in again, and run the same plan with "takeOver"`,
     () => replaceShares(run, stored),
   ).catch((error: unknown) => {
-    // The errors of a request or a wait do not say which shares are valid.
-    if (!isVaultError(error) || error.code === 'INVALID_INPUT' || /\bvalid\b(?! yet)/.test(error.message))
-      throw error;
-    throw withUnfinished(error, `The rekey is unfinished. ${validShares(run)}`);
+    // These errors say themselves what has become of the shares.
+    if (isVaultError(error, 'INVALID_INPUT') || isVaultError(error, 'SHARES_REJECTED')) throw error;
+    throw withUnfinished(
+      error,
+      run.mayBeValid || progress.done > 0
+        ? 'The rekey may be unfinished: keep both sets of shares, and run the same plan again'
+        : 'This run has replaced no share',
+    );
   });
   const report = await completeReport(run, outcome);
   run.report({ step: 'finished', done: 2 });

@@ -7,7 +7,7 @@ const longestRestartMs = 600_000;
 /** Whether a restart or an election cannot explain an error, as with a TLS failure or a gateway's 403. */
 export function isLasting({ code, retryable, message }: VaultError): boolean {
   // Some gateways drop a node's route while it restarts.
-  return !retryable && !(code === 'PROTOCOL' && message.includes('responded with 404'));
+  return !retryable && !(code === 'PROTOCOL' && /responded with (?:status )?404/.test(message));
 }
 
 /** Decides which failed polls of a node to report: each cause once, and none during an ordinary restart. */

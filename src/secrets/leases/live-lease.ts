@@ -41,6 +41,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   #issued: LeaseVersions<Data> | undefined;
   #controller: AbortController | undefined;
   #verifying: Promise<void> | undefined;
+  #hasHadTtl = false;
   #problem: unknown;
   #stopped = false;
   /** The versions that had not been revoked when the lease was stopped. */
@@ -371,9 +372,9 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
         holds: 0,
       };
       const grant = leaseGrant(this.#name, response, sentMs);
-      // A lease that can be renewed or had to be replaced does expire. Its TTL is rounded to 0 in the last half
-      // second of a batch token.
-      const isEnding = grant.ttlMs === 0 && (grant.renewable || this.#issued !== undefined);
+      this.#hasHadTtl ||= grant.ttlMs > 0;
+      // In the last half second of a batch token, the TTL is rounded to 0, which otherwise means no limit.
+      const isEnding = grant.ttlMs === 0 && (this.#hasHadTtl || binding.leftMs() < 1000);
       return { version, grant: isEnding ? { ...grant, ttlMs: 500 } : grant };
     } catch (error) {
       if (version === undefined) binding.release();

@@ -114,7 +114,7 @@ describe('a procedure that stops halfway', () => {
     ['replaceNode', /remove-peer/, denied, /node4 has joined, and node3 may still be a member/],
     ['restoreSnapshot', /snapshot/, expired, /has expired.*may still apply it(?!.*SIGKILL)/],
     ['restoreSnapshot', /snapshot/, refused, /ECONNREFUSED.*may still apply it.*SIGKILL/],
-    ['rekeyCluster', /root\/init/, expired, /has expired.*The old shares are still valid/],
+    ['rekeyCluster', /root\/init/, expired, /has expired.*This run has replaced no share/],
     ['rekeyCluster', /root\/verify/, expired, /has expired.*keep both/],
     ['upgradeCluster', /unseal/, expired, /has expired.*finished nodes: none/],
     ['bootstrapCluster', /mounts\/a/, expired, /has expired.*The bootstrap is unfinished/],
@@ -141,6 +141,32 @@ describe('a procedure that stops halfway', () => {
       status: 403,
       stack: expect.stringContaining('The migration is unfinished (nodes left: node1'),
     });
+  });
+
+  it('rekeyCluster does not call the old shares valid if a finished plan fails when it runs again', async () => {
+    const site = await openSite();
+    const plan = { ...init, shares: site.shares, keyStore: memoryStore() };
+    await site.finish(lifecycle.rekeyCluster(site.vault, plan));
+    site.token = 'expired';
+    const { message } = await site.finish(failure(lifecycle.rekeyCluster(site.vault, plan)));
+    expect(message).not.toMatch(/still valid|unfinished/);
+  });
+
+  it('rekeyCluster says to keep both sets if it cannot test the shares after a lost verification', async () => {
+    const site = await openSite();
+    let isComplete = false;
+    site.network = async request => {
+      if (isComplete && request.path.endsWith('update')) return failingWith('ECONNRESET')(request);
+      const response = await site.fake.transport(request);
+      if (!request.path.endsWith('verify')) return response;
+      const text = await response.text();
+      if (!text.includes('"complete":true')) return responseOf(response.status, text);
+      isComplete = true;
+      return failingWith('ECONNRESET')(request);
+    };
+    const { message } = await site.finish(failure(procedures.rekeyCluster(site, {})));
+    expect(message).toContain('keep both');
+    expect(message).not.toMatch(/(stay|still) valid/);
   });
 
   it('rekeyCluster names a gateway that blocks the verification', async () => {

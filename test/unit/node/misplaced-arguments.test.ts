@@ -150,6 +150,7 @@ const keys = {
   'share with its line break': `${base64}\n`,
   token: `hvs.${canary.padEnd(24, 'Zq7R')}`,
   'token of a namespace': `s.${canary.padEnd(24, 'Zq7R')}.abcde`,
+  'token after a label': `root_token:hvs.${canary.padEnd(24, 'Zq7R')}`,
   JWT: `eyJhbGciOiJub25lIn0.eyJ${canary}.c2ln`,
   'PEM key': `-----BEGIN PRIVATE KEY-----\n${canary.repeat(40)}\n-----END PRIVATE KEY-----\n`,
   'age identity': `AGE-SECRET-KEY-1${canary.toUpperCase().padEnd(58, 'Q')}`,
@@ -211,6 +212,8 @@ it.each([
   ['a checksum', 'ab'.repeat(32)],
   ['a path as long as a share', 'platform/vault/production/euWest1/unsealKeys'],
   ['a host name that begins like a token', 's.production-eu-west-1-cluster.example'],
+  ['such a path in capitalized words', 'Backups/Vault/Production/EuWest1/DailyBackup'],
+  ['a name that begins like a token of Vault', 'hvs.production-vault-snapshots'],
   ['an explicit path', `./${base64}`],
 ])('a new folder can be named by %s', (_, path) => {
   expect(holderFiles(path).name).toBe(join(process.cwd(), path));

@@ -99,9 +99,9 @@ it.each([
 );
 
 it.each([
-  ['expires if it is renewable', [0], true, false],
   ['expires if it replaces one that did', [1, 0], false, false],
   ['otherwise has no limit', [0], false, true],
+  ['has no limit even if it is renewable', [0], true, true],
 ])('a lease with a lease_duration of 0 %s', async (_, durations, renewable, usable) => {
   const { fake, clock, vault } = slowFake(0);
   fake.faults.on({ path: '*' }).respond(403, { errors: ['permission denied'] });

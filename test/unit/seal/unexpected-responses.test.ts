@@ -48,9 +48,9 @@ describe('a rekey', () => {
   const rekey = ({ vault, keys }: ReturnType<typeof openCluster>) =>
     rekeyCluster(vault, { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() });
 
-  it('fails if every share submission gets a 500, and reports that the old shares stay valid', async () => {
+  it('fails if every share submission gets a 500, and reports that it has replaced no share', async () => {
     await expect(rekey(clusterWith(/update$/, () => 500))).rejects.toThrow(
-      /interrupted \d+ times.*shares stay valid/,
+      /interrupted \d+ times.*replaced no share/,
     );
   });
 

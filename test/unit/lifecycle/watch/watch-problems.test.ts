@@ -146,13 +146,14 @@ describe('watchCluster with begin and end events for problems (format: 1)', () =
   });
 
   it('reports a node again if it comes back with a bad certificate, but not at each stage of a restart', async () => {
-    const { play } = watch();
+    const { play, statuses } = watch();
     const key = 'node-down https://b unreachable';
     await play({});
     expect(await play({ b: 'ECONNRESET' })).toEqual([`begin ${key}`]);
     expect(await play({ b: 'ECONNREFUSED' })).toEqual([]);
-    expect(await play({ b: 'CERT_HAS_EXPIRED' })).toEqual([`begin ${key} CERT_HAS_EXPIRED`, `end ${key}`]);
-    expect(await play({})).toEqual([`end ${key} CERT_HAS_EXPIRED`]);
+    expect(await play({ b: 'CERT_HAS_EXPIRED' })).toEqual([`begin ${key} CERT_HAS_EXPIRED`]);
+    expect(statuses.at(-1)?.problems).toMatchObject([{ message: expect.stringContaining('has expired') }]);
+    expect(await play({})).toEqual([`end ${key}`, `end ${key} CERT_HAS_EXPIRED`]);
   });
 
   it.each([
