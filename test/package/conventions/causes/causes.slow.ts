@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type ts from 'typescript';
 import { assert, describe, expect, it, onTestFinished } from 'vitest';
@@ -141,15 +142,17 @@ async function expectWorking(site: Site, running: Running, when: string): Promis
   await use(site, running, 20_000);
   const before = await resultOf(site, running);
   await site.finish(running.provoke?.());
-  // File I/O and compression take real time, so both limits must have passed.
-  const [virtualMs, realMs] = [site.clock.monotonicMs() + 600_000, performance.now() + 2000];
+  const startMs = site.clock.monotonicMs();
   for (
     let now = before;
     now === undefined || isDeepStrictEqual(now, before);
     now = await resultOf(site, running)
   ) {
-    assert(site.clock.monotonicMs() < virtualMs || performance.now() < realMs, `it must work ${when}`);
-    await site.clock.advance(site.clock.monotonicMs() < virtualMs ? 5000 : 0);
+    const passedMs = site.clock.monotonicMs() - startMs;
+    assert(passedMs < 900_000, `it must work ${when}`);
+    // File I/O and compression take real time.
+    if (passedMs >= 600_000) await setTimeout(200);
+    await site.clock.advance(5000);
   }
   if (running.health) expect(running.health().state).toBe('fresh');
 }
