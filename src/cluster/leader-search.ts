@@ -1,8 +1,9 @@
 import type { VaultClient } from '../client.ts';
+import { amendError } from '../core/amend-error.ts';
 import { type PollOptions, pollUntil, type RecordFailure } from '../core/poll.ts';
 import type { Leader } from '../sys/routes.ts';
 import { describeNoLeader, type LeaderView } from './no-leader.ts';
-import { mainFailure } from './node-failure.ts';
+import { isOutage, mainFailure } from './node-failure.ts';
 import {
   defaultNodeTimeoutMs,
   longerNodeTimeoutMs,
@@ -56,13 +57,19 @@ export async function searchLeader<Found>(
     // A node that hangs must not use up the time of the whole poll: the other responses would be lost.
     const maxMs = (deadlineMs - clock.monotonicMs()) * 0.8;
     const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, maxMs)) };
+    const lasting = views.filter(({ error }) => error && !isOutage(error));
     views = await queryLeaderViews(nodes, limits);
     // With `timeoutMs: 0` there is no second poll, so a slow leader gets its longer time limit here.
     if (timeoutMs === 0 && fixedMs === undefined && !views.some(leads) && views.some(timedOut))
       views = await queryLeaderViews(nodes, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
     if (views.some(timedOut)) growingMs = longerNodeTimeoutMs(growingMs);
-    failed(mainFailure(views));
+    // A timeout does not show that a node's previous failure is over.
+    views = views.map(
+      view => lasting.find(({ address }) => address === view.address && timedOut(view)) ?? view,
+    );
     const [first, second] = views.filter(leads);
+    const failure = mainFailure(views);
+    failed(failure && !first ? amendError(failure, { message: describeNoLeader(views, []) }) : failure);
     return await choose({ leader: second === undefined ? first?.address : undefined, views, limits });
   };
   const options = { ...search, intervalMs: 200, missing: () => missing(views) };

@@ -27,7 +27,7 @@ export function describeNoLeader(
   views: readonly LeaderView[],
   advice: readonly string[] = adviceOn(views),
 ): string {
-  const states = views.map(describe).join('; ');
+  const states = views.map(view => describe(view, views)).join('; ');
   if (views.some(({ error }) => error && !isOutage(error))) return `found no active node: ${states}`;
   return [`no node is active: ${states}`, ...advice].join('; ');
 }
@@ -60,9 +60,13 @@ function adviceOn(views: readonly LeaderView[]): string[] {
   ];
 }
 
-function describe({ address, leader, problem, error }: LeaderView): string {
+function describe(view: LeaderView, views: readonly LeaderView[]): string {
+  const { address, leader, problem, error } = view;
   if (problem === 'SEALED') return `${address} is sealed`;
-  if (error !== undefined) return describeFailure(address, error);
+  if (error !== undefined) {
+    const first = views.find(one => one.error?.message.replaceAll(one.address, address) === error.message);
+    return first === view ? describeFailure(address, error) : `${address} fails like ${first?.address}`;
+  }
   const named = leader?.leader_address ?? '';
   return `${address} is a standby and names ${named === '' ? 'nobody' : named}`;
 }

@@ -12,12 +12,15 @@ export function isOutage(error: VaultError): boolean {
   );
 }
 
-/** Returns the failure to report for several nodes. An outage comes last, because a cluster tolerates one. */
+/**
+ * Returns the failure to report for several nodes. An outage comes last, because a cluster tolerates one,
+ * and a seal after that, because a new node is sealed.
+ */
 export function mainFailure(
   results: readonly { readonly error?: VaultError | undefined }[],
 ): VaultError | undefined {
   const errors = results.flatMap(({ error }) => error ?? []);
-  return errors.findLast(error => !isOutage(error)) ?? errors.at(-1);
+  return errors.find(error => !isOutage(error)) ?? errors.find(({ code }) => code !== 'SEALED') ?? errors[0];
 }
 
 export function describeFailure(node: string, error: VaultError): string {

@@ -71,7 +71,7 @@ export async function queryNode<Value>(
       query(node, { signal: querySignal, timeoutMs, repeat: 'never' });
     const done = await runAtMost(timeoutMs, runQuery, { signal, where: address });
     if (done !== undefined) return { address, response: done.value };
-    const message = `${address}: no complete response within ${timeoutMs} ms`;
+    const message = `${address}: no complete response within ${Math.round(timeoutMs)} ms`;
     return { address, error: explainTimeout(new VaultError('TIMEOUT', message, { retryable: true }), node) };
   } catch (error) {
     if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;

@@ -47,6 +47,10 @@ function hideInPath(path: string): string {
   return isCredential ? `${parent}[not shown]` : path;
 }
 
+function withoutSlashes(path: string): string {
+  return path.replace(/^\/|\/$/g, '');
+}
+
 function isCredentialParameter(name: string, value: unknown): boolean {
   return credentialParameter.test(name) || (typeof value === 'string' && isKeyShare(value));
 }
@@ -54,7 +58,7 @@ function isCredentialParameter(name: string, value: unknown): boolean {
 /** Returns the values of the parameters whose names or formats say that they are credentials. */
 export function credentialParameters({ params = {} }: RequestName): readonly unknown[] {
   return Object.entries(params).flatMap(([name, value]) =>
-    isCredentialParameter(name, value) ? [value] : [],
+    isCredentialParameter(name, value) ? [typeof value === 'string' ? withoutSlashes(value) : value] : [],
   );
 }
 
@@ -69,7 +73,7 @@ export function describeRequest({ route, params, query }: RequestName): string {
     .replace(/\{\+?(\w+)\}/g, (placeholder, name: string) => {
       const value = params?.[name];
       if (isCredentialParameter(name, value)) return '[not shown]';
-      return typeof value === 'string' ? value.replace(/^\/|\/$/g, '') : placeholder;
+      return typeof value === 'string' ? withoutSlashes(value) : placeholder;
     });
   return hideCredentials(filled);
 }

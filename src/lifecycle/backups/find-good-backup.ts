@@ -115,9 +115,14 @@ export async function findGoodBackup(
       nextSteps.push(
         `this backup is of cluster ${manifest.clusterId}, and ${unknown.snapshot} cannot be read and may be of another. Check that it is the right cluster, or pass "clusterId"`,
       );
+    // A date in the future does not show when a backup was taken.
+    const loss =
+      passedOver.length > postponed.length
+        ? 'is not the newest snapshot, and'
+        : 'is not the newest snapshot by date. If the later dates are right,';
     if (passedOver.length > 0)
       nextSteps.push(
-        `${manifest.snapshot} is not the newest snapshot, and a restore of it loses what was written since. Check what was passed over: ${describe(passedOver)}`,
+        `${manifest.snapshot} ${loss} a restore of it loses what was written since. Check what was passed over: ${describe(passedOver)}`,
       );
     return { manifest, passedOver, ...(nextSteps.length > 0 && { nextSteps }) };
   }

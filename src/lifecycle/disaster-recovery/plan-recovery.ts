@@ -71,8 +71,16 @@ function withUnclearNodes(
     ({ address, problem }) => `${address} may be running; fix this failure and plan again: ${problem}`,
   );
   const isAnyDown = nodes.filter(({ state }) => state === 'unreachable').length > unclear.length;
-  if (planned.action !== 'restart' || isAnyDown) return { ...planned, steps: [...steps, ...planned.steps] };
-  return { ...planned, reason: `the state of ${planned.on.join(', ')} is unknown`, steps };
+  const areOnlyProblem =
+    planned.action === 'wait'
+      ? survey.nodes.some(({ follows }) => follows)
+      : planned.action === 'restart' && !isAnyDown;
+  if (!areOnlyProblem) return { ...planned, steps: [...steps, ...planned.steps] };
+  return {
+    ...planned,
+    reason: `the state of ${unclear.map(({ address }) => address).join(', ')} is unknown`,
+    steps,
+  };
 }
 
 function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {

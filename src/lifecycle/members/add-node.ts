@@ -208,6 +208,7 @@ async function joinAndCatchUp(
 
 /** Returns a client that also knows the new node, in case that node becomes the leader. */
 export function withNewNode(vault: VaultClient, node: ClusterNode): VaultClient {
+  if (!node?.vault) throw new InvalidInputError('node', 'must be { id, vault }, with a client of that node');
   return vault.nodes.length === 1 ? vault : vault.withNodes([...vault.nodes, ...node.vault.nodes]);
 }
 

@@ -1,5 +1,6 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 
 /** One member, as far as quorum is concerned. */
@@ -80,7 +81,7 @@ export function planMembership(members: readonly Member[], change: MembershipCha
   if (kind === 'add') {
     if (member !== undefined) throw new InvalidInputError('id', `${id} is a member already (${ids})`);
   } else if (member === undefined) {
-    throw new InvalidInputError('id', `there is no member ${id}; there are ${ids}`);
+    throw new InvalidInputError('id', `there is no member ${shownName(id)}; there are ${ids}`);
   } else if (kind === 'promote' && member.voter) {
     throw new InvalidInputError('id', `${id} is a voter already`);
   } else if (kind === 'demote' && !member.voter) {

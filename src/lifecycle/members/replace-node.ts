@@ -3,6 +3,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { shownName } from '../../core/key-material.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
@@ -164,9 +165,12 @@ async function expectOldMember(
       ? `Call addNode with nonVoter first, which waits until ${node.id} has caught up`
       : `Call addNode first, which waits until ${node.id} is a voter`;
   const done = ids.includes(newId)
-    ? `. ${node.id} is a member: if ${oldId} was the id of the old node, it has been replaced. ${wait}, and then stop the old server if it still runs`
+    ? `. ${node.id} is a member: if ${shownName(oldId)} was the id of the old node, it has been replaced. ${wait}, and then stop the old server if it still runs`
     : '';
-  throw new InvalidInputError('oldId', `there is no member ${oldId}; there are ${ids.join(', ')}${done}`);
+  throw new InvalidInputError(
+    'oldId',
+    `there is no member ${shownName(oldId)}; there are ${ids.join(', ')}${done}`,
+  );
 }
 
 /** A server with a generated ID has two names, so different names can still mean the same server. */

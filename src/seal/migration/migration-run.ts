@@ -63,7 +63,7 @@ export class MigrationRun {
   get unfinished(): string | undefined {
     if (!this.#hasBegun) return undefined;
     const left = this.#nodes.filter(node => !this.#verified.has(node)).map(({ id }) => id);
-    return `The migration is unfinished (nodes left: ${left.join(', ') || 'none'}): keep both seals and the shares until a run with the same plan succeeds`;
+    return `The migration is unfinished (not yet verified: ${left.join(', ') || 'none'}): keep both seals and the shares until a run with the same plan succeeds`;
   }
 
   async run(): Promise<SealMigrationReport> {

@@ -2,13 +2,18 @@ import { checkInteger } from '../../core/check-number.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
-import { describeRequest, hideCredentials, type RequestName } from '../../http/errors/describe-request.ts';
+import {
+  credentialParameters,
+  describeRequest,
+  type RequestName,
+} from '../../http/errors/describe-request.ts';
 import {
   errorFromResponse,
   NotFoundError,
   type ResponseErrorFields,
 } from '../../http/errors/error-from-response.ts';
 import { checkRejectionIsFromVault } from '../../http/errors/intermediary.ts';
+import { redact } from '../../http/errors/redact.ts';
 import type { Call, Reply } from '../../http/request/call.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { type ListOptions, listPages } from '../../http/response/list-keys.ts';
@@ -422,7 +427,7 @@ function notFound(
     request: describeRequest({ route: readRoute, params }),
     node,
     status: 404,
-    errors: errors.map(hideCredentials),
+    errors: redact(errors, {}, undefined, credentialParameters({ route: readRoute, params })),
     warnings: warnings ?? [],
     attempts: 1,
     requestId: undefined,

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Transport } from '../../../src/http/transport.ts';
+import { type Transport, TransportTimeout } from '../../../src/http/transport.ts';
 import { appRole, openSession } from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import { members, Site } from '../../package/conventions/causes/site.ts';
@@ -106,6 +106,51 @@ it.each([
   },
 );
 
+it('addNode blames the members that are down, not the seal of the new node', async () => {
+  const site = await openSite();
+  const { url } = site.fake.node('node4');
+  site.network = request => (request.origin === url ? site.fake.transport : refused)(request);
+  const problems: string[] = [];
+  const onProgress = ({ problem }: { problem?: string }) => problem && problems.push(problem);
+  const error = await site.finish(failure(procedures.addNode(site, { onProgress, timeoutMs: 5000 })));
+  expect(error.cause).toMatchObject({ code: 'NETWORK' });
+  expect(problems).toEqual([expect.stringMatching(/^no node is active: .*ECONNREFUSED/)]);
+});
+
+it('findLeader quotes a shared failure once, even if its last poll runs out of time', async () => {
+  const site = await openSite();
+  const lateMs = site.clock.monotonicMs() + 4500;
+  site.network = request =>
+    site.clock.monotonicMs() < lateMs ? expired(request) : Promise.reject(new TransportTimeout(1600, false));
+  const { message } = await site.finish(failure(lifecycle.findLeader(site.vault, { timeoutMs: 5000 })));
+  expect(message.match(/has expired/g)).toHaveLength(1);
+  expect(message).not.toContain('planRecovery');
+});
+
+it('planRecovery expects no election if only the certificate of the leader has expired', async () => {
+  const site = await openSite();
+  const { url } = site.fake.node('node1');
+  site.network = request => (request.origin === url ? expired : site.fake.transport)(request);
+  const { reason, steps } = lifecycle.planRecovery(await site.finish(lifecycle.surveyCluster(site.vault)));
+  expect(reason).not.toContain('election');
+  expect(steps).toEqual([expect.stringContaining('has expired')]);
+});
+
+it('a change of members does not print a token in place of an ID, and rejects an address in place of a node', async () => {
+  const site = await openSite();
+  const { vault, token } = site;
+  for (const change of [
+    () => lifecycle.removeNode(vault, token),
+    () => lifecycle.replaceNode(vault, { oldId: token, node: site.node('node4'), join: {} }),
+    () => lifecycle.addNode(vault, 'https://node4' as never, {}),
+    () => lifecycle.replaceNode(vault, { oldId: 'node3', node: 'https://node4' as never, join: {} }),
+  ])
+    expect(await site.finish(failure(change()))).toMatchObject({
+      code: 'INVALID_INPUT',
+      message: expect.not.stringContaining(token),
+    });
+});
+
 describe('a procedure that stops halfway', () => {
   it.each([
     ['joinNode', /raft\/join/, denied, /The join of node4 is unfinished/],
@@ -139,7 +184,7 @@ describe('a procedure that stops halfway', () => {
     expect(await site.finish(failure(procedures.migrateSeal(site, { onProgress })))).toMatchObject({
       code: 'PERMISSION_DENIED',
       status: 403,
-      stack: expect.stringContaining('The migration is unfinished (nodes left: node1'),
+      stack: expect.stringContaining('The migration is unfinished (not yet verified: node1'),
     });
   });
 

@@ -103,12 +103,14 @@ it.each<[string, (vault: VaultClient) => unknown, RegExp]>([
 it.each([
   ['hides a share in hex', 'a1'.repeat(33), false],
   ['hides a share in base64', 'Qm9i/Kx7'.repeat(6).slice(0, 44), false],
+  ['hides a share that begins with a slash', `/${'Qm9i+Kx7'.repeat(6).slice(0, 42)}=`, false],
   ['shows a path of the same length', 'nowhere/'.repeat(6).slice(0, 44), true],
   ['shows a checksum', 'a1'.repeat(32), true],
 ])('the error of a read %s', async (_, path, isShown) => {
   const fake = createFakeVault({ rootToken: 'root' });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
-  expect(shown(await failure(vault.read(path))).includes(path)).toBe(isShown);
+  for (const read of [() => vault.read(path), () => vault.kv(path).get('a')])
+    expect(shown(await failure(read())).includes(path.slice(1))).toBe(isShown);
 });
 
 it('write warns of a signal among its fields, and still succeeds', async () => {
