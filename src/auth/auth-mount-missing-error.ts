@@ -2,6 +2,8 @@ import { PermissionDeniedError, type ResponseErrorFields } from '../http/errors/
 
 /** A login was denied because no auth method is mounted at this path. The role is not locked. */
 export class AuthMountMissingError extends PermissionDeniedError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'AuthMountMissingError';
   override readonly name: string = 'AuthMountMissingError';
 
   constructor(refusal: ResponseErrorFields) {

@@ -13,6 +13,8 @@ export type CredentialsRemedy =
  * request was sent. Custom login methods throw this error too.
  */
 export class CredentialsError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'CredentialsError';
   override readonly name: string = 'CredentialsError';
   readonly remedy: CredentialsRemedy;
 

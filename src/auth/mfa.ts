@@ -41,6 +41,8 @@ export type MfaAnswer = (
  * error's `requirement` to `vault.auth.validateMfa` to complete the login.
  */
 export class MfaRequiredError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'MfaRequiredError';
   override readonly name: string = 'MfaRequiredError';
   /** Logging in again does not help, and would consume a use of the secret_id. */
   readonly remedy: CredentialsRemedy = 'none';

@@ -6,6 +6,8 @@ import { VaultError, type VaultErrorOptions } from '../core/errors.ts';
  * server with an empty data directory.
  */
 export class InitHalfDoneError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'InitHalfDoneError';
   override readonly name: string = 'InitHalfDoneError';
   readonly node: string;
 

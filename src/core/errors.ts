@@ -1,3 +1,5 @@
+import { isInstance } from './brand.ts';
+
 /** The codes of all errors of this package. Each code calls for a different reaction from a program. */
 export type VaultErrorCode =
   // the server responded with an error
@@ -62,6 +64,8 @@ export interface VaultErrorOptions {
  * no tokens, key shares, secret_ids, headers or bodies.
  */
 export class VaultError extends Error {
+  /** @internal */
+  static readonly vaultBrand: string = 'VaultError';
   override readonly name: string = 'VaultError';
   readonly code: VaultErrorCode;
   readonly retryable: boolean;
@@ -74,6 +78,12 @@ export class VaultError extends Error {
     this.retryable = options.retryable ?? false;
     this.docs = `@org/vault-lifecycle/docs/errors.md#${code.toLowerCase()}`;
     Object.defineProperty(this, brand, { value: true });
+  }
+
+  /** @internal */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: `this` is the subclass on the right of `instanceof`.
+    return isInstance(this, value);
   }
 
   /** Returns the fields for `JSON.stringify`. None of them is secret. */
@@ -100,6 +110,8 @@ export function isVaultError<C extends VaultErrorCode = VaultErrorCode>(
  * `secret_threshold`.
  */
 export class InvalidInputError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'InvalidInputError';
   override readonly name: string = 'InvalidInputError';
   readonly where: string;
 

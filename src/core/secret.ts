@@ -1,3 +1,4 @@
+import { isInstance } from './brand.ts';
 import { InvalidInputError } from './errors.ts';
 
 const placeholder = '[secret]';
@@ -15,10 +16,18 @@ const placeholder = '[secret]';
  * ```
  */
 export class Secret {
+  /** @internal */
+  static readonly vaultBrand: string = 'Secret';
   readonly #value: string;
 
   constructor(value: string) {
     this.#value = value;
+  }
+
+  /** @internal */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: `this` is the subclass on the right of `instanceof`.
+    return isSecret(this, value);
   }
 
   /** Returns the string itself. */
@@ -40,6 +49,17 @@ export class Secret {
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return placeholder;
   }
+}
+
+function isSecret(type: typeof Secret, value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || !('reveal' in value)) return false;
+  if (isInstance(type, value)) return true;
+  // Up to 0.5.0, a `Secret` has no brand.
+  return (
+    type === Secret &&
+    typeof value.reveal === 'function' &&
+    (value as Partial<Secret>).toJSON?.() === placeholder
+  );
 }
 
 /** Returns the text of a secret, or the string itself. */

@@ -14,6 +14,8 @@ const pathsInMessage = 20;
  * for the requests that would be denied.
  */
 export class MissingCapabilitiesError extends PermissionDeniedError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'MissingCapabilitiesError';
   override readonly name: string = 'MissingCapabilitiesError';
   /** All missing capabilities, grouped by path. */
   readonly missing: readonly Need[];

@@ -5,6 +5,8 @@ import { VaultError, type VaultErrorCode, type VaultErrorOptions } from '../core
  * another key generation.
  */
 export class SharesRejectedError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'SharesRejectedError';
   override readonly name: string = 'SharesRejectedError';
   readonly node: string;
 
@@ -19,6 +21,8 @@ export class SharesRejectedError extends VaultError {
  * the procedure again to resume it.
  */
 export class NotConvergedError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'NotConvergedError';
   override readonly name: string = 'NotConvergedError';
   readonly missing: readonly string[];
 

@@ -8,6 +8,8 @@ import { VaultError } from '../core/errors.ts';
  * well-formed, but they do not belong to one secret; `diagnose` finds the wrong ones.
  */
 export class ShamirError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'ShamirError';
   override readonly name: string = 'ShamirError';
   /**
    * The zero-based positions of the shares that the message refers to. It is empty if the error concerns the

@@ -12,6 +12,8 @@ import { ResponseError } from './error-from-response.ts';
  * request and returns its response. Do not send the request again, because that would need another approval.
  */
 export class ApprovalPendingError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'ApprovalPendingError';
   override readonly name: string = 'ApprovalPendingError';
   readonly accessor: string;
   /** The wrapping token. Pass it to `vault.sys.wrapping.unwrap` after the approval. */

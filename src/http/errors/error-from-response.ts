@@ -29,6 +29,8 @@ export interface ResponseErrorFields {
  * `code` carries the same information.
  */
 export class ResponseError extends VaultError implements ResponseErrorFields {
+  /** @internal */
+  static override readonly vaultBrand: string = 'ResponseError';
   override readonly name: string = 'ResponseError';
   readonly status: number;
   readonly errors: readonly string[];
@@ -100,6 +102,8 @@ interface Traits {
 
 /** 503: the node is sealed. It must be unsealed; a retry does not help. */
 export class SealedError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'SealedError';
   override readonly name: string = 'SealedError';
 }
 
@@ -108,6 +112,8 @@ export class SealedError extends ResponseError {
  * help.
  */
 export class NoActiveNodeError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'NoActiveNodeError';
   override readonly name: string = 'NoActiveNodeError';
 }
 
@@ -116,21 +122,29 @@ export class NoActiveNodeError extends ResponseError {
  * which; `vault.auth.token.lookupSelf()` tells the cases apart.
  */
 export class PermissionDeniedError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'PermissionDeniedError';
   override readonly name: string = 'PermissionDeniedError';
 }
 
 /** 404: there is nothing at this path. */
 export class NotFoundError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'NotFoundError';
   override readonly name: string = 'NotFoundError';
 }
 
 /** 400: the server rejected the content of the request. */
 export class InvalidRequestError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'InvalidRequestError';
   override readonly name: string = 'InvalidRequestError';
 }
 
 /** The server does not support this operation, or its configuration disables it. */
 export class UnsupportedByServerError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'UnsupportedByServerError';
   override readonly name: string = 'UnsupportedByServerError';
 }
 
@@ -139,11 +153,15 @@ export class UnsupportedByServerError extends ResponseError {
  * server requested.
  */
 export class RateLimitedError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'RateLimitedError';
   override readonly name: string = 'RateLimitedError';
 }
 
 /** 5xx: the server failed. It may have applied the request. */
 export class ServerError extends ResponseError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'ServerError';
   override readonly name: string = 'ServerError';
 }
 

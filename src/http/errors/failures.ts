@@ -4,6 +4,8 @@ import { describeRequest, type Exchange } from './describe-request.ts';
 
 /** The request got no response, or an unusable one. `unsent` tells whether the server may have applied it. */
 export class RequestFailedError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'RequestFailedError';
   override readonly name: string = 'RequestFailedError';
   readonly route: string;
   readonly node: string;

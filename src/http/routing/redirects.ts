@@ -4,6 +4,8 @@ import type { Target } from './target.ts';
 
 /** A redirect was not followed, because it leads to an unknown or unsafe address. Nothing was sent there. */
 export class RedirectRefusedError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'RedirectRefusedError';
   override readonly name: string = 'RedirectRefusedError';
 
   constructor(message: string, options?: { readonly retryable?: boolean }) {

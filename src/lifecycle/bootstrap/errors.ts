@@ -9,6 +9,8 @@ import type { InitResult } from '../../sys/routes.ts';
  * the keys.
  */
 export class InitResultLostError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'InitResultLostError';
   override readonly name: string = 'InitResultLostError';
   readonly node: string;
   readonly sealed: boolean;
@@ -34,6 +36,8 @@ export class InitResultLostError extends VaultError {
  * returns. The keys do not appear in the message, in JSON or in `util.inspect`.
  */
 export class KeysNotHandedOverError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'KeysNotHandedOverError';
   override readonly name: string = 'KeysNotHandedOverError';
   readonly #keys: InitResult;
 

@@ -27,6 +27,9 @@ const firstHeartbeatMs = 20_000;
 
 /** The node has joined, or was a member once, and the cluster does not list it under the id that the caller named. */
 class UnlistedNodeError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'UnlistedNodeError';
+
   constructor(message: string) {
     super('NOT_CONVERGED', `joinNode: ${message}`);
   }

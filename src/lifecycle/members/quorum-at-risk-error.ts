@@ -6,6 +6,8 @@ import type { MembershipPlan } from './quorum.ts';
  * quorum before and after the rejected change.
  */
 export class QuorumAtRiskError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'QuorumAtRiskError';
   override readonly name: string = 'QuorumAtRiskError';
   readonly plan: MembershipPlan;
 

@@ -8,6 +8,8 @@ import type { DrillStep } from './restore-drill-plan.ts';
  * does not become active.
  */
 export class DrillFailedError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'DrillFailedError';
   override readonly name: string = 'DrillFailedError';
   readonly step: DrillStep;
 

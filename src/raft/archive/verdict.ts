@@ -55,6 +55,8 @@ export type SnapshotVerdict = GoodSnapshot | BadSnapshot;
 
 /** A snapshot failed verification. `verdict` lists all problems. */
 export class SnapshotInvalidError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'SnapshotInvalidError';
   override readonly name: string = 'SnapshotInvalidError';
   readonly verdict: BadSnapshot;
 

@@ -86,6 +86,8 @@ export function checkKeyStore(where: string, store: unknown): void {
 
 /** Thrown when a key store already holds keys, which are never overwritten. Nothing was changed. */
 export class KeysExistError extends InvalidInputError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'KeysExistError';
   override readonly name: string = 'KeysExistError';
 }
 

@@ -48,6 +48,8 @@ export interface KeyStoresOptions {
  * back. `unknown` lists those that timed out and may still save them.
  */
 export class KeysNotStoredError extends VaultError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'KeysNotStoredError';
   override readonly name: string = 'KeysNotStoredError';
   readonly stored: readonly string[];
   readonly unknown: readonly string[];

@@ -16,6 +16,8 @@ export interface WrongField {
  * contains no secret values.
  */
 export class ConfigError extends InvalidInputError {
+  /** @internal */
+  static override readonly vaultBrand: string = 'ConfigError';
   override readonly name: string = 'ConfigError';
   readonly fields: readonly WrongField[];
 

@@ -31,6 +31,8 @@ export interface LeftSecret {
  * the same call again to resume. The code is `ABORTED` if your signal stopped it, otherwise `NOT_CONVERGED`.
  */
 export class FolderIncompleteError extends VaultError implements FolderReport {
+  /** @internal */
+  static override readonly vaultBrand: string = 'FolderIncompleteError';
   override readonly name: string = 'FolderIncompleteError';
   readonly done: readonly string[];
   readonly skipped: readonly string[];

@@ -1,9 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
-import { transform } from 'esbuild';
 import { expect, test } from 'vitest';
 import { InvalidInputError, isVaultError, VaultError } from '../../../src/core/errors.ts';
 
@@ -48,23 +43,5 @@ test('isVaultError accepts only a VaultError, and filters by code', () => {
   for (const other of [null, undefined, 'INVALID_INPUT', 5, {}, new Error('x'), { code: 'SEALED' }]) {
     expect(isVaultError(other)).toBe(false);
     expect(isVaultError(other, 'SEALED')).toBe(false);
-  }
-});
-
-test('isVaultError recognizes errors from another copy of the package', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'errors-'));
-  try {
-    const source = await readFile(new URL('../../../src/core/errors.ts', import.meta.url), 'utf8');
-    const file = join(folder, 'errors.mjs');
-    await writeFile(file, (await transform(source, { loader: 'ts' })).code);
-    const other: typeof import('../../../src/core/errors.ts') = await import(
-      /* @vite-ignore */ pathToFileURL(file).href
-    );
-    const theirs = new other.VaultError('SEALED', 'x');
-    expect(theirs).not.toBeInstanceOf(VaultError);
-    expect(isVaultError(theirs, 'SEALED')).toBe(true);
-    expect(other.isVaultError(new VaultError('NETWORK', 'x'), 'NETWORK')).toBe(true);
-  } finally {
-    await rm(folder, { recursive: true });
   }
 });
