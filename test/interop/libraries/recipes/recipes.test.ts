@@ -1,8 +1,9 @@
 /** Runs the blocks of docs/database-libraries.md against OpenBao, PostgreSQL and MariaDB. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import mysql from 'mysql2/promise';
 import pg from 'pg';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { database, pgPool } from '../../../../src/engines/index.ts';
 import { LeaseSet } from '../../../../src/secrets/index.ts';
 import { type SessionServer, startSessionServer } from '../../../e2e/live/session-setup.ts';
@@ -227,6 +228,30 @@ function disposeAfterTest<T extends AsyncDisposable>(resource: T): T {
   onTestFinished(async () => await resource[Symbol.asyncDispose]());
   return resource;
 }
+
+it('onQueryError replaces a missing MariaDB user whatever the error code, and ignores a syntax error', async () => {
+  await using mariaDb = await startMariaDb();
+  // For an unknown user, MariaDB imitates an account that it picks by the name. This one is like a default root.
+  await mariaDb.sql(
+    `CREATE USER admin@localhost IDENTIFIED VIA mysql_native_password USING 'invalid' OR unix_socket`,
+  );
+  const { username, password } = mariaDb.connection;
+  const outcomes = new Set<string>();
+  for (const user of [username, ...Array.from({ length: 100 }, (_, index) => `v-app-${index}`)]) {
+    const reissue = vi.fn();
+    const onQueryError = new Function('user', `return ${block('onQueryError')}`)({ reissue });
+    const pool = mysql.createPool({ host: '127.0.0.1', port: mariaDb.port, user, password });
+    const error = await pool.query('not SQL').catch(error => error);
+    await pool.end();
+    onQueryError(error);
+    outcomes.add(`${error.code}: ${reissue.mock.calls.length}`);
+  }
+  expect([...outcomes].sort()).toEqual([
+    'ER_ACCESS_DENIED_ERROR: 1',
+    'ER_ACCESS_DENIED_NO_PASSWORD_ERROR: 1',
+    'ER_PARSE_ERROR: 0',
+  ]);
+});
 
 describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: flavor }) => {
   it('run without a failed query through credential rotations, even if a new database user cannot log in yet', {
