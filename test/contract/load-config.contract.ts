@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { loadConfig } from '../../src/secrets/index.ts';
+import { listFolder, loadConfig } from '../../src/secrets/index.ts';
 import { failure, responseError } from './errors.ts';
 import { clientWithCapabilities, kvWith } from './kv-fixtures.ts';
 import { sharedNode, unique } from './shared.ts';
+import { target } from './target.ts';
 
 const schema = z.object({ mail: z.object({ host: z.string(), port: z.number() }) });
 const mail = { host: 'common', port: 25 };
@@ -46,6 +47,35 @@ it("loadConfig's error names the missing secrets, and a denied secret fails the 
     expect((await responseError('PERMISSION_DENIED', loading)).message).toContain(path);
   }
 });
+
+it('loadConfig reads from the cubbyhole, and ignores a trailing slash', async () => {
+  const { root } = await sharedNode();
+  const path = `cubbyhole/${unique('app')}`;
+  await root.write(path, { mail });
+  expect((await loadConfig(root, { from: `${path}/`, schema })).current).toEqual({ mail });
+});
+
+it.runIf(target().line.startsWith('openbao'))(
+  'loadConfig and listFolder find a mount in a child namespace',
+  async () => {
+    const { root } = await sharedNode();
+    const parent = unique('dev');
+    const vault = root.withNamespace(parent);
+    await root.write(`sys/namespaces/${parent}`);
+    await vault.write('sys/namespaces/shop');
+    await root.withNamespace(`${parent}/shop`).sys.mounts.enable('kv', { type: 'kv-v2' });
+    await vault.kv('shop/kv').write('kv/app', { mail });
+    expect((await vault.read('sys/internal/ui/mounts/shop/kv')).data).toHaveProperty(
+      'path',
+      `${parent}/shop/kv/`,
+    );
+
+    expect((await loadConfig(vault, { from: 'shop/kv/kv/app', schema })).current).toEqual({ mail });
+    expect(await listFolder(vault, 'shop/kv')).toEqual(['kv/app']);
+    await expect(loadConfig(vault, { from: 'shop/kv', schema })).rejects.toThrow('the path of a secret');
+    await expect(listFolder(vault, 'shop/kv/kv')).rejects.toThrow('only the path of the engine');
+  },
+);
 
 it('loadConfig rejects a path in an engine that is not KV', async () => {
   const { root } = await sharedNode();

@@ -23,11 +23,19 @@ export function adviceOnKvPath(rejection: Rejection): string | undefined {
   const { route, request = '' } = rejection;
   const [, verb, path] = /^(\S+) \/(.+)$/.exec(request) ?? [];
   if (verb === undefined || path === undefined) return undefined;
+  const literal = rejection.status === 404 ? adviceOnUrlSyntax(path) : undefined;
+  if (literal !== undefined) return literal;
   const section = kv2Route.exec(route)?.[1];
   if (section !== undefined) return adviceOnMethod(rejection, path, section);
   if (route.endsWith(' /{+path}')) return adviceOnRawPath(rejection, verb, path);
   const mayBeKv2 = route.includes(' /{+kv1}') && isPolicyDenial(rejection.errors);
   return mayBeKv2 ? 'if the engine is KV v2, use vault.kv instead' : undefined;
+}
+
+/** Returns advice for a path that was not found, if it has a query or percent-encoding as in a URL. */
+export function adviceOnUrlSyntax(path: string): string | undefined {
+  if (path.includes('?')) return 'paths are literal, so "?" is part of the name and does not start a query';
+  return /%[\da-f]{2}/i.test(path) ? 'paths are literal, so do not percent-encode them' : undefined;
 }
 
 /** The advice for a method of `vault.kv`, which builds the path from a mount and a name. */

@@ -1,14 +1,17 @@
 import { amendError } from '../../core/amend-error.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { hideCredentials } from '../../http/errors/describe-request.ts';
 import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
+import { adviceOnUrlSyntax } from '../../http/errors/kv-path-advice.ts';
 import { isPolicyDenial } from '../../http/errors/required-capability.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { isOutage } from '../cache/outage.ts';
+import { mountPrefix } from '../kv/mount-prefix.ts';
 import { SecretChanges } from '../watch/secret-changes.ts';
 import type { Layer } from './merge-layers.ts';
 
@@ -29,6 +32,14 @@ interface Location {
   readonly isAssumed: boolean;
 }
 
+interface SecretLayer extends Layer {
+  readonly optional: boolean;
+  /** What may be wrong with the path, in case the secret is missing. */
+  readonly advice: string | undefined;
+}
+
+const kvTypes: readonly string[] = ['kv', 'generic', 'cubbyhole', 'ns_cubbyhole'];
+
 const route = 'GET /sys/internal/ui/mounts/{+from}';
 
 /**
@@ -48,18 +59,14 @@ export function configSecrets(from: readonly ConfigPath[], reading: Reading): Re
       if (read.status === 'rejected' && !isOutage(read.reason)) throw read.reason;
     const layers = await Promise.all(reads);
     const missing = layers.filter(({ value, optional }) => value === undefined && !optional);
-    if (missing.length > 0) throw missingError(missing.map(({ secret }) => secret));
+    if (missing.length > 0) throw missingError(missing);
     return layers;
   };
 }
 
-function secretReader(
-  where: string,
-  given: ConfigPath,
-  reading: Reading,
-): Read<Layer & { readonly optional: boolean }> {
+function secretReader(where: string, given: ConfigPath, reading: Reading): Read<SecretLayer> {
   const { path, optional } = typeof given === 'string' ? { path: given, optional: false } : { ...given };
-  const secret = typeof path === 'string' ? path.replace(/^\//, '') : '';
+  const secret = typeof path === 'string' ? path.replace(/^\/|\/$/g, '') : '';
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
   checkOptions(given, { rejects: ['version', 'wrapTtl'] });
   if (Object(given).fallback !== undefined)
@@ -68,6 +75,7 @@ function secretReader(
       'must be passed next to "from"; one fallback stands in for all secrets',
     );
   buildPath(parseRoute(route), { from: secret }, undefined);
+  const shown = hideCredentials(secret);
   let found: { readonly location: Location; readonly changes: SecretChanges } | undefined;
   let wasRead = false;
   return async onMountFound => {
@@ -80,8 +88,12 @@ function secretReader(
     const { location, changes } = found;
     try {
       const state = await changes.newest();
+      const advice = adviceOnPath(location);
+      // Such a name can be intended, so this is not a failure for `onError` or `check-failed`.
+      if (optional === true && state === undefined && advice !== undefined && !wasRead)
+        console.warn(`loadConfig skips the missing optional secret ${shown}; ${advice}`);
       wasRead = true;
-      return { secret, optional: optional === true, value: state?.data };
+      return { secret: shown, optional: optional === true, value: state?.data, advice };
     } catch (error) {
       throw withPolicyPaths(error, location);
     }
@@ -100,12 +112,10 @@ async function splitAtMount(where: string, secret: string, { vault, call }: Read
   }
   const { type = 'kv', path: name = secret.slice(0, secret.indexOf('/') + 1) } = found ?? {};
   // Each poll of `database/creds/app` would create a user.
-  if (type !== 'kv' && type !== 'generic')
+  if (!kvTypes.includes(type))
     throw new InvalidInputError(where, `must be in a KV engine, but ${name} has the type ${type}`);
-  // The server leaves out a namespace at the start of the path.
-  const start = `/${secret}`.indexOf(`/${name}`);
-  if (start < 0) throw notASecret(where);
-  const end = start + name.length;
+  const end = mountPrefix(secret, name)?.length;
+  if (end === undefined || end > secret.length) throw notASecret(where);
   return { mount: secret.slice(0, end - 1), path: secret.slice(end), isAssumed: found?.path === undefined };
 }
 
@@ -117,8 +127,9 @@ function notASecret(where: string): InvalidInputError {
  * A denial names the path that the policy must allow. A token without any access to a mount cannot look it up
  * either, and that path is then only a guess.
  */
-function withPolicyPaths(error: unknown, { mount, path, isAssumed }: Location): unknown {
+function withPolicyPaths(error: unknown, { mount, path: name, isAssumed }: Location): unknown {
   if (!(error instanceof PermissionDeniedError)) return error;
+  const path = hideCredentials(name);
   const paths = `${mount}/${path} for KV v1, and ${mount}/data/${path} for KV v2`;
   const advice =
     isAssumed && isPolicyDenial(error.errors)
@@ -127,10 +138,15 @@ function withPolicyPaths(error: unknown, { mount, path, isAssumed }: Location): 
   return amendError(error, { message: `loadConfig from "${mount}/${path}": ${error.message}${advice}` });
 }
 
-function missingError(secrets: readonly string[]): NotFoundError {
-  const advice = secrets.some(secret => secret.includes('/data/'))
+function adviceOnPath({ path }: Location): string | undefined {
+  return path.startsWith('data/')
     ? 'paths are written without the "data/" of the HTTP API'
-    : 'write it, or pass { path, optional: true }';
+    : adviceOnUrlSyntax(path);
+}
+
+function missingError(missing: readonly SecretLayer[]): NotFoundError {
+  const secrets = missing.map(({ secret }) => secret);
+  const advice = missing.find(layer => layer.advice)?.advice ?? 'write it, or pass { path, optional: true }';
   return new NotFoundError(
     'NOT_FOUND',
     {

@@ -5,6 +5,7 @@ import type { CallOptions, Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { Kv1 } from '../kv/kv1.ts';
 import { Kv2 } from '../kv/kv2.ts';
+import { mountPrefix } from '../kv/mount-prefix.ts';
 import { asFolder, type WalkOptions, walkFolders } from '../kv/walk-folders.ts';
 import { unlessMissing } from '../unless-missing.ts';
 
@@ -45,7 +46,7 @@ export async function openFolder(
   const found = (body as Envelope<Mount>).data;
   if (found.type !== 'kv' && found.type !== 'generic')
     throw new InvalidInputError(`${prefix}mount`, `is an engine of type ${found.type}, not KV`);
-  if (found.path !== mount)
+  if (mountPrefix(mount, found.path) !== mount)
     throw new InvalidInputError(
       `${prefix}mount`,
       'must be only the path of the engine; pass a folder as "path", and a namespace to withNamespace',

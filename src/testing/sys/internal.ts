@@ -69,11 +69,13 @@ const routes = endpoints({
     // Any token may call this. The response depends on what the token can access.
     unauthenticated: true,
     run(call) {
-      const core = coreOf(call);
+      const own = coreOf(call);
       const { token, clientToken } = call.request;
       if (clientToken !== '' && token === undefined) throw errorResponse('permission denied', 403);
       const requestPath = call.params.path.endsWith('/') ? call.params.path : `${call.params.path}/`;
-      const mount = core.mounts.matching(requestPath);
+      const { namespace, rest } = own.namespaces.resolve(own.namespace, requestPath);
+      const core = own.of(namespace);
+      const mount = core.mounts.matching(rest);
       if (mount !== undefined && token === undefined) throw errorResponse('permission denied', 403);
       if (mount === undefined || token === undefined || !reaches(core, token, mount.path)) {
         throw errorResponse(
@@ -81,7 +83,9 @@ const routes = endpoints({
           403,
         );
       }
-      return { data: { ...shown(call, mount), path: mount.path } };
+      // A mount in a child namespace is named from the root namespace.
+      const path = namespace.id === own.namespace.id ? mount.path : namespace.path + mount.path;
+      return { data: { ...shown(call, mount), path } };
     },
   },
 }) satisfies Covering<InternalRoutes>;
