@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
@@ -12,18 +12,12 @@ import {
   textOf,
 } from '../../package/examples/migration-pages.ts';
 import { editedPrograms } from '../../package/examples/node-vault-edits.ts';
-import { root } from '../../package/snippets.ts';
 import { serverBinary } from '../../servers/flavors.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
-import { run } from '../../servers/run-command.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
+import { installPeers, peers } from '../../support/other-clients.ts';
 
-/** The benchmark has the other clients. */
-const peers = join(root, 'bench/http/node_modules');
-beforeAll(async () => {
-  if (!existsSync(peers))
-    expect(await run('npm', ['ci'], { cwd: join(peers, '..') })).toMatchObject({ code: 0 });
-});
+beforeAll(installPeers);
 
 describeOnServers('migrating from another client', ({ id: flavor }) => {
   it('the "Before" and "After" programs of each migration guide print the same output', async () => {
