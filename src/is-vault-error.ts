@@ -118,7 +118,7 @@ type IsVaultError = <Code extends VaultErrorCode = VaultErrorCode>(
  * code, it narrows the type to the fields of that error's class, for example `status`. Without one, the
  * fields of a failed request, such as `unsent` and `status`, are optional.
  *
- * Use this instead of `instanceof`, which fails when two copies of the package are loaded.
+ * It also recognizes the errors of any other copy or release of the package.
  *
  * @example
  * ```ts

@@ -3,8 +3,9 @@
  * Its signal says so, because the signal reaches every timer and socket of that work.
  */
 import { maxTimerMs } from './clock.ts';
+import { globalState } from './global-state.ts';
 
-const backgroundSignals = new WeakSet<AbortSignal>();
+const backgroundSignals = /* @__PURE__ */ globalState('background-signals', new WeakSet<AbortSignal>());
 
 /**
  * Returns a controller for work that does not keep the process alive. A caller who waits for that work needs

@@ -59,6 +59,11 @@ export function stringifyJson(value: unknown): string {
   });
 }
 
+/** Returns a copy of JSON data in which each `Secret` is replaced by its value. */
+export function revealAll<Data extends object>(data: Data): Data {
+  return parseJson(stringifyJson(data)) as Data;
+}
+
 /**
  * Returns whether the text contains 16 consecutive digits. It is enough to check every 16th character,
  * because such a run must include one of them.

@@ -3,6 +3,7 @@
  * says so, because the signal also reaches the requests of a caller's function, such as the `issue` of a lease.
  */
 import { backgroundController, isBackground } from './background.ts';
+import { globalState } from './global-state.ts';
 
 /**
  * Each class has its own queue, because a program can have thousands of leases, and loses all of them if its
@@ -14,7 +15,7 @@ import { backgroundController, isBackground } from './background.ts';
  */
 export type PriorityClass = 'session' | 'renewal' | 'revocation';
 
-const classes = new WeakMap<AbortSignal, PriorityClass>();
+const classes = /* @__PURE__ */ globalState('priorities', new WeakMap<AbortSignal, PriorityClass>());
 
 /** Returns a controller for background work whose requests do not wait for a full connection pool. */
 export function priorityController(priority: PriorityClass): AbortController {

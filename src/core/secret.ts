@@ -55,10 +55,12 @@ function isSecret(type: typeof Secret, value: unknown): boolean {
   if (typeof value !== 'object' || value === null || !('reveal' in value)) return false;
   if (isInstance(type, value)) return true;
   // Up to 0.5.0, a `Secret` has no brand.
+  const old = value as Partial<Secret>;
   return (
     type === Secret &&
-    typeof value.reveal === 'function' &&
-    (value as Partial<Secret>).toJSON?.() === placeholder
+    typeof old.reveal === 'function' &&
+    typeof old.toJSON === 'function' &&
+    old.toJSON() === placeholder
   );
 }
 

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { globalState } from '../../core/global-state.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type BadSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { type SaveSnapshotOptions, saveSnapshot } from '../snapshots/save-snapshot.ts';
@@ -88,7 +89,7 @@ export async function takeBackup(
 }
 
 /** The names that backups in progress in this process have reserved, by store. */
-const reservedNames = new WeakMap<BackupStore, Set<string>>();
+const reservedNames = /* @__PURE__ */ globalState('backup-names', new WeakMap<BackupStore, Set<string>>());
 
 /** Reserves a unique name, even for two backups that start in the same second. */
 function reserveName(

@@ -1,5 +1,7 @@
+import manifest from '../../../package.json' with { type: 'json' };
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { globalState } from '../../core/global-state.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound, throwFirstError } from './errors.ts';
@@ -19,15 +21,19 @@ export type Access = <Result>(
   work: (reader: RecordReader, namespace: UnsealedNamespace) => Promise<Result>,
 ) => Promise<Result>;
 
-/** An `Access` can decrypt any record, including tokens, so it is kept here and not exposed on the view. */
-const accesses = /* @__PURE__ */ new WeakMap<SnapshotView, Access>();
+/**
+ * An `Access` can decrypt any record, including tokens, so it is kept here and not exposed on the view. It
+ * passes on the internals of the reader, so only copies of the same release share it.
+ */
+const accesses = /* @__PURE__ */ (() =>
+  globalState(`snapshots@${manifest.version}`, new WeakMap<SnapshotView, Access>()))();
 
 export function accessOf(view: SnapshotView): Access {
   const access = accesses.get(view);
   if (access === undefined)
     throw new InvalidInputError(
       'backup',
-      'must be the awaited result of openSnapshot, or of its withNamespace',
+      'must be the awaited result of openSnapshot, or of its withNamespace, from the same version of this package',
     );
   return access;
 }

@@ -5,6 +5,7 @@ import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import { revealAll } from '../../core/json.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { warn } from '../platform.ts';
@@ -177,7 +178,8 @@ export function holderFiles(
       await envelopeFolder.prepare(names, forToken.flatMap(fileNames));
       await sealer.prepare(signal);
     },
-    async save(keys) {
+    async save(given) {
+      const keys = revealAll(given);
       const digest = createHash('sha256').update(JSON.stringify(keys)).digest('hex');
       if (digest === last.digest && last.saved) return;
       if (digest !== last.digest) last = { digest, attempt: randomUUID(), saved: false };

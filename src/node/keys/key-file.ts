@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
+import { revealAll } from '../../core/json.ts';
 import {
   type ClusterKeys,
   checkClusterKeys,
@@ -74,7 +75,8 @@ export async function keyFile(path: string): Promise<KeyFile> {
   };
   const load = async (): Promise<ClusterKeys | undefined> =>
     (await keyFileExists(path)) ? await readKeys(path) : undefined;
-  const save = async (keys: ClusterKeys): Promise<void> => {
+  const save = async (given: ClusterKeys): Promise<void> => {
+    const keys = revealAll(given);
     const text = `${JSON.stringify(keys, undefined, 2)}\n`;
     const isSaved = async (): Promise<boolean> => {
       // A file that cannot be read does not count as containing these keys.

@@ -3,6 +3,7 @@ import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
 import { fromBase64 } from '../../core/bytes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { globalState } from '../../core/global-state.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { Secret } from '../../core/secret.ts';
@@ -44,7 +45,7 @@ interface PendingAttempt {
  * The nonces of attempts that this process started and could not cancel. A leader that steps down keeps its
  * attempt where no request can reach it, and resumes it when it is elected again.
  */
-const abandoned = new Set<string>();
+const abandoned = /* @__PURE__ */ globalState('abandoned-root-attempts', new Set<string>());
 
 /** One root token generation. It restarts if the leader changes before the last share has been sent. */
 export class RootAttempt {

@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from '../../core/clock.ts';
+import { globalState } from '../../core/global-state.ts';
 import type { Requester } from '../../routes.ts';
 import type { Kv2VersionInfo } from '../routes.ts';
 
@@ -27,7 +28,11 @@ interface Place {
   readonly namespace: string | undefined;
 }
 
-const places = new WeakMap<Requester, Place>();
+/** The values are closures, because a client's `Place` also holds its token. */
+const mountsOf = /* @__PURE__ */ globalState(
+  'kv-mounts',
+  new WeakMap<Requester, (mount: string) => KnownMount>(),
+);
 const known = new WeakMap<object, Map<string, KnownMount>>();
 
 /** Bounds the memory of a program that creates a mount or a namespace for each customer. */
@@ -35,12 +40,19 @@ const maxMounts = 10_000;
 
 /** Lets a client share the KV versions of mounts with all clients of the same pipeline and namespace. */
 export function shareKvVersions(client: Requester, place: Place): void {
-  places.set(client, place);
+  mountsOf.set(client, mount => recordOf(client, mount, place));
 }
 
 /** Returns the record of a mount, which the caller may change. */
 export function knownMount(client: Requester, mount: string): KnownMount {
-  const { pipeline, namespace = '' } = places.get(client) ?? {};
+  return mountsOf.get(client)?.(mount) ?? recordOf(client, mount, {});
+}
+
+function recordOf(
+  client: Requester,
+  mount: string,
+  { pipeline, namespace = '' }: Partial<Place>,
+): KnownMount {
   const mounts = known.get(pipeline ?? client) ?? new Map<string, KnownMount>();
   known.set(pipeline ?? client, mounts);
   const key = `${namespace}\0${mount}`;

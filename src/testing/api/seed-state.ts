@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { stringifyJson } from '../../core/json.ts';
 import { settle } from '../cluster/settle.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
@@ -106,7 +107,7 @@ function withRoot(node: FakeNode, work: (write: Write) => void): void {
         method,
         target: `/v1/${clean.split('/').map(encodeURIComponent).join('/')}`,
         headers: { 'x-vault-token': entry.id, 'content-type': 'application/json' },
-        body: Buffer.from(JSON.stringify(body)),
+        body: Buffer.from(stringifyJson(body)),
         remoteAddress: '127.0.0.1',
         remotePort: 49_152,
       });

@@ -1,3 +1,4 @@
+import { stringifyJson } from '../../core/json.ts';
 import type { WireResponse } from '../wire/message.ts';
 import { aFunction, aStep, checkArgument, either, oneOf, type Rule, wholeNumber } from './check-argument.ts';
 import { type ClockStep, stepMs } from './fake-clock.ts';
@@ -112,7 +113,7 @@ function defaultBody(status: number): unknown {
 function responseOf(status: number, body: unknown, headers: Readonly<Record<string, string>>): WireResponse {
   const isBytes = body instanceof Uint8Array;
   const isJson = !isBytes && typeof body !== 'string';
-  const text = isJson ? `${JSON.stringify(body)}\n` : typeof body === 'string' ? body : '';
+  const text = isJson ? `${stringifyJson(body)}\n` : typeof body === 'string' ? body : '';
   return {
     status,
     headers: [

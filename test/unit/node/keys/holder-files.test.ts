@@ -14,6 +14,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { Secret } from '../../../../src/core/secret.ts';
 import { holderFiles } from '../../../../src/node/keys/holder-files.ts';
 import { readHolderList } from '../../../../src/node/keys/holder-list.ts';
 import type { AgeHolder } from '../../../../src/node/keys/holders.ts';
@@ -269,4 +270,10 @@ it('holderFiles prepare() rejects a holder name that is too long for the file sy
   ])
     await expect(store.prepare()).rejects.toThrow('ENAMETOOLONG; shorten');
   expect(readdirSync(parent)).toEqual([]);
+});
+
+it('holderFiles encrypts the value of a root token that is a Secret, not its placeholder', async () => {
+  const store = holderFiles(folder, holders, { ...options, rootTokenTo: 'Alice' });
+  await store.save({ ...keys, root_token: new Secret(keys.root_token) as never });
+  expect(openWith(0, read('root-token-Alice.age'))).toBe(`${keys.root_token}\n`);
 });
