@@ -132,6 +132,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
         : { maxWorkers: workers, execArgv, testTimeout: 60_000, hookTimeout: 60_000 }),
       setupFiles: [
         'test/support/property-seed.ts',
+        ...(process.env['VAULT_LIFECYCLE_COPIES'] ? ['test/contract/setup-copies.ts'] : []),
         'test/contract/setup.ts',
         ...(real ? [skipAfterFailure] : []),
       ],

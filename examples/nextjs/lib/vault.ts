@@ -6,18 +6,23 @@ import { connection } from 'next/server';
 
 async function open() {
   const session = await openSession(new VaultClient(fromEnv()), appRoleFromEnv());
-  return secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret');
+  return { session, kv: secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret') };
 }
 
 // Next.js loads a module more than once, and again after each edit. One session serves them all.
 const shared = globalThis as { vaultSecrets?: ReturnType<typeof open> };
 
-export async function secret<Data extends object>(path: string): Promise<Data> {
+export async function connect() {
   await connection(); // waits for a request, so no secret is read during the build
   shared.vaultSecrets ??= open().catch(error => {
     // Try again later, but not with refused credentials: five such logins lock the role.
     if (!isVaultError(error, 'CREDENTIALS_REJECTED')) delete shared.vaultSecrets;
     throw error;
   });
-  return (await (await shared.vaultSecrets).get<Data>(path, { stale: true })).data;
+  return await shared.vaultSecrets;
+}
+
+export async function secret<Data extends object>(path: string): Promise<Data> {
+  const { kv } = await connect();
+  return (await kv.get<Data>(path, { stale: true })).data;
 }
