@@ -196,12 +196,11 @@ test('bootstrapCluster saves to a key store of another copy, and unseals from it
   const vault = new VaultClient({ address, transport: fake.transport, clock: movingClock(fake) });
   const keyStore = await other.keyFile(await keysPath());
   const plan = {
-    nodes: [{ id: 'node1', address }],
     init: { secret_shares: 3, secret_threshold: 2 },
     keyStore,
   };
-  await bootstrapCluster(vault, plan);
+  await bootstrapCluster([{ id: 'node1', vault }], plan);
   await vault.withToken((await keyStore.load())?.root_token).sys.seal();
-  await bootstrapCluster(vault, plan);
+  await bootstrapCluster([{ id: 'node1', vault }], plan);
   expect((await vault.sys.sealStatus()).sealed).toBe(false);
 });
