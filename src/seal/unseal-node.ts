@@ -60,9 +60,11 @@ export interface UnsealedNode extends SealStatus {
  * the wrong one. An async source is read one share at a time until the node is unsealed. A malformed share is
  * reported to `onProgress`, and the next one is read.
  *
- * Shares that someone else has already sent to the node count too. If they turn out to be wrong, this starts
- * again with only its own. A node that is joining a cluster takes the shares of that cluster, and unseals
- * about a second after the last one.
+ * It needs a threshold of shares, even if the node already has some from someone else: if those are wrong, it
+ * starts again with only its own. Holders on separate machines each call `vault.sys.unseal({ key })` instead.
+ *
+ * A node that is joining a cluster takes the shares of that cluster, and unseals about a second after the last
+ * one.
  *
  * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
@@ -134,7 +136,9 @@ export async function unsealOnce(
   try {
     while (intake.taken.length < threshold) {
       if ((await intake.next()) === undefined)
-        throw intake.tooFew('A node that missed a rekey needs the previous shares once');
+        throw intake.tooFew(
+          'To send one share per holder, call vault.sys.unseal({ key }). A node that missed a rekey needs the previous shares once',
+        );
       report(intake.taken.length);
       const now = await vault.sys.sealStatus(statusCall);
       if (!now.sealed) return { ...now, wrongShares: [] };

@@ -70,6 +70,7 @@ describe('unsealNode', () => {
     await root.sys.seal();
     const few = await failureOf(unsealNode(vault, keys.slice(0, 2)));
     expect(few.message).toContain('shares: 2 given and 3 needed; nothing was sent');
+    expect(few.message).toContain('vault.sys.unseal({ key })');
     const twice = await failureOf(unsealNode(vault, [share(0), share(1), share(0)]));
     expect(twice.message).toBe('shares[2]: is the same share as shares[0]; each counts once');
     const short = await failureOf(unsealNode(vault, [share(0), share(1), share(2).slice(2)]));

@@ -14,9 +14,16 @@ const shareNames = {
  */
 export function promptText(question: ShareQuestion, reason: PromptReason, skipsAll: boolean): string {
   const { holder, set, answered, missing, problem } = question;
+  // Without `set`, the caller reads the prompt itself. The node may have other shares, or have rejected these.
   const state = {
-    missing: `${missing} more key ${missing === 1 ? 'share is' : 'shares are'} needed.`,
-    enough: 'No more key shares are needed, but others can be checked too.',
+    missing:
+      set === undefined && answered.length === 0
+        ? `The threshold is ${missing}.`
+        : `${missing} more key ${missing === 1 ? 'share is' : 'shares are'} needed.`,
+    enough:
+      set === undefined
+        ? 'Another key share can help to find a wrong one.'
+        : 'No more key shares are needed, but others can be checked too.',
     rejected: 'These shares were rejected. 1 more key share is needed to find the wrong one.',
     retype: 'No more key shares are needed once the wrong entry is corrected.',
   }[reason];

@@ -121,7 +121,5 @@ it('promptShares accepts more shares than the threshold', async () => {
   const taken = [];
   for await (const { holder } of promptShares({ threshold: 2, holders, input, output })) taken.push(holder);
   expect(taken).toEqual(holders);
-  expect(String(output.read())).toContain(
-    'Bob. No more key shares are needed, but others can be checked too.\nCarol',
-  );
+  expect(String(output.read())).toContain('Bob. Another key share can help to find a wrong one.\nCarol');
 });
