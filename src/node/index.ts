@@ -35,6 +35,7 @@ export {
   readHolderList,
   shareFiles,
 } from './keys/index.ts';
+export { type CliToken, cliToken } from './logins/cli-token.ts';
 export {
   type CredentialFileOptions,
   jwtFile,

@@ -60,7 +60,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
-  node: ['core', 'raft/archive', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
+  node: ['core', 'hcl', 'raft/archive', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
   testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 

@@ -8,8 +8,6 @@ import { strayProblem } from '../../core/stray-characters.ts';
 import { parseAddress } from '../../http/request/build-url.ts';
 import { checkHeaders, checkNamespace, checkToken, mergeHeaders } from '../../http/request/headers.ts';
 import type { Transport } from '../../http/transport.ts';
-import { decodeText } from '../files/decode-text.ts';
-import { readSmallFileSync } from '../files/read-small-file.ts';
 import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
 import { parseProxy } from '../transport/proxy.ts';
 import {
@@ -21,6 +19,7 @@ import {
   warnOfStrayCharacters,
 } from './environment.ts';
 import { proxyFromEnv } from './proxy-from-env.ts';
+import { readOptionalText } from './read-optional-text.ts';
 import { tlsFromEnv } from './tls-from-env.ts';
 
 /**
@@ -130,14 +129,9 @@ function headersOf(setting: Setting | undefined): Readonly<Record<string, string
 function tokenInFile(setting: Setting | undefined): Setting | undefined {
   if (setting === undefined) return undefined;
   const { variable, value: path } = setting;
-  try {
-    const value = decodeText(readSmallFileSync(path, variable, 65_536), variable).trim();
-    return value === '' ? undefined : { variable, value };
-  } catch (error) {
-    if (((error as Error).cause as { code?: string } | undefined)?.code !== 'ENOENT') throw error;
-    warnOfStrayCharacters(setting, 'names no file, so the client has no token');
-    return undefined;
-  }
+  const value = readOptionalText(path, variable)?.trim();
+  if (value === undefined) warnOfStrayCharacters(setting, 'names no file, so the client has no token');
+  return value ? { variable, value } : undefined;
 }
 
 function timeoutOf(setting: Setting | undefined): number | undefined {

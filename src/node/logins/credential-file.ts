@@ -23,7 +23,8 @@ export function secretIdFile(path: string, options: CredentialFileOptions = {}):
 /**
  * Returns a credential source that reads a token from a file, such as one that an agent rewrites. When the
  * file changes, the session uses the new token immediately. The default path is where `bao login` and
- * `vault login` store their token: `BAO_TOKEN_PATH`, `VAULT_TOKEN_PATH` or `~/.vault-token`.
+ * `vault login` store their token: `BAO_TOKEN_PATH`, `VAULT_TOKEN_PATH` or `~/.vault-token`. To also honour
+ * `VAULT_TOKEN` and token helpers as they do, use `cliToken`.
  *
  * @example
  * ```ts

@@ -42,7 +42,7 @@ export interface OidcMethodOptions extends MountOption {
  *
  * @example
  * ```ts
- * await openSession(vault, firstOf(tokenMethod(tokenFile()), oidc({ role: 'developer' })));
+ * await openSession(vault, firstOf(tokenMethod(cliToken()), oidc({ role: 'developer' })));
  * ```
  */
 export function oidc(options: OidcMethodOptions = {}): AuthMethod {

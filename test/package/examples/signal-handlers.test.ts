@@ -1,6 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { codeBlocksOf, handlesSignal, recipeHandlers, signalHandlers } from './signal-handlers.ts';
+import {
+  codeBlocksOf,
+  handlesSignal,
+  interruptHandlers,
+  recipeHandlers,
+  signalHandlers,
+} from './signal-handlers.ts';
 
 function filesIn(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
@@ -15,9 +21,11 @@ function handlersIn(file: string): string[] {
   return programs.filter(handlesSignal).map(() => file);
 }
 
-it('every page and example that handles a signal has a SIGTERM test', () => {
+it('every page and example that handles a signal has a test that sends it', () => {
   const files = ['README.md', ...filesIn('docs'), ...filesIn('examples')].filter(
     file => /\.(?:md|[cm]?[jt]sx?)$/.test(file) && !/\.(?:node-)?test\./.test(file),
   );
-  expect(files.flatMap(handlersIn).sort()).toEqual([...signalHandlers, ...recipeHandlers].sort());
+  expect(files.flatMap(handlersIn).sort()).toEqual(
+    [...signalHandlers, ...recipeHandlers, ...interruptHandlers].sort(),
+  );
 });

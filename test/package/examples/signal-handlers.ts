@@ -14,6 +14,9 @@ export const signalHandlers = [
 /** `test/interop/libraries/recipes/recipes.test.ts` sends SIGTERM to these. */
 export const recipeHandlers = ['docs/database-libraries.md'] as const;
 
+/** `test/interop/libraries/command-line.test.ts` sends SIGINT to these. */
+export const interruptHandlers = ['docs/logins.md'] as const;
+
 /** Looks for the signal's name in quotes, because there are many ways to listen for it. */
 export function handlesSignal(code: string): boolean {
   return /['"`]SIG(?:TERM|INT|HUP|QUIT|USR2)['"`]/.test(code);

@@ -1,0 +1,16 @@
+import { decodeText } from '../files/decode-text.ts';
+import { readSmallFileSync } from '../files/read-small-file.ts';
+
+/** Reads a text file of up to 64 kB. Returns `undefined` if that fails with one of the `missing` codes. */
+export function readOptionalText(
+  path: string,
+  where: string,
+  missing: readonly unknown[] = ['ENOENT'],
+): string | undefined {
+  try {
+    return decodeText(readSmallFileSync(path, where, 65_536), where);
+  } catch (error) {
+    if (missing.includes(((error as Error).cause as { code?: string } | undefined)?.code)) return undefined;
+    throw error;
+  }
+}
