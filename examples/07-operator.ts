@@ -6,7 +6,7 @@
  */
 import { parseArgs } from 'node:util';
 import { isVaultError, VaultClient } from '@org/vault-lifecycle';
-import { fromEnv } from '@org/vault-lifecycle/node';
+import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
 import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-operator/command.ts';
 import { diff } from './07-operator/diff.ts';
@@ -37,6 +37,7 @@ const usage = [
   ...Object.values(commands).map(command => command.usage.replace(/^/gm, '  ')),
   '',
   'Address, token and CA come from BAO_* or VAULT_*. Name every node with --node.',
+  'Without such a token, that of "bao login" or "vault login" is used.',
   'Exit codes: 0 fine, 1 warning, 2 high or critical, 3 unknown or failed, 130 Ctrl-C or SIGTERM.',
 ].join('\n');
 
@@ -66,8 +67,11 @@ function readArguments() {
   };
 }
 
-function connect(nodes: readonly string[]): VaultClient {
-  const client = new VaultClient(fromEnv({ VAULT_ADDR: nodes[0], ...process.env }));
+async function connect(nodes: readonly string[], anonymous = false): Promise<VaultClient> {
+  const environment = { VAULT_ADDR: nodes[0], ...process.env };
+  const settings = fromEnv(environment);
+  const token = anonymous ? undefined : await cliToken(environment).get({ signal: interrupt.signal });
+  const client = new VaultClient({ ...settings, token });
   return nodes.length > 0 ? client.withNodes(nodes) : client;
 }
 
@@ -85,16 +89,12 @@ async function main(): Promise<Outcome> {
   const words = { 0: 'no argument', 1: 'one path', 2: 'two paths', some: 'one path or more' };
   if (wanted === 'some' ? paths.length === 0 : paths.length !== wanted)
     throw new Error(`${name} takes ${words[wanted]}; see --help`);
-  let client: VaultClient | undefined;
   return await command.run({
     ...flags,
     paths,
     signal: interrupt.signal,
     timeoutMs: wholeNumber('--timeout', flags.value('timeout') ?? '10') * 1000,
-    get vault() {
-      client ??= connect(flags.values('node'));
-      return client;
-    },
+    connect: options => connect(flags.values('node'), options?.anonymous),
   });
 }
 

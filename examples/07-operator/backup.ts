@@ -8,7 +8,8 @@ export const backup: Command = {
   run,
 };
 
-async function run({ vault, paths: [folder = ''], signal }: Context): Promise<Outcome> {
+async function run({ connect, paths: [folder = ''], signal }: Context): Promise<Outcome> {
+  const vault = await connect();
   const manifest = await takeBackup(vault, backupFolder(folder), { signal });
   return { code: exit.fine, data: manifest, lines: [`Saved and verified ${manifest.snapshot}`] };
 }

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import type { VaultClient } from '@org/vault-lifecycle';
 
 export const exit = { fine: 0, warning: 1, critical: 2, unknown: 3, interrupted: 130 } as const;
-export const tokenHint = 'Set BAO_TOKEN or VAULT_TOKEN to a token that may do this.';
+export const tokenHint =
+  'Set BAO_TOKEN or VAULT_TOKEN to a token that may do this, or unset them and log in.';
 
 export interface Command {
   /** Its lines of `--help`. */
@@ -17,11 +18,11 @@ export interface Command {
 }
 
 export interface Context {
-  /** Made on first use, so a command that only reads files needs no address. */
-  readonly vault: VaultClient;
   readonly paths: readonly string[];
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
+  /** Returns a client with the user's token. With `anonymous`, it has none, and no token helper runs. */
+  connect(options?: { readonly anonymous: boolean }): Promise<VaultClient>;
   has(flag: string): boolean;
   /** The last value of a flag. */
   value(flag: string): string | undefined;

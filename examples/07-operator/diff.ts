@@ -1,6 +1,6 @@
 import { VaultClient } from '@org/vault-lifecycle';
 import { type BootstrapPlan, type BootstrapReport, bootstrapCluster } from '@org/vault-lifecycle/lifecycle';
-import { fromEnv } from '@org/vault-lifecycle/node';
+import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome, readJson, tokenHint } from './command.ts';
 import { plain } from './print.ts';
 
@@ -19,7 +19,9 @@ const signs = { create: '+', update: '~', revoke: '-' };
 
 async function run({ paths: [file = ''], signal, timeoutMs, has }: Context): Promise<Outcome> {
   const { nodes: addresses, ...plan } = readPlan(file);
-  const { token, ...settings } = fromEnv({ VAULT_ADDR: Object.values(addresses)[0], ...process.env });
+  const environment = { VAULT_ADDR: Object.values(addresses)[0], ...process.env };
+  const settings = { ...fromEnv(environment), token: undefined };
+  const token = await cliToken(environment).get({ signal });
   if (token === undefined) throw new Error(`there is no token. ${tokenHint}`);
   const nodes = Object.entries(addresses).map(([id, address]) => ({
     id,

@@ -62,7 +62,8 @@ function withManualStandbys(finding: Finding, { nodes }: ClusterSurvey): Finding
   return { ...finding, result: 'manual', evidence: [task, ...finding.evidence] };
 }
 
-async function run({ vault, timeoutMs, signal, has, value }: Context): Promise<Outcome> {
+async function run({ connect, timeoutMs, signal, has, value }: Context): Promise<Outcome> {
+  const vault = await connect();
   const [rules, backups] = [value('rules'), value('backups')];
   const options = {
     ...(rules && readRules(rules)),

@@ -124,7 +124,8 @@ async function readers(entries: Entries, { value }: Context): Promise<Outcome> {
   return { code: exit.fine, data, lines };
 }
 
-async function requests(entries: Entries, { vault, value, signal }: Context): Promise<Outcome> {
+async function requests(entries: Entries, { connect, value, signal }: Context): Promise<Outcome> {
+  const vault = await connect();
   const bytes = await buffer(createReadStream(value('token-from') ?? '')).catch(() => {
     // Node's message would show a token that was passed in place of its file.
     throw new Error('--token-from must name a readable file that holds the token');

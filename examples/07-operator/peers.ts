@@ -7,7 +7,8 @@ export const peers: Command = {
   run,
 };
 
-async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
+async function run({ connect, timeoutMs, signal }: Context): Promise<Outcome> {
+  const vault = await connect();
   const { members, autopilot } = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
   const { reason = 'the storage is not raft', code } = members.unseen ?? autopilot.unseen ?? {};
   if (!members.value || !autopilot.value) throw Object.assign(new Error(reason), { code });

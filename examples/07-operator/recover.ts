@@ -24,13 +24,14 @@ export const recover: Command = {
 };
 
 async function run({
-  vault,
+  connect,
   paths: [file = '', path = ''],
   signal,
   timeoutMs,
   has,
   value,
 }: Context): Promise<Outcome> {
+  const vault = await connect();
   const source = fileSource(file);
   // A bad file or token must show before anyone types a share.
   const { verdict, seal } = await inspectSnapshot(source(), { signal });

@@ -11,7 +11,8 @@ export const rekey: Command = {
   run,
 };
 
-async function run({ vault, paths: [file = ''], signal, value }: Context): Promise<Outcome> {
+async function run({ connect, paths: [file = ''], signal, value }: Context): Promise<Outcome> {
+  const vault = await connect();
   const plan = {
     secret_shares: wholeNumber('--shares', value('shares') ?? '5'),
     secret_threshold: wholeNumber('--threshold', value('threshold') ?? '3'),

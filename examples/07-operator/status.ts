@@ -14,7 +14,8 @@ export const status: Command = {
   run,
 };
 
-async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
+async function run({ connect, timeoutMs, signal }: Context): Promise<Outcome> {
+  const vault = await connect();
   const survey = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
   const blocked = survey.nodes.find(node => node.untrusted || node.seal.unseen?.code === 'PROTOCOL');
   if (blocked?.problem && !survey.leader) throw new Error(blocked.problem);

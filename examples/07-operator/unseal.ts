@@ -3,13 +3,20 @@ import { findLeader, type HeldShare, surveyCluster, unsealNode } from '@org/vaul
 import { promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
 import { table } from './print.ts';
+import { unsealWithOneShare } from './unseal-one-share.ts';
 
 export const unseal: Command = {
-  usage: 'unseal          asks for key shares once, and unseals every sealed node',
+  usage: `unseal          asks for key shares once, and unseals every sealed node
+                  --one-share sends only yours; the other holders do the same`,
+  flags: { 'one-share': 'boolean' },
+  withFlags: advice => advice.replace('call vault.sys.unseal({ key })', 'pass --one-share'),
   run,
 };
 
-async function run({ vault, timeoutMs, signal }: Context): Promise<Outcome> {
+async function run(context: Context): Promise<Outcome> {
+  const { connect, timeoutMs, signal, has } = context;
+  const vault = await connect({ anonymous: true });
+  if (has('one-share')) return await unsealWithOneShare(vault, context);
   const { nodes } = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
   const sealed = nodes.filter(({ state }) => state === 'sealed');
   const addresses = sealed.map(({ address }) => address);
@@ -62,10 +69,13 @@ async function unsealAll(
         } catch (error) {
           if (!isVaultError(error) || error.code === 'ABORTED') throw error;
           failures.set(address, error);
+          if (error.code === 'SHARES_REJECTED')
+            console.error(`${address} rejected the shares, and is still sealed.`);
         }
       }
       const isRejected = [...failures.values()].some(({ code }) => code === 'SHARES_REJECTED');
       isLast = next.done === true || failures.size < addresses.length || !isRejected;
+      if (!isLast) console.error("Add another holder's share. To retype one, press Ctrl-C and start again.");
     }
   } finally {
     await prompt.return?.();

@@ -77,6 +77,32 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
   const unsealed = await run('unseal --json', { input: [mistyped, ...newShares.slice(2)].join('\r\n') });
   expect(unsealed.err).toContain('The share of holder 1 is wrong');
   expect(JSON.parse(unsealed.out)).toEqual(addresses.map(address => ({ address, state: 'unsealed' })));
+  expect(unsealed.err).toContain(`${addresses[0]} rejected the shares, and is still sealed`);
+
+  const loggedIn = { env: { VAULT_TOKEN: '' } };
+  expect(await run('peers', loggedIn)).toMatchObject({ code: 3 });
+  writeFileSync(join(folder, '.vault-token'), token);
+  await expect.poll(async () => (await run('peers', loggedIn)).out, { timeout: 30_000 }).toContain('leader');
+
+  // Unsealing needs no token, so a broken helper must not prevent it.
+  writeFileSync(join(folder, '.vault'), 'token_helper = "missing"');
+  expect((await run('peers', loggedIn)).err).toContain('token helper');
+  await sealAll();
+  const [first = '', second = ''] = newShares;
+  expect((await run('unseal', { input: first })).err).toContain('pass --one-share');
+  for (const [input = '', code, state] of [
+    [mistyped, 1, 'sealed, 1 of 2 shares'],
+    [second, 3, 'sealed, shares rejected'],
+    [mistyped, 1, 'sealed, 1 of 2 shares'],
+    [first, 3, 'sealed, shares rejected'],
+    [first, 1, 'sealed, 1 of 2 shares'],
+    [first, 1, 'sealed, 1 of 2 shares'],
+    [second, 0, 'unsealed'],
+    ['', 0, 'unsealed'],
+  ] as const) {
+    const sent = await run('unseal --one-share --json', { ...loggedIn, input });
+    expect([sent.code, JSON.parse(sent.out)]).toEqual([code, addresses.map(address => ({ address, state }))]);
+  }
 
   expect(await run('backup')).toEqual({
     code: 3,
