@@ -25,15 +25,19 @@ interface Surroundings {
   readonly emit: (event: UntimedSessionEvent) => void;
 }
 
+/** Each step has its own retries, so that a source that fails does not let the pending token expire. */
+type Step = 'receive' | 'unwrapPending';
+
 /**
- * Unwraps the wrapping token of one source when it arrives, because it would expire before the next login. It
- * retries until that succeeds, the token proves unusable, or the session closes.
+ * Unwraps a new wrapping token of one source when half of its TTL is over. Before then it may be meant for the next
+ * process, and by the next login it would have expired. It retries until that succeeds, the token proves unusable,
+ * or the session closes.
  */
 export class DeliveryFollower {
   readonly #source: WrappedSource;
   readonly #session: Surroundings;
   /** Cancels the attempt that is scheduled or running. */
-  #cancel: (() => void) | undefined;
+  readonly #cancel: { [Name in Step]?: (() => void) | undefined } = {};
   #lastMessage: string | undefined;
 
   constructor(source: WrappedSource, session: Surroundings) {
@@ -43,41 +47,56 @@ export class DeliveryFollower {
 
   /** Call this after a login. `firstOf` may not have reached this source, whose token would then expire. */
   loggedIn(): void {
-    if (this.#source.wasRead || this.#cancel !== undefined) return;
-    this.#cancel = this.#session.clock.schedule(unreadDelayMs, () => this.changed());
+    if (this.#source.wasRead || this.#cancel.receive !== undefined) return;
+    this.#cancel.receive = this.#session.clock.schedule(unreadDelayMs, () => this.changed());
   }
 
   /** Call this when the source may have a new token. */
   changed(): void {
-    this.stop();
+    this.#stop('receive');
     this.#lastMessage = undefined;
-    void this.#attempt(1);
+    void this.#attempt('receive', 1);
   }
 
   /** An unwrap request that was sent continues, and its secret_id is kept for other sessions. */
   stop(): void {
-    this.#cancel?.();
-    this.#cancel = undefined;
+    this.#stop('receive');
+    this.#stop('unwrapPending');
   }
 
-  async #attempt(count: number): Promise<void> {
+  #stop(step: Step): void {
+    this.#cancel[step]?.();
+    this.#cancel[step] = undefined;
+  }
+
+  #scheduleUnwrap(): void {
+    const { clock } = this.#session;
+    const { dueMs } = this.#source;
+    if (dueMs === undefined) return;
+    this.#stop('unwrapPending');
+    const delayMs = Math.max(0, Math.ceil(dueMs - clock.monotonicMs()));
+    this.#cancel.unwrapPending = clock.schedule(delayMs, () => void this.#attempt('unwrapPending', 1));
+  }
+
+  async #attempt(step: Step, count: number): Promise<void> {
     const { vault, clock, random, config, emit } = this.#session;
     const controller = backgroundController();
     const { signal } = controller;
     const cancel = (): void => controller.abort();
-    this.#cancel = cancel;
+    this.#cancel[step] = cancel;
     const cancelTimeout = clock.schedule(config.operationMs, cancel);
     try {
-      await waitFor(this.#source.unwrapNew({ vault, signal, refused: false }), {
+      await waitFor(this.#source[step]({ vault, signal, refused: false }, clock), {
         signal,
         where: wrappedName,
       });
+      if (!signal.aborted) this.#scheduleUnwrap();
     } catch (error) {
-      if (this.#cancel !== cancel) return;
+      if (this.#cancel[step] !== cancel) return;
       const isFinal = isVaultError(error, 'WRAP_TAMPERED') || isVaultError(error, 'WRAPPING_TOKEN_INVALID');
       if (!isFinal) {
         const delayMs = backoffMs(count, config.baseDelayMs, maxDelayMs, random());
-        this.#cancel = clock.schedule(delayMs, () => void this.#attempt(count + 1));
+        this.#cancel[step] = clock.schedule(delayMs, () => void this.#attempt(step, count + 1));
       }
       const why = signal.aborted ? `no response within ${config.operationMs} ms` : messageOf(error);
       const message = isFinal ? why : `no new secret_id yet, still trying: ${why}`;

@@ -19,28 +19,47 @@ async function service() {
   const file = join(folder, 'token');
   const wrap = async () => (await roles.createWrappedSecretId('app', {}, { ttl: '5m' })).token;
   writeFileSync(file, await wrap());
-  const secretId = wrappedSecretId({ wrappingToken: secretIdFile(file, { pollMs: 10 }), role: 'app', mount });
   const responses: string[] = [];
   const vault = subject.connect({
     onEvent: event => event.type === 'response' && responses.push(`${event.route} ${event.status}`),
   });
-  const session = await openSession(
-    vault,
-    appRole({ roleId: await roles.readRoleId('app'), secretId, mount }),
-  );
-  onTestFinished(() => session.close());
+  async function start() {
+    const secretId = wrappedSecretId({
+      wrappingToken: secretIdFile(file, { pollMs: 10 }),
+      role: 'app',
+      mount,
+    });
+    const session = await openSession(
+      vault,
+      appRole({ roleId: await roles.readRoleId('app'), secretId, mount }),
+    );
+    onTestFinished(() => session.close());
+    return session;
+  }
+  const session = await start();
   const count = (pattern: RegExp): number => responses.filter(each => pattern.test(each)).length;
-  return { root, mount, roles, file, wrap, session, count };
+  return { root, mount, roles, file, wrap, session, start, count };
 }
 
-it('an AppRole session unwraps a new secret_id once its wrapping token file changes, and stops using the old secret_id', async () => {
+it('an AppRole session unwraps a new wrapping token for its next login, and stops using the old secret_id', async () => {
   const { root, mount, roles, file, wrap, session, count } = await service();
   const [secret_id_accessor] = await roles.listSecretIdAccessors('app');
   writeFileSync(file, await wrap());
   await root.write(`auth/${mount}/role/app/secret-id-accessor/destroy`, { secret_id_accessor });
-  await expect.poll(() => count(/unwrap 200/), { timeout: 30_000 }).toBe(2);
+  await expect.poll(() => count(/lookup 200/), { timeout: 30_000 }).toBe(2);
   await session.login();
   expect([count(/login 200/), count(/login 4/)]).toEqual([2, 0]);
+});
+
+it('an AppRole session leaves a new wrapping token for the next process, and keeps its own secret_id', async () => {
+  const { file, wrap, session, start, count } = await service();
+  writeFileSync(file, await wrap());
+  await expect.poll(() => count(/lookup 200/), { timeout: 30_000 }).toBe(2);
+  await start();
+  const skipped: string[] = [];
+  session.onEvent(event => event.type === 'method-skipped' && skipped.push(event.message));
+  await session.login();
+  expect([count(/login 200/), skipped]).toEqual([3, [expect.stringContaining('used already')]]);
 });
 
 it('an AppRole session logs in with its current secret_id while its wrapping token file is truncated', async () => {

@@ -21,12 +21,16 @@ export interface CredentialSource {
   readonly wrappedSources?: readonly WrappedSource[];
 }
 
-/** @internal A source of wrapping tokens, which must be unwrapped when they arrive. */
+/** @internal A source of wrapping tokens, which must be unwrapped before they expire. */
 export interface WrappedSource {
   /** True once a login has read the source. */
   readonly wasRead: boolean;
-  /** Unwraps the token that the source has now, unless that has been done. */
-  unwrapNew(context: CredentialContext): Promise<void>;
+  /** When half the TTL of the pending token is over, on the monotonic clock, or `undefined` if there is none. */
+  readonly dueMs: number | undefined;
+  /** Reads the source. A new token becomes the pending one, or is unwrapped if half of its TTL is over. */
+  receive(context: CredentialContext, clock: Clock): Promise<void>;
+  /** Unwraps the pending token, if it is due. */
+  unwrapPending(context: CredentialContext, clock: Clock): Promise<void>;
 }
 
 export interface CredentialContext {

@@ -5,7 +5,7 @@ import type { Secret } from '../../core/secret.ts';
 import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { classifyLogin } from '../../renewal/classify-failure.ts';
 import type { CredentialContext, NormalizedCredential } from './credential-source.ts';
-import { type ExpectedWrap, unwrapSecretId, wrappedName } from './unwrap-secret-id.ts';
+import { type ExpectedWrap, lookUpWrappingToken, unwrapSecretId, wrappedName } from './unwrap-secret-id.ts';
 
 /** How long a login that has a secret_id waits for the source, which may block until the next delivery. */
 const sourceWaitMs = 3000;
@@ -18,6 +18,10 @@ export class DeliveredSecretId {
   readonly #expected: ExpectedWrap;
   #kept: { readonly wrappingToken: string; readonly secretId: Secret } | undefined;
   #unusable: { readonly wrappingToken: string; readonly error: CredentialsError } | undefined;
+  /** A valid token that is left alone for now, because it may be meant for the next process. */
+  #pending: { readonly wrappingToken: string; readonly dueMs: number } | undefined;
+  /** The token that has passed a lookup, until an unwrap request is sent for it. */
+  #lookedUp: string | undefined;
   /** A slow read of the source may return this token after its successor has been unwrapped. */
   #previousToken: string | undefined;
   /** The last `WRAP_TAMPERED` error that has failed a login. */
@@ -28,6 +32,10 @@ export class DeliveredSecretId {
   constructor(source: NormalizedCredential, expected: ExpectedWrap) {
     this.#source = source;
     this.#expected = expected;
+  }
+
+  get dueMs(): number | undefined {
+    return this.#pending?.dueMs;
   }
 
   /** Returns the secret_id for a login. The old one is returned only if nothing usable has replaced it. */
@@ -42,21 +50,31 @@ export class DeliveredSecretId {
     await this.#unwrapped(context);
     // A function may create a token at each call. A login must not start over when a slow unwrap has ended.
     if (!this.#source.isWatched && this.#kept !== before) return this.#kept?.secretId as Secret;
-    const wrappingToken =
-      spare() === undefined ? await this.#read(context) : await this.#readIfAvailable(context);
-    try {
-      if (wrappingToken !== undefined) return await this.#secretIdOf(wrappingToken, context);
-    } catch (error) {
+    const skip = (error: unknown, fallback: object | undefined): void => {
       // After a transient failure the new secret_id can still be had, and the old one may have been destroyed.
-      if (spare() === undefined || classifyLogin(error).kind === 'transient') throw this.#alarmOnce(error);
+      if (fallback === undefined || classifyLogin(error).kind === 'transient') throw this.#alarmOnce(error);
       login?.skipped(wrappedName, error);
-    }
-    return this.#kept?.secretId as Secret;
+    };
+    const token =
+      (this.#pending ?? spare()) ? await this.#readIfAvailable(context) : await this.#read(context);
+    if (token !== undefined && token.reveal() !== this.#pending?.wrappingToken)
+      await this.#take(token.reveal(), context).catch(error => skip(error, this.#pending ?? spare()));
+    await this.unwrapPending(context).catch(error => skip(error, spare()));
+    // There is no secret_id if another caller has found the pending token unusable in the meantime.
+    return this.#kept?.secretId ?? (await this.forLogin(context));
   }
 
-  /** Unwraps the token that the source has now, unless that has been done. */
-  async unwrapNew(context: CredentialContext): Promise<void> {
-    await this.#secretIdOf(await this.#source.read({ ...context, isOptional: true }), context);
+  async receive(context: CredentialContext, clock: Clock): Promise<void> {
+    const token = await this.#source.read({ ...context, isOptional: true });
+    await this.#take(token.reveal(), context, clock);
+  }
+
+  /** With `clock`, only if it is due. */
+  async unwrapPending(context: CredentialContext, clock?: Clock): Promise<void> {
+    // The running request may replace the pending token.
+    while (this.#unwrapping !== undefined) await this.#unwrapped(context);
+    if (this.#pending === undefined || (clock && clock.monotonicMs() < this.#pending.dueMs)) return;
+    await this.#take(this.#pending.wrappingToken, context);
   }
 
   /** Concurrent logins share one read, because a source may return each token only once. */
@@ -82,32 +100,47 @@ export class DeliveredSecretId {
     const token = await reading;
     if (token === undefined) return;
     const { signal } = backgroundController();
-    await this.#secretIdOf(token, { ...context, signal }).catch((error: unknown) =>
+    await this.#take(token.reveal(), { ...context, signal }).catch((error: unknown) =>
       context.login?.skipped(wrappedName, error),
     );
   }
 
-  async #secretIdOf(token: Secret, context: CredentialContext): Promise<Secret> {
-    const wrappingToken = token.reveal();
+  /** Unwraps a token, unless that has been done. With `deferOn`, one in the first half of its TTL stays pending. */
+  async #take(wrappingToken: string, context: CredentialContext, deferOn?: Clock): Promise<void> {
     // A token can be unwrapped only once, so callers take turns.
     while (this.#unwrapping !== undefined) await this.#unwrapped(context);
-    const kept = this.#kept;
-    if (kept && [kept.wrappingToken, this.#previousToken].includes(wrappingToken)) return kept.secretId;
+    if ([this.#kept?.wrappingToken, this.#previousToken].includes(wrappingToken)) return;
+    if (deferOn && this.#pending?.wrappingToken === wrappingToken) return;
     if (this.#unusable?.wrappingToken === wrappingToken) throw this.#unusable.error;
-    const unwrapping = this.#unwrap(token, context);
+    const unwrapping = this.#unwrap(wrappingToken, context, deferOn);
     this.#unwrapping = unwrapping.catch(() => {});
-    return await waitFor(unwrapping, { signal: context.signal, where: wrappedName });
+    await waitFor(unwrapping, { signal: context.signal, where: wrappedName });
   }
 
-  async #unwrap(token: Secret, context: CredentialContext): Promise<Secret> {
-    const wrappingToken = token.reveal();
+  async #unwrap(wrappingToken: string, context: CredentialContext, deferOn?: Clock): Promise<void> {
     try {
-      const secretId = await unwrapSecretId(context, token, this.#expected);
+      if (this.#lookedUp !== wrappingToken) {
+        const waitMs = await lookUpWrappingToken(
+          context,
+          wrappingToken,
+          this.#expected,
+          deferOn ?? systemClock,
+        );
+        if (deferOn && waitMs > 0) {
+          this.#lookedUp = wrappingToken;
+          this.#pending = { wrappingToken, dueMs: deferOn.monotonicMs() + waitMs };
+          return;
+        }
+      }
+      this.#lookedUp = undefined;
+      const secretId = await unwrapSecretId(context, wrappingToken, this.#expected);
       this.#previousToken = this.#kept?.wrappingToken;
       this.#kept = { wrappingToken, secretId };
-      return secretId;
+      this.#pending = undefined;
     } catch (error) {
-      if (error instanceof CredentialsError) this.#unusable = { wrappingToken, error };
+      if (!(error instanceof CredentialsError)) throw error;
+      this.#unusable = { wrappingToken, error };
+      if (this.#pending?.wrappingToken === wrappingToken) this.#pending = undefined;
       throw error;
     } finally {
       this.#unwrapping = undefined;

@@ -1,5 +1,6 @@
 import { CredentialsError, type CredentialsRemedy } from '../../auth/credentials-error.ts';
 import { backgroundController, isBackground } from '../../core/background.ts';
+import type { Clock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { Secret } from '../../core/secret.ts';
@@ -16,50 +17,71 @@ export interface ExpectedWrap {
 export const wrappedName = 'wrapped secret_id';
 
 /**
- * Checks the creation path of a wrapping token, and unwraps it. It may be called again after a transient
- * failure, because the unwrap request is sent only after a lookup has shown that the token is still unused.
+ * Checks that a wrapping token is unused and has the expected creation path. Returns the time until half of its
+ * TTL is over, or 0 if the response does not tell.
+ *
+ * @throws {@link CredentialsError} if this token can never be unwrapped.
+ */
+export async function lookUpWrappingToken(
+  { vault, signal }: CredentialContext,
+  token: string,
+  { mount, role, remedy }: ExpectedWrap,
+  clock: Clock,
+): Promise<number> {
+  const lookup = await vault
+    .send({ route: 'POST /sys/wrapping/lookup', body: { token }, repeat: 'safe', signal })
+    .catch((error: unknown) => rethrow(error, remedy));
+  const { creation_path: path, creation_time, creation_ttl } = dataOf(lookup);
+  if (!isCreationPathOfRole(path, mount, role))
+    throw tampered(`was created at ${String(path)}, not at auth/${mount}/role/${role}/secret-id`, remedy);
+  // The server's clock decides when the token expires. Its `Date` header is rounded down to whole seconds.
+  const nowMs = Date.parse(lookup.header?.('date') ?? '') + 1000 || clock.nowMs();
+  const ageMs = Math.max(0, nowMs - Date.parse(String(creation_time)));
+  return Math.max(0, (Number(creation_ttl) * 1000) / 2 - ageMs) || 0;
+}
+
+/**
+ * Unwraps a token. Each call needs a lookup of its own before it, because a failed call may have used the token.
  *
  * @throws {@link CredentialsError} if this token can never be unwrapped.
  */
 export async function unwrapSecretId(
   { vault, signal }: CredentialContext,
-  wrappingToken: Secret,
-  { mount, role, remedy }: ExpectedWrap,
+  token: string,
+  { remedy }: ExpectedWrap,
 ): Promise<Secret> {
-  const token = wrappingToken.reveal();
-  const tampered = (what: string): CredentialsError =>
-    new CredentialsError(
-      `${wrappedName}: the wrapping token ${what}; somebody may have unwrapped the secret_id and wrapped it again. Destroy it by its accessor`,
-      { code: 'WRAP_TAMPERED', remedy },
-    );
-  try {
-    const lookup = await vault.send({
-      route: 'POST /sys/wrapping/lookup',
-      body: { token },
-      repeat: 'safe',
-      signal,
-    });
-    const path = (lookup.body as { data?: { creation_path?: unknown } } | undefined)?.data?.creation_path;
-    if (!isCreationPathOfRole(path, mount, role))
-      throw tampered(`was created at ${String(path)}, not at auth/${mount}/role/${role}/secret-id`);
-    if (signal.aborted) throw abortedError(signal, wrappedName);
-    // This request is never aborted, because its response is the only copy of the secret_id.
-    const unwrapped = await vault.send({
+  if (signal.aborted) throw abortedError(signal, wrappedName);
+  // This request is never aborted, because its response is the only copy of the secret_id.
+  const unwrapped = await vault
+    .send({
       route: 'POST /sys/wrapping/unwrap',
       authority: { current: () => token },
       repeat: 'never',
       signal: isBackground(signal) ? backgroundController().signal : undefined,
-    });
-    const id = (unwrapped.body as { data?: { secret_id?: unknown } | null } | undefined)?.data?.secret_id;
-    if (typeof id !== 'string') throw tampered('contains no secret_id');
-    return new Secret(id);
-  } catch (error) {
-    if (!isVaultError(error, 'WRAPPING_TOKEN_INVALID')) throw error;
-    throw new CredentialsError(
-      `${wrappedName}: the wrapping token was used already, or has expired. If you did not use it, somebody else has the secret_id: destroy it by its accessor`,
-      { code: 'WRAPPING_TOKEN_INVALID', remedy, cause: error },
-    );
-  }
+    })
+    .catch((error: unknown) => rethrow(error, remedy));
+  const { secret_id } = dataOf(unwrapped);
+  if (typeof secret_id !== 'string') throw tampered('contains no secret_id', remedy);
+  return new Secret(secret_id);
+}
+
+function dataOf({ body }: { readonly body: unknown }): Readonly<Record<string, unknown>> {
+  return Object(body).data ?? {};
+}
+
+function tampered(what: string, remedy: CredentialsRemedy): CredentialsError {
+  return new CredentialsError(
+    `${wrappedName}: the wrapping token ${what}; somebody may have unwrapped the secret_id and wrapped it again. Destroy it by its accessor`,
+    { code: 'WRAP_TAMPERED', remedy },
+  );
+}
+
+function rethrow(error: unknown, remedy: CredentialsRemedy): never {
+  if (!isVaultError(error, 'WRAPPING_TOKEN_INVALID')) throw error;
+  throw new CredentialsError(
+    `${wrappedName}: the wrapping token was used already, or has expired. If you did not use it, somebody else has the secret_id: destroy it by its accessor`,
+    { code: 'WRAPPING_TOKEN_INVALID', remedy, cause: error },
+  );
 }
 
 /** Compares a creation path with that of the role. Mounts are case-sensitive, but role names are not. */

@@ -15,9 +15,9 @@ export interface WrappedSecretIdOptions {
  * Returns a source for a secret_id that was delivered in a wrapping token, for {@link appRole}. Each token is
  * unwrapped once, and its secret_id stays in memory for later logins.
  *
- * If the source has `watch`, as `secretIdFile` does, a session unwraps a new token when it arrives. A function
- * is called only for a login. If a new token is unusable, the session emits `method-skipped` and keeps the
- * old secret_id.
+ * If the source has `watch`, as `secretIdFile` does, a session unwraps a new token when half of its TTL is over,
+ * or at a login before then. Until then, a restarted process can use it. A function is called at every login, and
+ * at no other time. If a new token is unusable, the session emits `method-skipped` and keeps the old secret_id.
  *
  * Before it unwraps the token, it looks up the token's creation path, which must be the `secret-id` endpoint
  * of this role. The path differs if somebody unwrapped the secret_id and wrapped it again.
@@ -47,7 +47,10 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
   return {
     read: context => delivered.forLogin(context),
     watch: changed => source.watch(changed),
-    accepted: () => source.accepted(),
+    accepted() {
+      // The source may delete what it returned last, and the next process may need a pending token.
+      if (delivered.dueMs === undefined) source.accepted();
+    },
     wrappedSources: source.isWatched ? [delivered] : [],
   };
 }

@@ -211,7 +211,8 @@ export class ServiceRun {
         await clock.advance(1000);
         // A wrapping token that expires during an outage could not be unwrapped.
         await this.#tool.deliver(world.unreachable ? '1h' : '10s');
-        return await clock.advance(1000);
+        // The session leaves the token alone for half of its TTL.
+        return await clock.advance(6000);
       case 'staleStandby':
         await this.#writeSetting();
         await clock.advance(11_000);

@@ -10,9 +10,9 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 const minute = 60_000;
 
 /** A role, a deployment tool that rotates its secret_id, and a service that gets the wrapping tokens. */
-async function deployment({ notifies = true, uses = 0 } = {}) {
+async function deployment({ notifies = true, uses = 0, skewMs = 0 } = {}) {
   const clock = new VirtualClock();
-  const fake = createFakeVault({ now: () => clock.nowMs(), seed: 7, rootToken: 'root' });
+  const fake = createFakeVault({ now: () => clock.nowMs() + skewMs, seed: 7, rootToken: 'root' });
   clock.onMove = () => fake.clock.advance(0);
   const options = { address: 'http://127.0.0.1:8200', clock, random: () => 0.5 };
   const root = new VaultClient({ ...options, transport: fake.transport, token: 'root' });
@@ -32,7 +32,7 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
   };
 
   const listeners = new Set<() => void>();
-  const file = { read: (_context: CredentialContext): string | Promise<string> => '' };
+  const file = { accepted: vi.fn(), read: (_context: CredentialContext): string | Promise<string> => '' };
   const notify = (): void => {
     for (const listener of listeners) listener();
   };
@@ -54,8 +54,10 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
   };
   await rotate();
   const read = (context: CredentialContext) => file.read(context);
-  const secretId = wrappedSecretId({ wrappingToken: notifies ? { read, watch } : read, role: 'app' });
-  const method = appRole({ roleId: await roles.readRoleId('app'), secretId });
+  const wrappingToken = notifies ? { read, watch, accepted: file.accepted } : read;
+  const roleId = await roles.readRoleId('app');
+  const newProcess = () => appRole({ roleId, secretId: wrappedSecretId({ wrappingToken, role: 'app' }) });
+  const method = newProcess();
 
   const events: SessionEvent[] = [];
   const open = async (login: AuthMethod = method) => {
@@ -66,13 +68,28 @@ async function deployment({ notifies = true, uses = 0 } = {}) {
   };
   const count = (entry: string): number => sent.filter(each => each.startsWith(entry)).length;
   const skipped = () => events.flatMap(event => (event.type === 'method-skipped' ? event.message : []));
-  return { clock, root, network, file, notify, write, wrap, rotate, method, open, count, events, skipped };
+  return {
+    clock,
+    root,
+    network,
+    file,
+    notify,
+    write,
+    wrap,
+    rotate,
+    method,
+    newProcess,
+    open,
+    count,
+    events,
+    skipped,
+  };
 }
 
 const failWith = (code: string): Promise<never> => Promise.reject(Object.assign(new Error(code), { code }));
 
 describe('a new wrapping token for the secret_id of an open session', () => {
-  it('is unwrapped when it arrives, and its one-use secret_id is kept for the next login', async () => {
+  it('is unwrapped before it expires, and its one-use secret_id is kept for the next login', async () => {
     const { clock, open, rotate, count, events } = await deployment({ uses: 1 });
     const session = await open();
     await rotate();
@@ -114,10 +131,12 @@ describe('a new wrapping token for the secret_id of an open session', () => {
     expect([count('unwrap'), count('login 400'), skipped()]).toEqual([2, 0, []]);
   });
 
-  it('is unwrapped on arrival even while firstOf still uses an earlier login method', async () => {
+  it('is unwrapped even while firstOf still uses an earlier login method', async () => {
     const { clock, root, open, method, rotate, count } = await deployment();
     const { client_token } = await root.auth.token.create({ policies: ['default'], ttl: '1h' });
     const session = await open(firstOf(tokenMethod(client_token), method));
+    await clock.advance(2 * minute);
+    expect(count('unwrap')).toBe(0);
     await clock.advance(minute);
     expect(count('unwrap')).toBe(1);
     await rotate();
@@ -153,7 +172,7 @@ describe('a new wrapping token for the secret_id of an open session', () => {
       return await failWith('ECONNRESET');
     };
     await rotate();
-    await clock.advance(minute);
+    await clock.advance(3 * minute);
     expect([count('unwrap'), count('lookup')]).toEqual([unwraps, 3]);
     expect(skipped().at(-1)).toMatch(lastEvent);
   });
@@ -174,7 +193,7 @@ describe('a new wrapping token for the secret_id of an open session', () => {
     const token = await wrap();
     write(new Promise<string>(() => {}));
     file.read = () => token;
-    await clock.advance(minute);
+    await clock.advance(3 * minute);
     expect(count('unwrap 200')).toBe(2);
   });
 
@@ -185,7 +204,7 @@ describe('a new wrapping token for the secret_id of an open session', () => {
     write(token.slice(0, 10));
     await clock.advance(1000);
     write('');
-    await clock.advance(minute);
+    await clock.advance(3 * minute);
     file.read = () => token;
     await clock.advance(5000);
     expect(count('unwrap 200')).toBe(2);
@@ -223,10 +242,130 @@ describe('a new wrapping token for the secret_id of an open session', () => {
       return await send();
     };
     await rotate();
-    await clock.advance(minute);
+    await clock.advance(3 * minute);
     expect([count('unwrap'), clock.timers]).toEqual([unwraps, 0]);
     await open();
     expect([count('unwrap'), count('login 400')]).toEqual([2, 0]);
+  });
+});
+
+describe('a wrapping token in the first half of its TTL', () => {
+  it.each([
+    ['after the old one has ended', true, []],
+    ['beside the old one', false, [expect.stringContaining('used already')]],
+  ])('is left for a process that starts %s', async (_, ends, reported) => {
+    const { clock, open, rotate, newProcess, count, skipped } = await deployment();
+    const old = await open();
+    await rotate();
+    await clock.advance(2 * minute);
+    if (ends) await old.close();
+    await open(newProcess());
+    await clock.advance(10 * minute);
+    expect([count('login 200'), skipped()]).toEqual([2, reported]);
+  });
+
+  it.each([
+    [0, false, 90],
+    [60, true, 89],
+    [-60, true, 89],
+    [60, false, 150],
+    [-60, false, 0],
+  ])(
+    'that arrives a minute old, with a clock skew of %i min (Date header: %s), is unwrapped after %i s',
+    async (skew, hasDate, seconds) => {
+      const skewMs = skew * minute;
+      const { clock, open, network, wrap, write, notify, count } = await deployment({ skewMs });
+      await open();
+      network.around = async (_name, send) => {
+        const response = await send();
+        const date = hasDate ? new Date(clock.nowMs() + skewMs).toUTCString() : undefined;
+        const header = response.header.bind(response);
+        return Object.assign(response, { header: (name: string) => (name === 'date' ? date : header(name)) });
+      };
+      const token = await wrap();
+      await clock.advance(minute);
+      write(token);
+      await clock.settle();
+      let waited = 0;
+      for (; count('unwrap 200') < 2 && waited < 300; waited++) {
+        notify(); // Further notifications must not postpone the unwrap.
+        await clock.advance(1000);
+      }
+      expect([waited, count('lookup')]).toEqual([seconds, 2]);
+    },
+  );
+
+  it('is unwrapped at once if a mocked lookup has no TTL', async () => {
+    const { clock, open, network, rotate, count } = await deployment();
+    await open();
+    const text = async () => '{"data":{"creation_path":"auth/approle/role/app/secret-id"}}';
+    network.around = async (name, send) => Object.assign(await send(), name === 'lookup' ? { text } : {});
+    await rotate();
+    await clock.settle();
+    expect([count('lookup'), count('unwrap 200')]).toEqual([2, 2]);
+  });
+
+  it('is still left alone after its lookup has failed for a while', async () => {
+    const { clock, open, network, rotate, count } = await deployment();
+    await open();
+    network.around = () => failWith('ECONNREFUSED');
+    await rotate();
+    await clock.advance(minute);
+    network.around = (_name, send) => send();
+    await clock.advance(87_000);
+    expect(count('unwrap')).toBe(1);
+    await clock.advance(4000);
+    expect(count('unwrap')).toBe(2);
+  });
+
+  describe.each([1, 10])('serves a login after %i min', minutes => {
+    it.each([
+      ['still returns it', undefined],
+      ['fails', () => failWith('ENOENT')],
+      ['blocks', () => new Promise<string>(() => {})],
+      ['returns an invalid one', () => 's.unknown'],
+    ])('if its source %s', async (_, read) => {
+      const { clock, open, file, notify, rotate, count } = await deployment();
+      const session = await open();
+      await rotate();
+      await clock.settle();
+      file.read = read ?? file.read;
+      notify();
+      await clock.advance(minutes * minute);
+      await Promise.all([session.login(), clock.advance(5000)]);
+      expect([count('unwrap'), count('login 200'), count('login')]).toEqual([2, 2, 2]);
+    });
+  });
+
+  it('gives way to a newer token, even if it falls due during the lookup of that one', async () => {
+    const { clock, open, network, rotate, count } = await deployment();
+    const session = await open();
+    await rotate();
+    await clock.advance(147_000);
+    network.around = async (name, send) => {
+      if (name === 'lookup') await new Promise<void>(resolve => clock.schedule(5000, resolve));
+      return await send();
+    };
+    await rotate();
+    await clock.advance(2 * minute);
+    expect(count('unwrap')).toBe(1);
+    await clock.advance(10 * minute);
+    await session.login();
+    expect([count('unwrap'), count('login 400')]).toEqual([2, 0]);
+  });
+
+  it('is not reported as accepted by a login that was already running', async () => {
+    const { clock, open, network, file, wrap, write } = await deployment();
+    const session = await open();
+    network.around = async (name, send) => {
+      if (name === 'login')
+        await wrap()
+          .then(write)
+          .then(() => clock.settle());
+      return await send();
+    };
+    await session.login();
+    expect(file.accepted).toHaveBeenCalledTimes(1);
   });
 });
 
