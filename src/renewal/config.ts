@@ -1,6 +1,8 @@
 export interface RenewalConfig {
   /** A number from 0 up to 1 that shifts the renewal time, so that processes do not all renew at once. */
   readonly phase: number;
+  /** The fraction of the TTL after which to renew, before `phase` shifts it. Default two thirds. */
+  readonly renewalFraction?: number | undefined;
   /** The TTL to request at a renewal. Without it, the server decides. */
   readonly incrementMs: number | undefined;
   /**

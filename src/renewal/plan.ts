@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../core/errors.ts';
 import type { RenewalConfig } from './config.ts';
 import type { Context } from './event.ts';
 import {
@@ -11,12 +12,25 @@ import {
   usable,
 } from './state.ts';
 
+const defaultFraction = 2 / 3;
+
 /**
- * Returns the fraction of its TTL after which a token is renewed: 60 to 73 percent. Each process has its own
- * `phase`, so that many of them do not renew at the same moment.
+ * Returns the fraction of its TTL after which a token is renewed: within a tenth of `mean`, so by default 60 to 73
+ * percent. Each process has its own `phase`, so that many of them do not renew at the same moment.
  */
-export function renewalFraction(phase: number): number {
-  return 0.6 + phase * (2 / 15);
+export function renewalFraction(phase: number, mean: number = defaultFraction): number {
+  return (0.6 + phase * (2 / 15)) * (mean / defaultFraction);
+}
+
+/** Validates the option. With jitter, a higher value would reach `loginDeadlineMs`, so nothing would be renewed. */
+export function checkRenewalFraction(value: unknown): number | undefined {
+  if (value === undefined || (typeof value === 'number' && value >= 0.1 && value <= 0.75)) return value;
+  throw new InvalidInputError('renewalFraction', 'must be a number from 0.1 to 0.75');
+}
+
+/** Returns a time 5 to 6 s after a response, so that a short TTL or a slow server causes no renewal loop. */
+export function earlyLimitMs({ nowMs, config }: Context): number {
+  return nowMs + 5000 + config.phase * 1000;
 }
 
 /** Returns when to stop retrying a renewal and log in instead: after 85 percent of the token's TTL. */
@@ -25,7 +39,12 @@ export function loginDeadlineMs({ sentMs, ttlMs }: HeldToken): number {
 }
 
 function dueMs({ config }: Context, token: HeldToken, earliestMs: number): number {
-  return Math.max(token.sentMs + token.ttlMs * renewalFraction(config.phase), earliestMs);
+  const after = (mean?: number): number => token.sentMs + token.ttlMs * renewalFraction(config.phase, mean);
+  return Math.max(
+    after(config.renewalFraction),
+    Math.min(after(defaultFraction), token.earlyLimitMs),
+    earliestMs,
+  );
 }
 
 function mayRenew({ renewalNeedsApproval }: RenewalState, token: HeldToken): boolean {

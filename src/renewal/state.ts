@@ -48,6 +48,8 @@ export interface HeldToken extends Grant {
   readonly expiresMs: number;
   /** Whether the last renewal granted less than requested, because the maximum TTL is near. */
   readonly capped: boolean;
+  /** A low `renewalFraction` cannot bring the next renewal or replacement forward beyond this time. */
+  readonly earlyLimitMs: number;
   /**
    * For a token that cannot be replaced: how long the machine may have been suspended since the server last
    * confirmed the token.

@@ -1,6 +1,7 @@
 import type { Context, EventOf } from './event.ts';
 import {
   backoffMs,
+  earlyLimitMs,
   interimRenewalDelayMs,
   loginDeadlineMs,
   nextDelayMs,
@@ -29,6 +30,9 @@ const earlyLossMs = 30_000;
 /** Halving the time that is left for renewals stops at this delay. */
 const shortestHalfMs = 500;
 
+/** Servers round TTLs to whole seconds, so two readings of one expiry can differ by this much. */
+const roundingMs = 2000;
+
 const longestRetryAfterMs = 15 * 60_000;
 
 export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
@@ -41,6 +45,10 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
   const { uses = 0 } = grant;
   const { reason } = draft.work;
   const replaced = draft.token;
+  const expiresMs = grant.ttlMs === 0 ? never : grant.sentMs + grant.ttlMs;
+  // Nothing outlives its issuer or its batch token. Replacing it early again would gain no time either.
+  const gainsNoTime =
+    reason === 'expiring' && replaced !== undefined && expiresMs < replaced.expiresMs + roundingMs;
   draft.work = undefined;
   draft.lastSerial++;
   draft.token = {
@@ -48,8 +56,9 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
     serial: draft.lastSerial,
     obtainedMs: nowMs,
     fullTtlMs: grant.ttlMs,
-    expiresMs: grant.ttlMs === 0 ? never : grant.sentMs + grant.ttlMs,
+    expiresMs,
     capped: false,
+    earlyLimitMs: gainsNoTime ? never : earlyLimitMs(context),
     firstUses: uses,
     reserve: grant.replaceable && uses > 1 ? 1 : 0,
   };
@@ -119,6 +128,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     renewable: grant.renewable,
     expiresMs: grant.sentMs + Math.max(grant.ttlMs, 1),
     capped,
+    earlyLimitMs: capped && token.earlyLimitMs === never ? never : earlyLimitMs(context),
     unconfirmedSuspendMs: 0,
   };
   // An interim renewal must not cancel the scheduled login with the new credentials.

@@ -3,11 +3,20 @@ import { checkNumber } from '../core/check-number.ts';
 import type { Random } from '../core/clock.ts';
 import { type Duration, durationMs } from '../core/duration.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
+import { checkRenewalFraction } from '../renewal/plan.ts';
 import type { SessionEvent } from './session-event.ts';
 
 export interface SessionOptions {
   /** The TTL to request at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
+  /**
+   * The fraction of the TTL after which to renew, from 0.1 to 0.75. Lower it to outlast longer outages. Jitter
+   * changes it by up to a tenth of its value. Default 2/3.
+   *
+   * A lower value never brings a renewal closer than 5 s to the previous one. It does not apply to a replacement
+   * that expires no later than what it replaced, as near the expiry of an issuer.
+   */
+  readonly renewalFraction?: number | undefined;
   /**
    * How long `openSession` retries while the server is unreachable, sealed or has no leader. Default 30 000.
    * With 0, it returns at once, and requests wait for the login.
@@ -64,6 +73,7 @@ export function renewalConfig(options: SessionOptions, random: Random): RenewalC
   const { increment, identity, operationMs = 10_000, backoff, deniedBackoff } = options;
   return {
     phase: identity === undefined ? random() : phaseOf(identity),
+    renewalFraction: checkRenewalFraction(options.renewalFraction),
     incrementMs:
       increment === undefined ? undefined : checkNumber('increment', durationMs(increment, 'increment')),
     baseDelayMs: checkNumber('backoff.baseMs', backoff?.baseMs ?? 250),

@@ -4,7 +4,7 @@ import type { CallOptions } from '../../routes.ts';
 import type { SessionOptions } from '../../session/session-options.ts';
 import type { CertificateRequest } from './pki-types.ts';
 
-export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'identity'> {
+export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'identity' | 'renewalFraction'> {
   readonly role: string;
   /** The path of the PKI engine. Default `pki`. */
   readonly mount?: string | undefined;

@@ -71,12 +71,16 @@ export class LiveCertificate implements CertificateHandle {
       operationMs = 30_000,
       backoff,
       identity,
+      renewalFraction,
       signal,
       onEvent,
     } = options;
     this.#vault = vault;
     this.#clock = vault.clock;
-    this.#config = renewalConfig({ operationMs, backoff, identity, deniedBackoff }, vault.random);
+    this.#config = renewalConfig(
+      { operationMs, backoff, identity, renewalFraction, deniedBackoff },
+      vault.random,
+    );
     this.#call = { ...issueCall({ pki: mount, role }, request), timeoutMs: operationMs };
     this.#time = new ElapsedTime(vault.clock);
     this.#held = new HeldCertificates(vault.clock, this.#time);

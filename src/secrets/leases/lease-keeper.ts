@@ -22,6 +22,7 @@ import { revokeLease } from './lease-requests.ts';
 export interface LeaseKeeperOptions {
   readonly concurrency: number;
   readonly incrementMs: number | undefined;
+  readonly renewalFraction: number | undefined;
   readonly revokeAfterMs: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -58,7 +59,7 @@ export class LeaseKeeper implements LeaseHost {
   #hasEnded = false;
 
   constructor(source: LeaseClient | LeaseHolder, options: LeaseKeeperOptions) {
-    const { concurrency, incrementMs, revokeAfterMs, signal } = options;
+    const { concurrency, incrementMs, renewalFraction, revokeAfterMs, signal } = options;
     this.vault = clientOf(source);
     this.revokeAfterMs = revokeAfterMs;
     this.#holder = sessionOf<LeaseHolder>(source);
@@ -67,6 +68,7 @@ export class LeaseKeeper implements LeaseHost {
     this.#concurrency = concurrency;
     this.config = {
       phase: this.vault.random(),
+      renewalFraction,
       incrementMs,
       baseDelayMs: 1000,
       // With this limit, new credentials arrive within a minute after an outage, including the login.

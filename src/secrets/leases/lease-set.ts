@@ -3,6 +3,7 @@ import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import { checkRenewalFraction } from '../../renewal/plan.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import type { IssuedLease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
@@ -14,6 +15,11 @@ export interface LeaseSetOptions {
   readonly concurrency?: number | undefined;
   /** The TTL to request at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
+  /**
+   * The fraction of the TTL after which to renew, from 0.1 to 0.75, as for a session. Default 2/3. To outlast
+   * longer outages, lower the session's too, because a lease expires with its token.
+   */
+  readonly renewalFraction?: number | undefined;
   /**
    * How long to wait before replaced credentials are revoked. Set it above the lifetime of a connection in
    * your pool. The credentials are not renewed in the meantime. By default, they are revoked as soon as a
@@ -61,7 +67,14 @@ export class LeaseSet implements AsyncDisposable {
       checkNumber('revokeAfterMs', revokeAfterMs, { min: 0, unit: 'milliseconds' });
     const incrementMs =
       increment === undefined ? undefined : checkNumber('increment', durationMs(increment, 'increment'));
-    this.#keeper = new LeaseKeeper(source, { concurrency, incrementMs, revokeAfterMs, signal });
+    const renewalFraction = checkRenewalFraction(options.renewalFraction);
+    this.#keeper = new LeaseKeeper(source, {
+      concurrency,
+      incrementMs,
+      renewalFraction,
+      revokeAfterMs,
+      signal,
+    });
     if (onEvent !== undefined) this.#keeper.feed.listen(onEvent);
   }
 
