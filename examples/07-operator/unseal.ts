@@ -3,7 +3,6 @@ import { findLeader, type HeldShare, surveyCluster, unsealNode } from '@org/vaul
 import { promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
 import { table } from './print.ts';
-import { unsealWithOneShare } from './unseal-one-share.ts';
 
 export const unseal: Command = {
   usage: `unseal          asks for key shares once, and unseals every sealed node
@@ -82,4 +81,47 @@ async function unsealAll(
   }
   for (const holder of wrong) console.error(`The share of ${holder} is wrong. The others were enough.`);
   return failures;
+}
+
+/** Sends one holder's share to every sealed node, which keeps it until the other holders have sent theirs. */
+async function unsealWithOneShare(vault: VaultClient, { timeoutMs, signal }: Context): Promise<Outcome> {
+  let key: string | undefined;
+
+  async function send(node: VaultClient): Promise<string> {
+    const { initialized, sealed, t: threshold } = await node.sys.sealStatus({ timeoutMs, signal });
+    if (!initialized) return 'uninitialized';
+    if (!sealed) return 'unsealed';
+    key ??= await promptOneShare(threshold);
+    const status = await node.sys.unseal({ key }, { signal });
+    return status.sealed ? `sealed, ${status.progress} of ${threshold} shares` : 'unsealed';
+  }
+
+  const data: { address: string; state: string }[] = [];
+  const nextSteps: string[] = [];
+  for (const address of vault.nodes) {
+    const state = await send(vault.withNode(address)).catch((error: unknown) => {
+      if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
+      nextSteps.push(`${address}: ${error.message}`);
+      if (!/message authentication failed|failed to compute combined key/.test(error.message))
+        return 'failed';
+      nextSteps.push(
+        'One of its shares was wrong, not necessarily yours. Every holder must send theirs again.',
+      );
+      return 'sealed, shares rejected';
+    });
+    data.push({ address, state });
+  }
+  const isUnsealed = data.every(({ state }) => state === 'unsealed');
+  return {
+    code: nextSteps.length > 0 ? exit.unknown : isUnsealed ? exit.fine : exit.warning,
+    data,
+    nextSteps,
+    lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
+  };
+}
+
+async function promptOneShare(threshold: number): Promise<string> {
+  for await (const { share } of promptShares({ threshold, holders: ['Key holder'] }))
+    return typeof share === 'string' ? share : share.reveal();
+  throw new Error('no key share was entered');
 }

@@ -37,6 +37,9 @@ export interface CliToken extends CredentialSource {
  *
  * @example
  * ```ts
+ * import { VaultClient } from '@org/vault-lifecycle';
+ * import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
+ *
  * const client = new VaultClient({ ...fromEnv(), token: await cliToken().get() });
  * ```
  */
