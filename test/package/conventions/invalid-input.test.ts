@@ -95,3 +95,11 @@ it('untilReplicated reports every node as not caught up ("missed") for an invali
   const vault = openCluster().vault.withAuthority(untrimmed);
   expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
 });
+
+it('token.create rejects a role_name in the request, unless the role is also an option', async () => {
+  const { token } = openCluster().vault.auth;
+  await token.roles.write('ci', { allowed_policies: ['app'] });
+  const request = { ttl: '1h', role_name: 'ci' } as const;
+  expect(await failure(token.create(request))).toMatchObject({ where: 'request.role_name' });
+  expect((await token.create(request, { role: 'ci' })).policies).toContain('app');
+});
