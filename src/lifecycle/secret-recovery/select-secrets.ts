@@ -1,5 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { adviceOnUrlSyntax } from '../../http/errors/kv-path-advice.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound } from '../snapshot-reader/errors.ts';
@@ -96,7 +97,7 @@ export async function selectSecrets(kv: StoredKv, path: string, choice: VersionC
     const key = await kv.find(path);
     const chosen = key
       ? kv.choose(key, choice)
-      : `no such secret; ${prefixHint(kv, path) ?? 'for a folder, end "path" with a slash'}`;
+      : `no such secret; ${prefixHint(kv, path) ?? adviceOnUrlSyntax(path) ?? 'for a folder, end "path" with a slash'}`;
     if (typeof chosen === 'string') throw notFound(chosen);
     return { versions: [chosen], skipped: [], problems: [] };
   }

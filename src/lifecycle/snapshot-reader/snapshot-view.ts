@@ -2,6 +2,7 @@ import manifest from '../../../package.json' with { type: 'json' };
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { globalState } from '../../core/global-state.ts';
+import { adviceOnUrlSyntax } from '../../http/errors/kv-path-advice.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound, throwFirstError } from './errors.ts';
@@ -120,7 +121,8 @@ async function findKey(kv: StoredKv, given: string): Promise<StoredKey> {
   const path = asFolder('path', given).slice(0, -1);
   if (path === '') throw new InvalidInputError('path', 'must not be empty');
   const key = await kv.find(path);
-  if (key === undefined) throw notFound('no such secret');
+  if (key === undefined)
+    throw notFound(['no such secret', adviceOnUrlSyntax(path)].filter(Boolean).join('; '));
   return key;
 }
 

@@ -231,3 +231,13 @@ it('recoverSecrets blames a lagging standby, not a conflict, if it cannot read b
     ],
   });
 });
+
+it('a snapshot and recoverSecrets say that paths are literal only if a missing path has URL syntax', async () => {
+  const { vault, backup } = await backedUp();
+  const get = (path: string) => backup.secrets('secret').get(path);
+  const recover = (path: string) => recoverSecrets(vault, backup, { ...db, path });
+  for (const call of [get, recover]) {
+    expect((await failure(call('app/db?version=1'))).message).toContain('paths are literal');
+    expect((await failure(call('app/100%'))).message).not.toContain('paths are literal');
+  }
+});
