@@ -257,7 +257,7 @@ export class TokenRolesApi {
  */
 function checkLimits(request: TokenCreateRequest, options: CreateOptions): void {
   if (options.role === undefined) checkOptions(request, { argument: 'request', misplaced: ['role'] });
-  if (options.role === undefined && Object(request).role_name)
+  if (options.role === undefined && Object(request).role_name && !request.policies?.length)
     throw new InvalidInputError('request.role_name', 'has no effect here; pass it as the option "role"');
   for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses'] as const) {
     if (Reflect.get(options, name) !== undefined && request?.[name] === undefined)

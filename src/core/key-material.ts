@@ -5,14 +5,16 @@ const credential =
   /^(?:hv[sbr]\.(?=.*[A-Z])[\w-]{24}|[sbr]\.[A-Za-z\d]{24}|b\.AAAAA|eyJ[\w-]+\.eyJ|AGE-SECRET-KEY-|-----BEGIN)/;
 
 /** The capitals tell a share in base64 from a path of the same length. */
-export function isKeyShare(word: string): boolean {
-  return /^(?:[\dA-Fa-f]{66}|(?=(?:[^A-Z]*[A-Z]){9})[A-Za-z\d+/]{43}[A-Za-z\d+/=])$/.test(word);
+export function isKeyShare(word: string, minCapitals = 5): boolean {
+  if (/^[\da-f]{66}$/i.test(word)) return true;
+  return /^[a-z\d+/]{43}[a-z\d+/=]$/i.test(word) && word.replace(/[^A-Z]/g, '').length >= minCapitals;
 }
 
 /** Returns whether a text contains a key share, a token, a JWT, PEM or an age identity. */
 function hasKeyMaterial(text: string): boolean {
   const words = String(text).split(/[\s"'`(),:]|=(?=[\w+/-])/);
-  return words.some(word => credential.test(word) || isKeyShare(word));
+  // Rejecting a name needs more evidence than hiding it.
+  return words.some(word => credential.test(word) || isKeyShare(word, 9));
 }
 
 /** Rejects a key in place of a name that would be printed, stored or sent in the clear. */

@@ -26,7 +26,7 @@ interface Surroundings {
 }
 
 /** Each step has its own retries, so that a source that fails does not let the pending token expire. */
-type Step = 'receive' | 'unwrapPending';
+type Step = 'unwrapNew' | 'unwrapPending';
 
 /**
  * Unwraps a new wrapping token of one source when half of its TTL is over. Before then it may be meant for the next
@@ -47,20 +47,20 @@ export class DeliveryFollower {
 
   /** Call this after a login. `firstOf` may not have reached this source, whose token would then expire. */
   loggedIn(): void {
-    if (this.#source.wasRead || this.#cancel.receive !== undefined) return;
-    this.#cancel.receive = this.#session.clock.schedule(unreadDelayMs, () => this.changed());
+    if (this.#source.wasRead || this.#cancel.unwrapNew !== undefined) return;
+    this.#cancel.unwrapNew = this.#session.clock.schedule(unreadDelayMs, () => this.changed());
   }
 
   /** Call this when the source may have a new token. */
   changed(): void {
-    this.#stop('receive');
+    this.#stop('unwrapNew');
     this.#lastMessage = undefined;
-    void this.#attempt('receive', 1);
+    void this.#attempt('unwrapNew', 1);
   }
 
   /** An unwrap request that was sent continues, and its secret_id is kept for other sessions. */
   stop(): void {
-    this.#stop('receive');
+    this.#stop('unwrapNew');
     this.#stop('unwrapPending');
   }
 
@@ -71,10 +71,11 @@ export class DeliveryFollower {
 
   #scheduleUnwrap(): void {
     const { clock } = this.#session;
-    const { dueMs } = this.#source;
-    if (dueMs === undefined) return;
+    const { dueInMs } = this.#source;
+    if (dueInMs === undefined) return;
     this.#stop('unwrapPending');
-    const delayMs = Math.max(0, Math.ceil(dueMs - clock.monotonicMs()));
+    // Timers stand still while the machine is suspended, so the time is checked again in between.
+    const delayMs = Math.min(Math.ceil(dueInMs), 10_000);
     this.#cancel.unwrapPending = clock.schedule(delayMs, () => void this.#attempt('unwrapPending', 1));
   }
 

@@ -54,6 +54,7 @@ export class RenewalRunner {
   #sleptMs = 0;
   #stepping = false;
   /** Aborts the login or renewal that is running. */
+  readonly #closing = new AbortController();
   #operation: AbortController | undefined;
   #cancelTimer: (() => void) | undefined;
   #timerMs = never;
@@ -138,6 +139,7 @@ export class RenewalRunner {
   /** Stops the timer and the lookup. A running login continues, because its token has to be revoked. */
   stop(): void {
     this.step({ type: 'close' });
+    this.#closing.abort();
     this.#cancelTimer?.();
     for (const delivery of this.#deliveries) delivery.stop();
     this.#endLookup(undefined);
@@ -267,7 +269,8 @@ export class RenewalRunner {
     const vault = loginClient(this.#base);
     const skipped = (method: string, error: unknown): void =>
       this.report.emit({ type: 'method-skipped', method, message: messageOf(error) });
-    let granted = await this.#method.login({ vault, clock, signal, reason, mfa, skipped });
+    const closing = this.#closing.signal;
+    let granted = await this.#method.login({ vault, clock, signal, closing, reason, mfa, skipped });
     if (granted?.client_token === '') granted = await completeLogin(vault, name, granted, { signal, mfa });
     const grant = grantOf(name, granted, sentMs);
     const arrived = new SessionToken(granted);

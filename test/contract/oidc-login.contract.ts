@@ -85,6 +85,15 @@ describe('an OIDC login in a browser', () => {
     expect(session.health().ready).toBe(true);
   });
 
+  it('stops waiting for the browser when the session closes', async () => {
+    const links: unknown[] = [];
+    const login = oidc({ ...(await mounted()), onLink: link => void links.push(link) });
+    const session = await openSession(vault, login, { openWithinMs: 0 });
+    await expect.poll(() => links, { timeout: 20_000 }).toHaveLength(1);
+    await session.close({ timeoutMs: 3_600_000 });
+    expect(session.health().state).toBe('closed');
+  });
+
   it('fails for an ID token with another nonce', async () => {
     const error = await failure(openSession(vault, oidc(await mounted({ claims: { nonce: 'another' } }))));
     expect(error.message).toMatch(/nonce.*does not try again/);

@@ -61,7 +61,7 @@ async function readStatus(endpoints: Endpoints, id: string, signal: AbortSignal)
       .status;
   } catch (cause) {
     if (!isVaultError(cause) || cause.code === 'ABORTED') throw cause;
-    const message = `remount: move ${id} began, but its status cannot be read (${cause.message}); list the mounts to see where it is`;
+    const message = `remount: move ${id} began, but its status cannot be read (${cause.code}); list the mounts to see where it is. The failure was: ${cause.message}`;
     throw new VaultError('NOT_CONVERGED', message, { cause });
   }
 }

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import { checkToken } from '../../http/request/headers.ts';
@@ -47,6 +48,9 @@ export function cliToken(
   environment: Environment = process.env,
   options: { readonly timeoutMs?: number | undefined } = {},
 ): CliToken {
+  // Options in place of the environment would hide `VAULT_TOKEN`.
+  if (typeof environment !== 'object' || typeof environment['timeoutMs'] === 'number')
+    throw new InvalidInputError('environment', 'must be like process.env; options are the second argument');
   const { timeoutMs } = options;
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
 

@@ -1,6 +1,7 @@
 import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
 import { toHex } from '../../core/bytes.ts';
 import { checkInteger, checkNumber } from '../../core/check-number.ts';
+import { eitherSignal } from '../../core/either-signal.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { waitAtMost } from '../../core/wait.ts';
@@ -71,7 +72,9 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
           listener.callback(state).then(resolve);
           (async () => await onLink(link))().catch(cause => reject(oidcFailure('"onLink" failed', cause)));
         });
-        const fields = await waitAtMost(timeoutMs, returned, { ...context, where: 'oidc' });
+        const { signal, unsubscribe } = eitherSignal(context.signal, context.closing);
+        const wait = { clock: context.clock, signal, where: 'oidc' };
+        const fields = await waitAtMost(timeoutMs, returned, wait).finally(unsubscribe);
         if (fields === undefined) throw oidcFailure(`nobody completed the login within ${timeoutMs} ms`);
         const auth = await finish(context, mount, { state, code: codeIn(fields.value), client_nonce });
         listener.close('Done. You can close this window and return to your terminal.', 200);

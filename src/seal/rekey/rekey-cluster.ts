@@ -9,7 +9,7 @@ import type { CeremonyListener } from '../ceremony-event.ts';
 import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { completeReport } from './complete-report.ts';
-import { sharesOf } from './new-shares.ts';
+import { oldSharesStillValid, sharesOf } from './new-shares.ts';
 import { checkRekeyPlan, type RekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
 import { withRekeyPermission } from './rekey-routes.ts';
@@ -126,7 +126,8 @@ export async function rekeyCluster(
     (error: unknown) => {
       // These errors say themselves what has become of the shares.
       if (isVaultError(error, 'INVALID_INPUT') || isVaultError(error, 'SHARES_REJECTED')) throw error;
-      if (isVaultError(error) && error.message.includes(state())) throw error;
+      if (isVaultError(error) && [state(), oldSharesStillValid].some(text => error.message.includes(text)))
+        throw error;
       throw withUnfinished(
         error,
         run.mayBeValid || progress.done > 0

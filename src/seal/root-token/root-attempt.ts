@@ -129,6 +129,8 @@ export class RootAttempt {
   async submit(shares: readonly TakenShare[]): Promise<'accepted' | 'refused'> {
     for (let leaders = 1; ; leaders++) {
       this.#pending ??= await this.#start();
+      // Fakes with the same seed repeat their nonces.
+      abandoned.delete(this.#pending.nonce ?? '');
       const { api, node, nonce, otp } = this.#pending;
       let sent = 0;
       try {

@@ -114,7 +114,9 @@ async function splitAtMount(where: string, secret: string, { vault, call }: Read
   // Each poll of `database/creds/app` would create a user.
   if (!kvTypes.includes(type))
     throw new InvalidInputError(where, `must be in a KV engine, but ${name} has the type ${type}`);
-  const end = mountPrefix(secret, name)?.length;
+  // A mock may leave out a namespace at the start of the path.
+  const start = `/${secret}`.indexOf(`/${name}`);
+  const end = mountPrefix(secret, name)?.length ?? (start < 0 ? undefined : start + name.length);
   if (end === undefined || end > secret.length) throw notASecret(where);
   return { mount: secret.slice(0, end - 1), path: secret.slice(end), isAssumed: found?.path === undefined };
 }

@@ -69,6 +69,8 @@ export interface LoginContext {
   readonly clock: Clock;
   /** Fires when the session no longer needs the result. If a token still arrives, the session revokes it. */
   readonly signal: AbortSignal;
+  /** @internal Fires when the session begins to close. `signal` fires later, so that a request can finish. */
+  readonly closing?: AbortSignal;
   /**
    * Why the session logs in. `asked` means that `login()` was called, so send even credentials that were
    * rejected before.

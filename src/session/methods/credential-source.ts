@@ -21,14 +21,17 @@ export interface CredentialSource {
   readonly wrappedSources?: readonly WrappedSource[];
 }
 
-/** @internal A source of wrapping tokens, which must be unwrapped before they expire. */
+/**
+ * @internal A source of wrapping tokens, which must be unwrapped before they expire. The session may be of
+ * another release, so keep these names.
+ */
 export interface WrappedSource {
   /** True once a login has read the source. */
   readonly wasRead: boolean;
-  /** When half the TTL of the pending token is over, on the monotonic clock, or `undefined` if there is none. */
-  readonly dueMs: number | undefined;
+  /** The time until half the TTL of the pending token is over, or `undefined` if there is none. */
+  readonly dueInMs: number | undefined;
   /** Reads the source. A new token becomes the pending one, or is unwrapped if half of its TTL is over. */
-  receive(context: CredentialContext, clock: Clock): Promise<void>;
+  unwrapNew(context: CredentialContext, clock: Clock): Promise<void>;
   /** Unwraps the pending token, if it is due. */
   unwrapPending(context: CredentialContext, clock: Clock): Promise<void>;
 }

@@ -19,7 +19,7 @@ export class DeliveredSecretId {
   #kept: { readonly wrappingToken: string; readonly secretId: Secret } | undefined;
   #unusable: { readonly wrappingToken: string; readonly error: CredentialsError } | undefined;
   /** A valid token that is left alone for now, because it may be meant for the next process. */
-  #pending: { readonly wrappingToken: string; readonly dueMs: number } | undefined;
+  #pending: { readonly wrappingToken: string; dueInMs(): number } | undefined;
   /** The token that has passed a lookup, until an unwrap request is sent for it. */
   #lookedUp: string | undefined;
   /** A slow read of the source may return this token after its successor has been unwrapped. */
@@ -34,8 +34,8 @@ export class DeliveredSecretId {
     this.#expected = expected;
   }
 
-  get dueMs(): number | undefined {
-    return this.#pending?.dueMs;
+  get dueInMs(): number | undefined {
+    return this.#pending?.dueInMs();
   }
 
   /** Returns the secret_id for a login. The old one is returned only if nothing usable has replaced it. */
@@ -64,7 +64,7 @@ export class DeliveredSecretId {
     return this.#kept?.secretId ?? (await this.forLogin(context));
   }
 
-  async receive(context: CredentialContext, clock: Clock): Promise<void> {
+  async unwrapNew(context: CredentialContext, clock: Clock): Promise<void> {
     const token = await this.#source.read({ ...context, isOptional: true });
     await this.#take(token.reveal(), context, clock);
   }
@@ -73,7 +73,7 @@ export class DeliveredSecretId {
   async unwrapPending(context: CredentialContext, clock?: Clock): Promise<void> {
     // The running request may replace the pending token.
     while (this.#unwrapping !== undefined) await this.#unwrapped(context);
-    if (this.#pending === undefined || (clock && clock.monotonicMs() < this.#pending.dueMs)) return;
+    if (this.#pending === undefined || (clock && this.#pending.dueInMs() > 0)) return;
     await this.#take(this.#pending.wrappingToken, context);
   }
 
@@ -128,7 +128,7 @@ export class DeliveredSecretId {
         );
         if (deferOn && waitMs > 0) {
           this.#lookedUp = wrappingToken;
-          this.#pending = { wrappingToken, dueMs: deferOn.monotonicMs() + waitMs };
+          this.#pending = { wrappingToken, dueInMs: countdown(deferOn, waitMs) };
           return;
         }
       }
@@ -161,4 +161,10 @@ export class DeliveredSecretId {
     this.#alarm = error;
     return error;
   }
+}
+
+/** Returns a function for the time that is left. Only the wall clock includes a suspend of the machine. */
+function countdown(clock: Clock, totalMs: number): () => number {
+  const [monotonicMs, wallMs] = [clock.monotonicMs(), clock.nowMs()];
+  return () => Math.max(0, totalMs - Math.max(clock.monotonicMs() - monotonicMs, clock.nowMs() - wallMs));
 }

@@ -49,7 +49,7 @@ export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSour
     watch: changed => source.watch(changed),
     accepted() {
       // The source may delete what it returned last, and the next process may need a pending token.
-      if (delivered.dueMs === undefined) source.accepted();
+      if (delivered.dueInMs === undefined) source.accepted();
     },
     wrappedSources: source.isWatched ? [delivered] : [],
   };

@@ -136,3 +136,7 @@ it('fromEnv and tokenFile run no token helper, and tokenFile ignores VAULT_TOKEN
   expect(await tokenFile(join(user.HOME, '.vault-token')).read({} as never)).toBe('file');
   expect(readdirSync(user.HOME)).not.toContain('ran');
 });
+
+it.each([{ timeoutMs: 5000 }, '/run/token'])('cliToken rejects %o in place of the environment', given => {
+  expect(() => cliToken(given as never)).toThrow('second argument');
+});

@@ -251,6 +251,19 @@ describe('a new wrapping token for the secret_id of an open session', () => {
 
 describe('a wrapping token in the first half of its TTL', () => {
   it.each([
+    [1, 1],
+    [3, 2],
+  ])('counts a suspend of %i min towards that half', async (minutes, unwraps) => {
+    const { clock, open, rotate, count } = await deployment();
+    await open();
+    await rotate();
+    await clock.settle();
+    clock.sleepMachine(minutes * minute);
+    await clock.advance(10_000);
+    expect(count('unwrap 200')).toBe(unwraps);
+  });
+
+  it.each([
     ['after the old one has ended', true, []],
     ['beside the old one', false, [expect.stringContaining('used already')]],
   ])('is left for a process that starts %s', async (_, ends, reported) => {
