@@ -32,6 +32,7 @@ export async function runCallers(run: Run): Promise<void> {
   const { testbed, timeline, credentials, roles } = run;
   const violations: string[] = [];
   const traces = new Set<Trace>();
+  let position = 0;
 
   const start = async (deployment: Deployment, entry: Entry, name: string, caller: Caller) => {
     const trace = new Trace(`${deployment}, ${entry.name}, ${name}`, timeline, roles);
@@ -51,6 +52,7 @@ export async function runCallers(run: Run): Promise<void> {
       testbed,
       timeline,
       credentials,
+      position: position++,
       path: `writes-${pathCount++}`,
       ...run.limitsOf(deployment),
       connect: token => connect({ token, nodes: entry.nodes, onEvent: trace.onEvent }),

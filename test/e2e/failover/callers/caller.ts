@@ -9,6 +9,8 @@ export interface CallerContext {
   readonly testbed: Testbed;
   readonly timeline: Timeline;
   readonly credentials: Credentials;
+  /** Counts the callers of this run, from 0. */
+  readonly position: number;
   /** A KV path that no other caller uses. */
   readonly path: string;
   /** How soon after the cluster has a leader a caller with a deadline must be served again. */
