@@ -33,6 +33,9 @@ const nearMs = 100;
 /** After this time without a poll, the backoff starts again. */
 const pollResetMs = 30_000;
 
+/** With this many requests in flight, a client probes at this interval, which keeps a connection open. */
+const [burstRequests, burstGapMs] = [32, 15_000];
+
 /** Probes the nodes of a client for their roles, and backs off while the leader stays the same. */
 export class LeaderTracker implements Cluster {
   readonly nodes: readonly NodeState[];
@@ -51,6 +54,7 @@ export class LeaderTracker implements Cluster {
   #reports = 0;
   #pollsSinceMs = 0;
   #polledAtMs = -Infinity;
+  #burstAtMs = -Infinity;
 
   constructor(nodes: readonly NodeState[], clock: Clock, prober: Prober, consistency: Consistency) {
     this.nodes = nodes;
@@ -90,6 +94,16 @@ export class LeaderTracker implements Cluster {
       if ((node.probes.leader?.waitedMs ?? 0) < 0.9 * probeTimeoutMs) this.#polledAtMs = nowMs;
       this.#probe(node);
     }
+  }
+
+  /**
+   * Opens the connection for probes and renewals ahead of a burst. A later handshake would wait behind hundreds of
+   * others, and the node would look unreachable.
+   */
+  precedeBurst(node: NodeState, nowMs: number): void {
+    if (this.#prober.requests < burstRequests || nowMs - this.#burstAtMs < burstGapMs) return;
+    this.#burstAtMs = nowMs;
+    this.#probe(node);
   }
 
   async #find(first: NodeState | undefined, purpose: Search): Promise<void> {

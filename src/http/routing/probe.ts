@@ -109,6 +109,11 @@ export class Prober {
     this.#query = query;
   }
 
+  /** The number of the caller's requests that are in flight. */
+  get requests(): number {
+    return this.#requests;
+  }
+
   /** @param onDone - Called before any request that waits for the probe continues. */
   send<Body>(request: ProbeRequest, onDone?: (probe: Probe<Body>) => void): Probe<Body> {
     const controller = backgroundController();

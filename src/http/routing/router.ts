@@ -209,6 +209,7 @@ export class Router {
     }
 
     // No request waits for these probes. A client that sends a single read has no use for them.
+    if (!lookedUp.search) tracker.precedeBurst(node, nowMs);
     if (node.overdueMs > 0) tracker.poll();
     else if (this.#isServing && mayImprove(tracker, choice, preferred, nowMs))
       void tracker.search(preferred, 'node');

@@ -65,6 +65,19 @@ test('probes of a leader that takes 15 s stop timing out, because each timeout r
   );
 });
 
+test.each([
+  ['one probe goes ahead of most of a burst', 200, [31]],
+  ['a few concurrent reads need no probe', 20, []],
+])('%s', async (_, length, positions) => {
+  const cluster = scriptedCluster();
+  const vault = cluster.client();
+  await write(vault);
+  await read(vault);
+  cluster.sent.length = 0;
+  await Promise.all(Array.from({ length }, () => read(vault)));
+  expect(cluster.sent.flatMap((request, at) => (request.isProbe ? at : []))).toEqual(positions);
+});
+
 test('a write to a namespace waits for a slow check of the edition', async () => {
   const cluster = scriptedCluster('openbao');
   cluster.delayMs = () => 12_000;
