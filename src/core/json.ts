@@ -42,7 +42,7 @@ export function parseJson(text: string): unknown {
 export function stringifyJson(value: unknown): string {
   let found = false;
   const text = JSON.stringify(value, function (this: Record<string, unknown>, key, serialized: unknown) {
-    const value = this[key];
+    const value = serialized instanceof Secret ? serialized : this[key];
     const item = value instanceof Secret ? value.reveal() : serialized;
     if (typeof item === 'string' && item.startsWith(nul)) return `${nul}s${item}`;
     if (typeof item !== 'bigint') return item;

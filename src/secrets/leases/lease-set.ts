@@ -110,7 +110,11 @@ export class LeaseSet implements AsyncDisposable {
       typeof what === 'string'
         ? { name: what, issue: this.#reading<Data>(what) }
         : { name: what?.name, issue: what?.issue };
-    if (typeof issue !== 'function') throw new InvalidInputError('issue', 'must be a path or a function');
+    if (typeof issue !== 'function')
+      throw new InvalidInputError(
+        'issue',
+        'must be a path or a function, which is passed as { name, issue }',
+      );
     const lease = new LiveLease<Data>(this.#keeper, name, issue);
     // A failure of the first request is the caller's to handle.
     await lease.first(options);

@@ -161,7 +161,7 @@ describe.each(['openbao-2.7.2', 'vault-2.0.1'] as const)('the migration guides, 
       (await litehex.sealStatus(undefined, unvalidated)).data,
     ])
       expectSame(await vault.sys.sealStatus(), theirs);
-    for (const path of ['sys/health', 'sys/seal-status']) {
+    for (const path of ['sys/health', 'sys/leader', 'sys/seal-status']) {
       const ours = await vault.read<object>(path);
       expect(ours).not.toHaveProperty('sealed');
       expect(Object.keys(ours.data)).toEqual(Object.keys(await nodeVault.read(path)));

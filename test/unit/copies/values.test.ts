@@ -84,6 +84,10 @@ describe.each<[string, (text: string) => Secret]>([
     expect([...headers]).toEqual(['gate']);
   });
 
+  test('is sent as its value if a toJSON method returns it', () => {
+    expect(stringifyJson({ a: { toJSON: () => secret('b') } })).toBe('{"a":"b"}');
+  });
+
   test('is redacted from an error that echoes it', async () => {
     const { fake, vault } = start();
     fake.faults.on({ path: 'any' }).respond(400, { errors: ['cannot parse canary-value'] });

@@ -104,6 +104,7 @@ it.each([
   ['hides a share in hex', 'a1'.repeat(33), false],
   ['hides a share in base64', 'Qm9i/Kx7'.repeat(6).slice(0, 44), false],
   ['hides a share that begins with a slash', `/${'Qm9i+Kx7'.repeat(6).slice(0, 42)}=`, false],
+  ['hides a share with few capitals', 'Qm9i+kx7'.repeat(6).slice(0, 44), false],
   ['shows a path of the same length', 'nowhere/'.repeat(6).slice(0, 44), true],
   ['shows a checksum', 'a1'.repeat(32), true],
 ])('the error of a read %s', async (_, path, isShown) => {

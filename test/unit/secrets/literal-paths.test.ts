@@ -67,3 +67,13 @@ it.each([
     expect([config.health().state, onError.mock.calls]).toEqual(['fresh', []]);
   },
 );
+
+it('loadConfig accepts a mocked mount lookup that leaves out the namespace', async () => {
+  const { fake, root } = hookedFake();
+  await root.sys.mounts.enable('team/kv', { type: 'kv' });
+  await root.write('team/kv/app', { a: 1 });
+  fake.faults
+    .on({ path: 'sys/internal/ui/mounts/team/kv/app' })
+    .respond(200, { data: { type: 'kv', path: 'kv/' } });
+  expect((await loadConfig(root, { from: 'team/kv/app', schema })).current).toEqual({ a: 1 });
+});
