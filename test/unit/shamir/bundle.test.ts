@@ -16,9 +16,10 @@ describe('the ./shamir bundle', () => {
       metafile: true,
     });
 
-  it('contains only src/shamir, core/errors.ts and core/check-number.ts', () => {
+  it('contains only src/shamir and three files of core', () => {
     const inputs = Object.keys(build(false).metafile!.inputs);
     expect(inputs.filter(path => !path.includes('src/shamir/'))).toEqual([
+      'src/core/brand.ts',
       'src/core/errors.ts',
       'src/core/check-number.ts',
     ]);
