@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { notify } from '../../core/notify.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
+import type { UpgradePlan } from '../upgrade/upgrade-plan.ts';
 
 export interface RestoreProgress {
   readonly phase: 'verify' | 'upload' | 'apply';
@@ -14,6 +15,8 @@ export interface RestoreProgress {
   readonly totalBytes: number | undefined;
   /** The nodes that have applied the snapshot, in the phase `apply`. */
   readonly appliedNodes: readonly string[];
+  /** With `restart`, in the phase `apply`: the node that restarts now, and how many of all are finished. */
+  readonly restarting?: { readonly id: string; readonly done: number; readonly total: number };
   /** The failure that this phase is waiting out. It is reported when it begins and when it changes. */
   readonly problem?: string;
 }
@@ -43,7 +46,26 @@ export interface RestoreSnapshotOptions {
    */
   readonly unsealKey?: Uint8Array | undefined;
   /**
-   * The cluster's key shares or recovery shares. If they are given, OpenBao standbys are sealed and unsealed
+   * Restarts one node, as for `upgradeCluster`. With it, the restore also corrects the members' roles, restarts and
+   * unseals every member that is up, verifies that each applies a new raft entry, and runs `probe` on each. What it
+   * cannot do, such as replacing a node that was down, stays in `nextSteps`.
+   *
+   * A snapshot that needs another seal or KMS key is rejected, also with `force`, because nothing proves that a
+   * restarted node would unseal. Restore that one without `restart`.
+   */
+  readonly restart?: UpgradePlan['restart'] | undefined;
+  /**
+   * With `restart`, accepts a cluster that loses its quorum while a voter restarts, such as a single node, or three
+   * voters of which one is down. The restore itself and the elections interrupt service in any case.
+   */
+  readonly allowDowntime?: boolean | undefined;
+  /** The address of each `node_id`. Only needed if the cluster knows its nodes by other names, as with forwarded ports. */
+  readonly addresses?: UpgradePlan['addresses'];
+  /**
+   * With `restart` and a Shamir seal, the key shares that were valid when the snapshot was taken. They are read once,
+   * before the upload, and must decrypt the snapshot's root key. With `restart` and auto-unseal, they are not read.
+   *
+   * Without `restart`, the cluster's key shares or recovery shares. OpenBao standbys are then sealed and unsealed
    * one at a time, so that they drop their state from before the restore. Otherwise, they are reported as
    * `stale`. The shares are rehearsed before the upload, and are used only if the snapshot has the same
    * shares and the cluster can spare a node. If a standby does not rejoin, no other is sealed, and the report
@@ -52,7 +74,7 @@ export interface RestoreSnapshotOptions {
   readonly shares?: ShareSource | undefined;
   /**
    * How long to wait for every node to apply the snapshot. A node that is still behind then is reported as
-   * `away`. Default 120 000.
+   * `away`. It also limits each wait of a restart. Default 120 000.
    */
   readonly timeoutMs?: number | undefined;
   /**
@@ -60,6 +82,8 @@ export interface RestoreSnapshotOptions {
    * it returns true, and a failed request counts as false. It does not run on a node that is `sealed` or `away`,
    * which includes stale standbys, nor on any node if the restore leaves too few unsealed for a leader. If the client's token is not valid in the
    * snapshot, the probe must use another token.
+   *
+   * With `restart`, it runs on every restarted node, after the last restart.
    *
    * With a batch token, the probe may be the only evidence that the restore was applied.
    */
