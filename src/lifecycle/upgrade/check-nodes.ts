@@ -2,16 +2,16 @@ import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode, type NodeState } from '../../cluster/node-state.ts';
+import { graceMs, isUnsealed, needsShares, pollNodes } from '../../cluster/poll-nodes.ts';
 import { sealTypeOf } from '../../cluster/seal-type.ts';
 import { changesBetween, unknownBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SealStatus } from '../../sys/routes.ts';
-import { graceMs, isUnsealed, needsShares, pollNodes, readNodes } from './node-states.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
-import { type UpgradeRun, where } from './upgrade-run.ts';
+import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 import { isEnterprise, isNewer, matchesVersion } from './versions.ts';
 
 /** Runs the checks that need neither a token nor a leader. */

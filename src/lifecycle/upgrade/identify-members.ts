@@ -1,11 +1,11 @@
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { hostAndPort, hostOf } from '../../cluster/host-and-port.ts';
 import type { NodeState } from '../../cluster/node-state.ts';
+import { graceMs, isUnsealed, pollNodes } from '../../cluster/poll-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
-import { graceMs, isUnsealed, pollNodes, readNodes } from './node-states.ts';
-import { type UpgradeRun, where } from './upgrade-run.ts';
+import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 
 /** A raft member, as it was when the run began. */
 export interface MemberState extends NodeState {

@@ -1,6 +1,6 @@
 import { describeNode } from '../../cluster/node-state.ts';
+import { isUnsealed } from '../../cluster/poll-nodes.ts';
 import { changesBetween, type VersionChange } from '../../cluster/version-changes.ts';
-import { isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';

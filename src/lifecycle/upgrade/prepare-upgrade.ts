@@ -1,4 +1,5 @@
 import type { NodeState } from '../../cluster/node-state.ts';
+import { isUnsealed } from '../../cluster/poll-nodes.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -10,7 +11,6 @@ import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
-import { isUnsealed } from './node-states.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';

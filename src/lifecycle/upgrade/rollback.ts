@@ -2,9 +2,8 @@ import { readNode } from '../../cluster/node-state.ts';
 import { queryNode } from '../../cluster/query-nodes.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { readNodes } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
-import { type UpgradeRun, where } from './upgrade-run.ts';
+import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 import { isNewer, matchesVersion } from './versions.ts';
 
 interface Rollback {

@@ -1,19 +1,19 @@
 import type { VaultClient } from '../../client.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
+import { isUnsealed } from '../../cluster/poll-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { checkAdmin } from './check-admin.ts';
-import { awaitsUnseal, isUpgraded } from './check-nodes.ts';
+import { isUpgraded } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
 import { nextSteps } from './next-steps.ts';
-import { isUnsealed } from './node-states.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
 import { isPluginMissing, readMounts } from './read-mounts.ts';
-import { restartNode, verifyAndUnseal } from './restart-node.ts';
+import { restartMember } from './restart-member.ts';
 import { rollbackOf, withRollback } from './rollback.ts';
 import {
   checkUpgradeOptions,
@@ -141,9 +141,7 @@ async function restartMembers(
       );
       const next = restartOrder(pending, leader).find(member => !done.includes(member)) as MemberState;
       restarting = next.address;
-      // A rolling restart cannot know that a sealed node has the new configuration.
-      if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartNode(run, next);
-      await verifyAndUnseal(run, next, prepared);
+      await restartMember(run, next, prepared);
       run.progress('catch-up', next.id);
       await verifyMembers(run, members);
       run.finished.add(next.address);

@@ -1,5 +1,6 @@
-import type { VaultClient } from '../../client.ts';
-import type { OnFailure } from '../../core/poll.ts';
+import { type NodeState, readNode } from '../../cluster/node-state.ts';
+import type { NodeWaits } from '../../cluster/poll-nodes.ts';
+import { eachNode } from '../../cluster/query-nodes.ts';
 import type { UpgradePlan, UpgradeProgress } from './upgrade-plan.ts';
 
 export const where = 'upgradeCluster';
@@ -8,23 +9,20 @@ export const where = 'upgradeCluster';
  * The state that the steps of one run share. None of it is stored, because the next run queries the nodes
  * again.
  */
-export interface UpgradeRun {
-  /** A client for all nodes, in the root namespace. */
-  readonly vault: VaultClient;
+export interface UpgradeRun extends NodeWaits {
   readonly plan: UpgradePlan;
   readonly planOnly: boolean;
   readonly takeOver: boolean;
-  /** The options for each wait. */
-  readonly call: {
-    readonly where: string;
-    readonly signal: AbortSignal | undefined;
-    readonly timeoutMs: number;
-    readonly onFailure: OnFailure;
-  };
   /** The addresses of the nodes that are upgraded and unsealed. */
   readonly finished: Set<string>;
   /** The versions that this run has seen on an active node. */
   readonly leaderVersions: Set<string>;
   readonly unchecked: Set<string>;
   progress(step: UpgradeProgress['step'], id?: string): void;
+}
+
+export async function readNodes({ vault, call, leaderVersions }: UpgradeRun): Promise<readonly NodeState[]> {
+  const nodes = await Promise.all(eachNode(vault).map(node => readNode(node, call.signal)));
+  for (const { active, status } of nodes) if (active && status) leaderVersions.add(status.version);
+  return nodes;
 }

@@ -2,8 +2,7 @@ import { onActiveNode } from '../../cluster/active-node.ts';
 import { verifyReplication, writeProbe } from '../../cluster/verify-replication.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { MemberState } from './identify-members.ts';
-import { readNodes } from './node-states.ts';
-import { type UpgradeRun, where } from './upgrade-run.ts';
+import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 
 /** Verifies that these members are unchanged and apply new raft entries. Returns the address of the leader. */
 export async function verifyMembers(run: UpgradeRun, members: readonly MemberState[]): Promise<string> {

@@ -1,24 +1,30 @@
-import { mainFailure } from '../../cluster/node-failure.ts';
-import { type NodeState, readNode } from '../../cluster/node-state.ts';
-import { eachNode } from '../../cluster/query-nodes.ts';
-import type { VaultError } from '../../core/errors.ts';
-import { pollAtMost, type RecordFailure } from '../../core/poll.ts';
-import type { UpgradeRun } from './upgrade-run.ts';
+import type { VaultClient } from '../client.ts';
+import type { VaultError } from '../core/errors.ts';
+import { type OnFailure, pollAtMost, type RecordFailure } from '../core/poll.ts';
+import { mainFailure } from './node-failure.ts';
+import type { NodeState } from './node-state.ts';
+
+/** What the waits of a procedure that restarts nodes have in common. */
+export interface NodeWaits {
+  /** A client for all nodes, in the root namespace. */
+  readonly vault: VaultClient;
+  /** The options for each wait. */
+  readonly call: {
+    readonly where: string;
+    readonly signal: AbortSignal | undefined;
+    readonly timeoutMs: number;
+    readonly onFailure?: OnFailure | undefined;
+  };
+}
 
 /** The state of a node, if a poll returns one or several. */
 interface Polled {
   readonly error?: VaultError | undefined;
 }
 
-export async function readNodes({ vault, call, leaderVersions }: UpgradeRun): Promise<readonly NodeState[]> {
-  const nodes = await Promise.all(eachNode(vault).map(node => readNode(node, call.signal)));
-  for (const { active, status } of nodes) if (active && status) leaderVersions.add(status.version);
-  return nodes;
-}
-
-/** Calls {@link pollAtMost} with the backoff and the time limit of an upgrade. */
+/** Calls {@link pollAtMost} with backoff, and with the time limit of the procedure. */
 export function pollNodes<State extends object>(
-  { vault: { clock }, call }: UpgradeRun,
+  { vault: { clock }, call }: NodeWaits,
   read: () => Promise<State>,
   isDone: (state: State) => boolean,
   limitMs: number = call.timeoutMs,

@@ -1,0 +1,175 @@
+import type { ClusterNode } from '../cluster/cluster-node.ts';
+import { describeNode, type NodeState, readNode } from '../cluster/node-state.ts';
+import { graceMs, isUnsealed, type NodeWaits, needsShares, pollNodes } from '../cluster/poll-nodes.ts';
+import { sealTypeOf } from '../cluster/seal-type.ts';
+import { VaultError } from '../core/errors.ts';
+import { messageOf } from '../core/is-error.ts';
+import { runAtMost } from '../core/wait.ts';
+import type { SealStatus } from '../sys/routes.ts';
+import type { ShareSource } from './shares/share-source.ts';
+import { unsealNode } from './unseal-node.ts';
+import { isShuttingDown } from './watch/is-shutting-down.ts';
+import { NodeWatcher, type Observation } from './watch/node-watcher.ts';
+
+type Restart = (
+  node: ClusterNode & { readonly address: string },
+  options: { readonly signal: AbortSignal },
+) => unknown;
+
+interface Member {
+  readonly id: string;
+  readonly address: string;
+}
+
+interface MemberBeforeRestart extends Member {
+  /** `undefined` if it is down. */
+  readonly status: SealStatus | undefined;
+  /** True if the client reaches it at its `api_addr`. Any other address may be that of a proxy. */
+  readonly isAtApiAddress: boolean;
+}
+
+interface UnsealAfterRestart {
+  readonly shares: ShareSource | undefined;
+  /** Behind a proxy, only the version tells the new process from the old one. */
+  readonly isExpectedVersion?: (version: string) => boolean;
+  /** Throws if the new process must not get a key share. */
+  readonly check?: (status: SealStatus) => void | Promise<void>;
+}
+
+/** The time between polls while a node restarts. A standby is back in as little as 150 ms. */
+const watchIntervalMs = 100;
+
+/**
+ * Calls the caller's `restart`, and waits until the old process has exited. Returns `false` if an unsealed node
+ * was never seen down, so that its restart is unproven.
+ */
+export async function restartNode(
+  waits: NodeWaits,
+  member: MemberBeforeRestart,
+  { restart, changesVersion = false }: { readonly restart: Restart; readonly changesVersion?: boolean },
+): Promise<boolean> {
+  const { id, address, status: before } = member;
+  const { signal } = waits.call;
+  if (before?.sealed !== false) {
+    await callRestart(waits, member, restart);
+    return true;
+  }
+
+  const watcher = new NodeWatcher(waits.vault.withNode(address));
+  const isNewProcess = ({ wasDown, status }: Observation): boolean =>
+    wasDown || (status !== undefined && status.version !== before.version);
+  // The first poll opens the connection that the restart will close.
+  await watcher.poll(signal);
+  if (await seenDuring(watcher, isNewProcess, () => callRestart(waits, member, restart))) return true;
+
+  // With auto-unseal and the same version, the new process looks like the old one.
+  const isRestartDetectable = changesVersion || !before.recovery_seal;
+  // This outlasts the connection, which the client replaces after a minute.
+  let wasSealedWhileRunning = false;
+  const isDecided = (seen: Observation): boolean => {
+    const isSealed = seen.state === 'sealed';
+    wasSealedWhileRunning ||= isSealed && seen.continuity === 'same-connection' && member.isAtApiAddress;
+    return isNewProcess(seen) || (isSealed && !wasSealedWhileRunning);
+  };
+  const poll = (): Promise<Observation> => watcher.poll(signal);
+  const last = await pollNodes(waits, poll, isDecided, isRestartDetectable ? undefined : graceMs);
+  if (isNewProcess(last)) return true;
+  if (wasSealedWhileRunning)
+    throw restartError(
+      waits,
+      `${id} was sealed but not restarted, and got no share; find out who sealed it, and check what "restart" does`,
+    );
+  if (last.state === 'unsealed' && isRestartDetectable)
+    throw restartError(
+      waits,
+      `${id} still runs ${before.version} and is unsealed; check what "restart" does`,
+    );
+  return false;
+}
+
+/** Waits for the new process of a restarted node, and returns when it is unsealed. */
+export async function unsealRestarted(
+  waits: NodeWaits,
+  { id, address }: Member,
+  { shares = [], isExpectedVersion = () => true, check }: UnsealAfterRestart,
+): Promise<void> {
+  const node = waits.vault.withNode(address);
+  const started = await untilStarted(waits, address, isExpectedVersion);
+  const { status } = started;
+  if (status === undefined)
+    throw restartError(waits, `${id} did not come back: ${describeNode(started)}`, started.error);
+  if (!status.initialized)
+    throw restartError(waits, `${id} came back without its data; check its storage path`);
+  await check?.(status);
+
+  if (needsShares(started)) await unsealNode(node, shares, waits.call);
+  const unsealed = await pollNodes(waits, () => readNode(node, waits.call.signal), isUnsealed);
+  if (!isUnsealed(unsealed))
+    throw restartError(
+      waits,
+      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}`,
+      unsealed.error,
+    );
+}
+
+/** Waits for the new process. One with an unexpected version may be the old one, and gets some time to exit. */
+async function untilStarted(
+  waits: NodeWaits,
+  address: string,
+  isExpectedVersion: (version: string) => boolean,
+): Promise<NodeState> {
+  const node = waits.vault.withNode(address);
+  const { signal } = waits.call;
+  const read = async (): Promise<NodeState> => {
+    const state = await readNode(node, signal);
+    const isOldProcess = state.status?.sealed === true && (await isShuttingDown(node, signal)) !== 'no';
+    return isOldProcess ? { ...state, status: undefined } : state;
+  };
+  const responds = ({ status }: NodeState): boolean => status !== undefined;
+  const seen = await pollNodes(
+    waits,
+    read,
+    ({ status }) => status === undefined || isExpectedVersion(status.version),
+    graceMs,
+  );
+  return responds(seen) ? seen : await pollNodes(waits, read, responds);
+}
+
+/** Polls a node while `work` runs, and returns whether a poll has met the condition. */
+async function seenDuring(
+  watcher: NodeWatcher,
+  condition: (seen: Observation) => boolean,
+  work: () => Promise<void>,
+): Promise<boolean> {
+  const ended = new AbortController();
+  const watch = async ({ signal }: AbortController): Promise<boolean> => {
+    for (;;) {
+      await watcher.untilNextPoll(watchIntervalMs, signal);
+      if (signal.aborted) return false;
+      // An abort would close the connection, so a poll in flight is left to finish.
+      if (condition(await watcher.poll(undefined))) return true;
+    }
+  };
+  const [seen] = await Promise.all([watch(ended), work().finally(() => ended.abort())]);
+  return seen;
+}
+
+async function callRestart(waits: NodeWaits, { id, address }: Member, restart: Restart): Promise<void> {
+  const { vault, call } = waits;
+  const work = async (signal: AbortSignal): Promise<void> => {
+    try {
+      await restart({ id, address, vault: vault.withNode(address) }, { signal });
+    } catch (cause) {
+      throw restartError(waits, `"restart" failed for ${id} (${messageOf(cause)})`, cause);
+    }
+  };
+  if ((await runAtMost(call.timeoutMs, work, call)) !== undefined) return;
+  throw restartError(
+    waits,
+    `"restart" did not return for ${id} within ${call.timeoutMs} ms; it must not wait until the node is unsealed`,
+  );
+}
+
+function restartError({ call }: NodeWaits, problem: string, cause?: unknown): VaultError {
+  return new VaultError('NOT_CONVERGED', `${call.where}: ${problem}`, { cause });
+}
