@@ -1,6 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import type { VaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
+import { appliedIndexOf } from './applied-index.ts';
 import { isActive } from './leader-search.ts';
 import { describeFailure } from './node-failure.ts';
 import { queryNode } from './query-nodes.ts';
@@ -38,7 +39,7 @@ export async function readNode(
     error: error ?? second?.error,
     active: leader !== undefined && isActive(leader),
     leaderAddress: leader?.leader_address || undefined,
-    appliedIndex: leader && BigInt(leader.raft_applied_index ?? 0),
+    appliedIndex: leader && appliedIndexOf(leader),
   };
 }
 

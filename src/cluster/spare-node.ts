@@ -1,0 +1,75 @@
+/**
+ * A cluster can spare a node if the voters that remain apply a new raft entry. Nothing less proves it: autopilot reports
+ * a stopped node as healthy for ten seconds, and one with a full disk until it is 1,000 entries behind. In an idle
+ * cluster, even a partitioned node has the leader's index.
+ */
+import type { VaultClient } from '../client.ts';
+import { VaultError } from '../core/errors.ts';
+import { isBlocked, mayBeFromMock } from '../http/errors/intermediary.ts';
+import { uncached } from '../http/request/uncached.ts';
+import type { CallOptions } from '../routes.ts';
+import { mainFailure } from './node-failure.ts';
+import { describeNode, type NodeState } from './node-state.ts';
+import {
+  latestIndex,
+  type Replica,
+  type ReplicationStatus,
+  type ReplicationWait,
+  untilApplied,
+} from './until-applied.ts';
+
+/** Commits a new raft entry, by creating a wrapping token that expires after a second. */
+async function writeProbe(leader: VaultClient, where: string, call: CallOptions): Promise<void> {
+  await leader.sys.wrapping.wrap({ probe: where }, { ...call, ttl: '1s' });
+}
+
+async function checkSpare<Node extends Replica>(
+  leader: VaultClient,
+  wait: ReplicationWait<Node>,
+  call: CallOptions,
+): Promise<ReplicationStatus<Node>> {
+  await writeProbe(leader, wait.where, call);
+  return await untilApplied(await latestIndex(leader, call), wait);
+}
+
+/**
+ * Writes a new entry, and waits until the nodes have applied it. Returns `undefined` if a policy, a gateway or a mock
+ * blocks the check.
+ */
+export async function checkSpareIfAllowed<Node extends Replica>(
+  leader: VaultClient,
+  wait: ReplicationWait<Node>,
+): Promise<ReplicationStatus<Node> | undefined> {
+  try {
+    return await checkSpare(leader, wait, uncached({ signal: wait.signal }));
+  } catch (error) {
+    if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
+    return undefined;
+  }
+}
+
+/** The next step for a report whose check was blocked. */
+export const uncheckedStep: string =
+  'check that the cluster accepts writes and that every voter applies them. That could not be verified, which needs "update" on sys/wrapping/wrap';
+
+/**
+ * Writes a new entry, waits until the nodes at `addresses` have applied it under one leader, and returns the leader's
+ * address.
+ *
+ * @throws {@link VaultError} `NOT_CONVERGED` with the state of each node, or the error of the write.
+ */
+export async function expectSpare(
+  leader: VaultClient,
+  wait: Omit<ReplicationWait<NodeState>, 'isDone'> & { readonly addresses: readonly string[] },
+): Promise<string> {
+  const isDone = (behind: readonly NodeState[], all: readonly NodeState[]): boolean =>
+    all.filter(node => node.active).length === 1 &&
+    !behind.some(({ address }) => wait.addresses.includes(address));
+  const { done, index, nodes } = await checkSpare(leader, { ...wait, isDone }, { signal: wait.signal });
+  if (done) return (nodes.find(node => node.active) as NodeState).address;
+  throw new VaultError(
+    'NOT_CONVERGED',
+    `${wait.where}: every node must reach raft index ${index} under one leader, but ${nodes.map(describeNode).join(', ')}. Check their logs and cluster ports`,
+    { cause: mainFailure(nodes) },
+  );
+}
