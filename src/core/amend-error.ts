@@ -13,3 +13,9 @@ export function amendError<Failure extends VaultError>(
   const stack = error.stack?.replace(error.message, () => changes.message);
   return Object.assign(Object.defineProperties(copy, fields), changes, { stack });
 }
+
+/** Appends the failure that held up a wait or a request, unless the message names it already. */
+export function withFailure(message: string, failure: VaultError | undefined): string {
+  if (failure === undefined || message.includes(failure.message)) return message;
+  return `${message}; the last failure was: ${failure.message}`;
+}

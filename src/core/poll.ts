@@ -1,4 +1,4 @@
-import { amendError } from './amend-error.ts';
+import { amendError, withFailure } from './amend-error.ts';
 import type { Clock } from './clock.ts';
 import { isVaultError, VaultError } from './errors.ts';
 import { runAtMost, sleep, type WaitOptions } from './wait.ts';
@@ -59,11 +59,6 @@ export async function pollAtMost<State>(
 export function explainAbort(error: unknown, failure: unknown): unknown {
   if (!isVaultError(error, 'ABORTED') || !isVaultError(failure)) return error;
   return amendError(error, { message: withFailure(error.message, failure) });
-}
-
-function withFailure(message: string, failure: VaultError | undefined): string {
-  if (failure === undefined || message.includes(failure.message)) return message;
-  return `${message}; the last failure was: ${failure.message}`;
 }
 
 export interface PollOptions<State> extends Pick<PollSchedule, 'onFailure'> {

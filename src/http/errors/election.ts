@@ -1,4 +1,5 @@
 /** Recognizes the failures that stand for an election, although their error says something else. */
+import { withFailure } from '../../core/amend-error.ts';
 import type { VaultError } from '../../core/errors.ts';
 import type { Target } from '../routing/target.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
@@ -31,9 +32,8 @@ export function noActiveNode(
   const problem = lasting
     ? 'reports that it is active'
     : 'is active; an election is under way, or too few nodes are unsealed';
-  const failure = cause ? `; the last failure was: ${cause.message}` : '';
-  const message = `${describeRequest(exchange)}: none of ${origins.join(', ')} ${problem}${failure}`;
-  return new RequestFailedError('NO_ACTIVE_NODE', message, {
+  const message = `${describeRequest(exchange)}: none of ${origins.join(', ')} ${problem}`;
+  return new RequestFailedError('NO_ACTIVE_NODE', withFailure(message, cause), {
     ...exchange,
     unsent: true,
     retryable: true,

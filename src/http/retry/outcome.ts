@@ -1,6 +1,6 @@
 /** Determines and reports the overall outcome of a request's attempts. */
 
-import { amendError } from '../../core/amend-error.ts';
+import { amendError, withFailure } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 import type { Call } from '../request/call.ts';
@@ -73,6 +73,5 @@ export function reportedError(
 function reportedAbort(error: AttemptError, attempts: readonly Attempt[], unsent: boolean): AttemptError {
   const last = attempts.findLast(one => one.cause !== 'redirected' && one.error.code !== 'ABORTED');
   const own = unsent ? error.message : error.message.replace('before it was sent', 'before its retry');
-  const message = last === undefined ? own : `${own}; the last failure was: ${last.error.message}`;
-  return amendError(error, { message, unsent });
+  return amendError(error, { message: withFailure(own, last?.error), unsent });
 }

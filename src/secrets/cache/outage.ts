@@ -1,3 +1,4 @@
+import { withFailure } from '../../core/amend-error.ts';
 import { backgroundController } from '../../core/background.ts';
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
@@ -170,9 +171,7 @@ export class Outage {
 
   #timedOut(read: RunningRead, when: string): VaultError {
     const cause = this.lastFailure(read);
-    const problem = cause
-      ? `no secret ${when}; the last failure was: ${cause.message}`
-      : `no response ${when}`;
+    const problem = cause ? withFailure(`no secret ${when}`, cause) : `no response ${when}`;
     return new VaultError('TIMEOUT', `${this.#where}: ${problem}`, { cause, retryable: true });
   }
 
