@@ -53,8 +53,8 @@ export class RenewalRunner {
   readonly #queue: { event: PlainRenewalEvent; arrived: SessionToken | undefined }[] = [];
   #sleptMs = 0;
   #stepping = false;
-  /** Aborts the login or renewal that is running. */
   readonly #closing = new AbortController();
+  /** Aborts the login or renewal that is running. */
   #operation: AbortController | undefined;
   #cancelTimer: (() => void) | undefined;
   #timerMs = never;

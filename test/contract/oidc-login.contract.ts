@@ -1,6 +1,7 @@
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openSession, VaultClient } from '../../src/index.ts';
 import { oidc } from '../../src/node/logins/index.ts';
+import { firstOf } from '../../src/session/methods/first-of.ts';
 import { initAndUnseal, startCluster } from '../servers/index.ts';
 import { failure } from '../support/failure.ts';
 import { expectSecondFactor, mountLogin } from '../support/logins/describe-login.ts';
@@ -85,13 +86,15 @@ describe('an OIDC login in a browser', () => {
     expect(session.health().ready).toBe(true);
   });
 
-  it('stops waiting for the browser when the session closes', async () => {
+  it('stops waiting for the browser when the session closes, and tries no other method', async () => {
     const links: unknown[] = [];
     const login = oidc({ ...(await mounted()), onLink: link => void links.push(link) });
-    const session = await openSession(vault, login, { openWithinMs: 0 });
+    const next = { name: 'next', login: vi.fn() };
+    const session = await openSession(vault, firstOf(login, next), { openWithinMs: 0 });
     await expect.poll(() => links, { timeout: 20_000 }).toHaveLength(1);
     await session.close({ timeoutMs: 3_600_000 });
     expect(session.health().state).toBe('closed');
+    expect(next.login).not.toHaveBeenCalled();
   });
 
   it('fails for an ID token with another nonce', async () => {

@@ -374,7 +374,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       const grant = leaseGrant(this.#name, response, sentMs);
       this.#hasHadTtl ||= grant.ttlMs > 0;
       // In the last half second of a batch token, the TTL is rounded to 0, which otherwise means no limit.
-      const isEnding = grant.ttlMs === 0 && (this.#hasHadTtl || binding.leftMs() < 1000);
+      const isEnding = grant.ttlMs === 0 && this.#hasHadTtl;
       return { version, grant: isEnding ? { ...grant, ttlMs: 500 } : grant };
     } catch (error) {
       if (version === undefined) binding.release();

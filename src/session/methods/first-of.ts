@@ -47,7 +47,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
           if (givenUp.has(method)) throw givenUp.get(method);
           return await method.login(context);
         } catch (error) {
-          if (context.signal.aborted || context.closing?.aborted) throw error;
+          if (context.signal.aborted) throw error;
           const { kind } = classifyLogin(error);
           if (error instanceof ProviderUnavailable) unavailable = error;
           else if (kind === 'transient' && isVaultError(error)) throw error;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { certificate } from '../../../src/engines/pki/index.ts';
-import { appRole, openSession } from '../../../src/index.ts';
+import { appRole, openSession, tokenMethod } from '../../../src/index.ts';
 import { LeaseSet, loadConfig, secretCache } from '../../../src/secrets/index.ts';
 import { failure } from '../../support/failure.ts';
 import { onFake } from '../node/certificates/on-fake.ts';
@@ -115,4 +115,17 @@ it.each([
   });
   await clock.advance(5000);
   expect(lease.usable).toBe(usable);
+});
+
+it('a first lease with a lease_duration of 0 expires with its batch token', async () => {
+  const { clock, root } = await onFake();
+  const { client_token } = await root.auth.token.create({ type: 'batch', ttl: '10s', policies: ['app'] });
+  await using session = await openSession(root, tokenMethod(client_token));
+  await clock.advance(9600);
+  const responses = [{ lease_id: 'user/1', lease_duration: 0, renewable: true, data: {} } as never];
+  const issue = async () => responses.pop() ?? Promise.reject(new Error('the token has expired'));
+  const lease = await new LeaseSet(session).issue({ name: 'user', issue });
+  expect(lease.usable).toBe(true);
+  await clock.advance(1000);
+  expect(lease.usable).toBe(false);
 });
