@@ -96,10 +96,11 @@ it('untilReplicated reports every node as not caught up ("missed") for an invali
   expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
 });
 
-it('token.create rejects a role_name in the request, unless the role is also an option', async () => {
+it('token.create rejects a role_name in the request, unless the role or the policies are given too', async () => {
   const { token } = openCluster().vault.auth;
   await token.roles.write('ci', { allowed_policies: ['app'] });
   const request = { ttl: '1h', role_name: 'ci' } as const;
   expect(await failure(token.create(request))).toMatchObject({ where: 'request.role_name' });
   expect((await token.create(request, { role: 'ci' })).policies).toContain('app');
+  expect((await token.create({ ...request, policies: ['web'] })).policies).toEqual(['default', 'web']);
 });

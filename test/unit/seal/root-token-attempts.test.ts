@@ -63,6 +63,23 @@ it("generateRootToken does not cancel another operator's attempt that has replac
   expect((await api.status()).started).toBe(true);
 });
 
+it('generateRootToken does not cancel a running call whose nonce was abandoned on a fake with the same seed', async () => {
+  const earlier = site();
+  earlier.intercept(update, failWith(403));
+  earlier.intercept(/^DELETE .*attempt$/, failWith(403));
+  await failure(generateRootToken(earlier.vault, earlier.keys));
+
+  const { vault, direct, keys, intercept } = site();
+  let second: Promise<unknown> | undefined;
+  const startSecond: Handler = send => {
+    second = generateRootToken(direct, keys);
+    return second.then(send, send);
+  };
+  intercept(update, startSecond, nth(1));
+  await generateRootToken(vault, keys);
+  await expect(second).rejects.toThrow('another generation');
+});
+
 describe('generateRootToken warns that a root token may exist that nobody received, and creates no second one,', () => {
   it.each<[string, (stepDown: () => void) => Handler]>([
     ['a proxy replaces the last response with a 500', () => applyAndFailWith(500)],
