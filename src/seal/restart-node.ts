@@ -11,7 +11,7 @@ import { unsealNode } from './unseal-node.ts';
 import { isShuttingDown } from './watch/is-shutting-down.ts';
 import { NodeWatcher, type Observation } from './watch/node-watcher.ts';
 
-type Restart = (
+export type Restart = (
   node: ClusterNode & { readonly address: string },
   options: { readonly signal: AbortSignal },
 ) => unknown;

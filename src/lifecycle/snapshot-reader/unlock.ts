@@ -1,16 +1,12 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { notify } from '../../core/notify.ts';
 import { problem } from '../../raft/archive/problem.ts';
 import { sameChecksums } from '../../raft/archive/sha256sums.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import type { CeremonyListener } from '../../seal/ceremony-event.ts';
-import { SharesRejectedError } from '../../seal/errors.ts';
-import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { keyGenerationOfRecords } from '../../seal/key-generation/key-records.ts';
-import { findWorkingShares } from '../../seal/shares/find-working-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import { openIntake, takeShares } from '../../seal/shares/take-shares.ts';
-import { combine } from '../../shamir/combine.ts';
+import { trySnapshotShares } from '../../seal/shares/try-snapshot-shares.ts';
 import { describeSeal } from '../snapshots/key-change.ts';
 import { unknownLayout, where } from './errors.ts';
 import { type SnapshotIndex, sha256Hex } from './index-snapshot.ts';
@@ -147,66 +143,15 @@ async function decryptWithSeal(input: UnlockInput, mark: KeyMark, blob: SealedBl
   }
 }
 
-/** Tries combinations of shares until `attempt` returns a result for the combined key. */
-async function tryShares<Result extends object>(
-  { shares = [], option, signal, onEvent }: UnlockInput,
+function tryShares<Result extends object>(
+  input: UnlockInput,
   mark: KeyMark,
   attempt: (key: Uint8Array) => Promise<Result | undefined>,
 ): Promise<Result & Pick<Unlocked, 'wrongShares'>> {
   const { threshold } = mark;
   if (!Number.isInteger(threshold) || threshold < 1)
     throw unknownLayout('core/seal-config', 'names no threshold');
-  const needs = `the snapshot needs ${describeKeyGeneration(mark)}`;
-  const rejected = (caveat = '') =>
-    new SharesRejectedError(
-      'snapshot',
-      `${where}: ${option} are of another generation or cluster${caveat}; ${needs}. Use those that were valid when it was taken`,
-    );
-  if (areOfOtherScheme(shares, threshold)) throw rejected();
-  const intake = openIntake(shares, threshold, { where, signal, onEvent }, 'snapshot');
-  try {
-    await takeShares(intake, threshold, onEvent);
-    // Every share is unusable if a key store has a single share and the snapshot needs several, or the
-    // reverse.
-    if (intake.taken.length === 0 && intake.rejected.length > 0) throw rejected(', or are mistyped');
-    if (intake.taken.length < threshold) {
-      const unusable =
-        intake.rejected.length > 0 ? `, without the unusable ${intake.rejected.join(', ')}` : '';
-      throw new InvalidInputError(option, `too few: ${intake.taken.length} given${unusable}; ${needs}`);
-    }
-    let result: Result | undefined;
-    const found = await findWorkingShares(intake, threshold, async set => {
-      const key = combine(
-        set.map(({ bytes }) => bytes),
-        { threshold },
-      );
-      result = await attempt(key).finally(() => key.fill(0));
-      return result === undefined ? 'refused' : 'accepted';
-    });
-    if (result === undefined || found.good === undefined)
-      throw rejected(found.good === undefined && found.ofAnotherKey ? '' : ', or one is mistyped');
-    const wrongShares = found.wrong.map(({ name }) => name);
-    for (const name of wrongShares) {
-      const problem = `${name}: does not belong to the shares that open the snapshot`;
-      notify(onEvent, { type: 'unusable', problem, taken: found.good.length, needed: threshold });
-    }
-    return { ...result, wrongShares };
-  } finally {
-    await intake.close();
-  }
-}
-
-/**
- * Returns whether the shares are well-formed, but split where the snapshot has a single key, or the reverse.
- */
-function areOfOtherScheme(shares: ShareSource, threshold: number): boolean {
-  if (!Array.isArray(shares) || shares.length === 0) return false;
-  try {
-    void openIntake(shares, threshold === 1 ? 2 : 1, { where }).close();
-    return true;
-  } catch {
-    return false;
-  }
+  return trySnapshotShares({ ...input, where }, mark, attempt);
 }
 
 function recordOf({ core, prefix }: UnlockInput, name: string): [name: string, value: Uint8Array] {

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { notify } from '../../core/notify.ts';
+import type { Restart } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import type { UpgradePlan } from '../upgrade/upgrade-plan.ts';
 
 export interface RestoreProgress {
   readonly phase: 'verify' | 'upload' | 'apply';
@@ -53,14 +53,14 @@ export interface RestoreSnapshotOptions {
    * A snapshot that needs another seal or KMS key is rejected, also with `force`, because nothing proves that a
    * restarted node would unseal. Restore that one without `restart`.
    */
-  readonly restart?: UpgradePlan['restart'] | undefined;
+  readonly restart?: Restart | undefined;
   /**
    * With `restart`, accepts a cluster that loses its quorum while a voter restarts, such as a single node, or three
    * voters of which one is down. The restore itself and the elections interrupt service in any case.
    */
   readonly allowDowntime?: boolean | undefined;
   /** The address of each `node_id`. Only needed if the cluster knows its nodes by other names, as with forwarded ports. */
-  readonly addresses?: UpgradePlan['addresses'];
+  readonly addresses?: Readonly<Record<string, string>> | undefined;
   /**
    * With `restart` and a Shamir seal, the key shares that were valid when the snapshot was taken. They are read once,
    * before the upload, and must decrypt the snapshot's root key. With `restart` and auto-unseal, they are not read.
