@@ -40,17 +40,28 @@ export async function checkSpareIfAllowed<Node extends Replica>(
   leader: VaultClient,
   wait: ReplicationWait<Node>,
 ): Promise<ReplicationStatus<Node> | undefined> {
-  try {
-    return await checkSpare(leader, wait, uncached({ signal: wait.signal }));
-  } catch (error) {
-    if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
-    return undefined;
-  }
+  return await checkSpare(leader, wait, uncached({ signal: wait.signal })).catch(undefinedIfBlocked);
+}
+
+/**
+ * Proves that the leader's earlier entries are committed, by committing another. Returns `undefined` if the write is
+ * blocked.
+ */
+export async function confirmCommit(
+  leader: VaultClient,
+  where: string,
+  call: CallOptions,
+): Promise<true | undefined> {
+  return await writeProbe(leader, where, uncached(call)).then(() => true, undefinedIfBlocked);
+}
+
+function undefinedIfBlocked(error: unknown): undefined {
+  if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
 }
 
 /** The next step for a report whose check was blocked. */
 export const uncheckedStep: string =
-  'check that the cluster accepts writes and that every voter applies them. That could not be verified, which needs "update" on sys/wrapping/wrap';
+  'check that the cluster accepts writes and that every voter applies them. That was not verified, because the check needs "update" on sys/wrapping/wrap';
 
 /**
  * Writes a new entry, waits until the nodes at `addresses` have applied it under one leader, and returns the leader's

@@ -15,6 +15,8 @@ export interface ReplicationWait<Node extends Replica> {
   readonly clock: Clock;
   readonly where: string;
   readonly timeoutMs: number;
+  /** A fixed delay between two polls. By default it grows from 100 ms to 1 s. */
+  readonly intervalMs?: number;
   readonly signal?: AbortSignal | undefined;
   readonly onFailure?: OnFailure | undefined;
   /** Reads the nodes once. It must limit the time of its own requests. */
@@ -52,5 +54,6 @@ export async function untilApplied<Node extends Replica>(
     const behind = nodes.filter(node => !hasApplied(node, index));
     return { index, nodes, behind, done: wait.isDone?.(behind, nodes) ?? behind.length === 0 };
   };
-  return await pollAtMost(poll, ({ done }) => done, { ...wait, intervalMs: 100, maxIntervalMs: 1000 });
+  const schedule = { ...wait, intervalMs: wait.intervalMs ?? 100, maxIntervalMs: wait.intervalMs ?? 1000 };
+  return await pollAtMost(poll, ({ done }) => done, schedule);
 }

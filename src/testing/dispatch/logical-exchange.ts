@@ -1,6 +1,5 @@
 import { mountStorage } from '../cluster/namespace-keyrings.ts';
 import type { FakeNode } from '../cluster/world.ts';
-import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import { convertFields } from '../endpoint/convert-fields.ts';
 import type { Call } from '../endpoint/engine.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
@@ -8,6 +7,7 @@ import type { RouteHit } from '../endpoint/route-index.ts';
 import type { Decision, Operation } from '../policy/decision.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
+import { addedRequestRandom } from '../server/added-requests.ts';
 import type { LogicalInput } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -55,7 +55,7 @@ export class LogicalExchange {
     if (known && known.operation === this.operation && known.token === this.caller) return known;
     const { path, data, clientToken, wrapTtl, wrapFormat } = this.input;
     this.#request = {
-      id: known?.id ?? requestId(this.core, path, this.wire),
+      id: known?.id ?? (addedRequestRandom(this.core, path, this.wire.headers) ?? this.core.random).uuid(),
       operation: this.operation,
       path,
       mount: this.mount ?? unmounted,
@@ -85,21 +85,6 @@ export class LogicalExchange {
   callWith(input: Call['input']): Call {
     return new EndpointCall(this, input);
   }
-}
-
-const addedRequestIds = new WeakMap<ServerCore, Random>();
-
-/**
- * `joinNode` calls `bootstrap/answer` to check a node_id, and the client probes `ui/mounts` while the leader is overdue.
- * The IDs of those requests come from a separate random stream, so that they do not shift the seeded IDs.
- */
-function requestId(core: ServerCore, path: string, { headers }: WireRequest): string {
-  const isProbe =
-    path === 'sys/internal/ui/mounts' && headers['x-requested-with']?.startsWith('vault-lifecycle/');
-  if (!isProbe && path !== 'sys/storage/raft/bootstrap/answer') return core.random.uuid();
-  const random = addedRequestIds.get(core) ?? seededRandom(path);
-  addedRequestIds.set(core, random);
-  return random.uuid();
 }
 
 const noParams: Call['params'] = {};
