@@ -6,6 +6,7 @@ import { MemoryStore } from '../test/unit/lifecycle/memory-store.ts';
 import { archive } from '../test/unit/lifecycle/scripted-cluster.ts';
 
 interface Shape {
+  readonly prefix?: (hour: number) => string;
   readonly isMissing?: (hour: number) => boolean;
   readonly members: (hour: number) => readonly string[] | undefined;
 }
@@ -15,15 +16,20 @@ const shapes: Readonly<Record<string, Shape>> = {
   'half the snapshots missing': { members: () => ['a@10.0.0.1:8201'], isMissing: hour => hour % 2 === 0 },
   'manifests without members': { members: () => undefined },
   'new machines for each backup': { members: hour => [`node${hour}@10.0.0.1:8201`] },
+  'a prefix for each backup, half the snapshots missing': {
+    members: () => ['a@10.0.0.1:8201'],
+    prefix: hour => `run-${hour}`,
+    isMissing: hour => hour % 2 === 0,
+  },
 };
 const sha256 = createHash('sha256').update(archive).digest('hex');
 const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [2000, 8000];
 
-function storeOf(count: number, { isMissing, members }: Shape): MemoryStore {
+function storeOf(count: number, { prefix, isMissing, members }: Shape): MemoryStore {
   const store = new MemoryStore();
   for (let hour = 0; hour < count; hour++) {
     const ms = Date.UTC(2020, 0, 1, hour);
-    const snapshot = backupName('vault', ms, new Set());
+    const snapshot = backupName(prefix?.(hour) ?? 'vault', ms, new Set());
     const manifest = formatManifest({
       format: 1,
       snapshot,

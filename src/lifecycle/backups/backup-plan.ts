@@ -43,7 +43,7 @@ export type BackupEvent = { readonly at?: Date } & (
       readonly names: readonly string[];
       /**
        * Files that were kept because nothing proves that they are backups of this cluster: files without a
-       * valid manifest, and backups under the same prefix from other nodes that wrote in the last eight days,
+       * valid manifest, and backups under the same prefix from other nodes that this cluster has not replaced,
        * such as a restored copy. A schedule reports each name once.
        */
       readonly leftAlone?: readonly string[];

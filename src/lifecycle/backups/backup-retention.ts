@@ -44,7 +44,9 @@ const rules = Object.keys(periodOf) as Rule[];
  * A backup continues the source of an earlier one with its cluster ID and prefix if they have a raft member in
  * common and its raft term and index are not lower, and each source has its own retention. A source whose
  * newest backup is more than eight days older than another's is a predecessor, and its backups stay only where
- * the policy would keep them as backups of a source that is still writing.
+ * the policy would keep them as backups of a source that is still writing. A source that has written beside
+ * another is never that one's predecessor. Without another successor, all its backups are kept, and so is the
+ * backup of the other source that shows the overlap.
  *
  * The index may be lower if two backups started within a minute. Backups whose manifests have no `members` are
  * grouped together, and with others from the same leader address. A backup that has no cluster ID, or that is
@@ -75,19 +77,18 @@ export function chooseBackups(
 
 /** Returns the backups that the policy keeps of one cluster id and prefix. */
 export function keptOfSeries(
-  { sources, predecessors }: BackupSeries,
+  { sources, paused, predecessors, evidence }: BackupSeries,
   retention: BackupRetention,
 ): ReadonlySet<BackupManifest> {
   // What the policy drops among the predecessors alone, it also drops in any longer list.
   const inherited = [...keptOf(predecessors.flat(), retention)];
   // Nothing shows which source succeeded a predecessor, so each of them may keep its backups. A source is also
   // evaluated alone, because a copy that has stopped must not displace its backups.
-  return new Set(
-    sources.flatMap(source => [
-      ...keptOf(source, retention),
-      ...keptOf([...source, ...inherited], retention),
-    ]),
-  );
+  const kept = [...sources, ...paused].flatMap(source => [
+    ...keptOf(source, retention),
+    ...keptOf([...source, ...inherited], retention),
+  ]);
+  return new Set([...kept, ...paused.flat(), ...evidence]);
 }
 
 /** Returns the backups that the policy keeps of one list, whatever their sources are. */

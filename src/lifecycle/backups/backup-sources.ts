@@ -11,10 +11,14 @@ export interface BackupSeries {
   readonly all: readonly BackupManifest[];
   /** The sources that are still writing: the cluster, and each restored copy of it. */
   readonly sources: readonly (readonly BackupManifest[])[];
-  /** The sources that have stopped writing. */
+  /** The sources that have stopped, but wrote beside each of `sources`, so that none of those replaced them. */
+  readonly paused: readonly (readonly BackupManifest[])[];
+  /** The other sources that have stopped writing. */
   readonly predecessors: readonly (readonly BackupManifest[])[];
   /** The backups that are recent enough to show that their source is still writing. */
   readonly recent: ReadonlySet<BackupManifest>;
+  /** The backups that show that two sources wrote side by side. Without them, one would seem to follow the other. */
+  readonly evidence: readonly BackupManifest[];
 }
 
 /** This is longer than a week, so that a source with a weekly schedule counts as still writing. */
@@ -32,13 +36,7 @@ export function groupBySeries(
   manifests: readonly BackupManifest[],
   nowMs: number = Infinity,
 ): BackupSeries[] {
-  const series = new Map<string, BackupManifest[]>();
-  for (const manifest of newestFirst(manifests)) {
-    const key = `${prefixOf(manifest.snapshot)} ${manifest.clusterId}`;
-    if (!series.has(key)) series.set(key, []);
-    series.get(key)?.push(manifest);
-  }
-  return [...series.values()].map(all => {
+  return [...bySeries(newestFirst(manifests)).values()].map(all => {
     // Silence is measured against the newest backup and not the clock, so an idle store does not change.
     // Backups without a cluster id may be of unrelated clusters, so none of them succeeds another.
     const newestMs = all
@@ -46,10 +44,58 @@ export function groupBySeries(
       .reduce((ms, one) => Math.max(ms, Math.min(...timesOf(one))), -Infinity);
     const recent = new Set(all.filter(one => Math.max(...timesOf(one)) >= newestMs - silentMs));
     const isWriting = (source: readonly BackupManifest[]): boolean => source.some(one => recent.has(one));
-    const sources = sourcesOf(all);
-    const predecessors = sources.filter(source => !isWriting(source));
-    return { all, sources: sources.filter(isWriting), predecessors, recent };
+    const everySource = sourcesOf(all);
+    const sources = everySource.filter(isWriting);
+    const stopped = everySource.filter(source => !isWriting(source));
+    const overlaps = overlapsOf(all, everySource, sources);
+    const evidenceOf = ([newest]: readonly BackupManifest[]): readonly BackupManifest[] =>
+      overlaps.get(newest) ?? [];
+    const paused = stopped.filter(source => evidenceOf(source).length === sources.length);
+    const predecessors = stopped.filter(source => evidenceOf(source).length < sources.length);
+    const evidence = [...sources, ...paused].flatMap(evidenceOf);
+    return { all, sources, paused, predecessors, recent, evidence };
   });
+}
+
+export function seriesKey({ snapshot, clusterId }: BackupManifest): string {
+  return `${prefixOf(snapshot)} ${clusterId}`;
+}
+
+export function bySeries(manifests: readonly BackupManifest[]): Map<string, BackupManifest[]> {
+  const series = new Map<string, BackupManifest[]>();
+  for (const manifest of manifests) {
+    const key = seriesKey(manifest);
+    if (!series.has(key)) series.set(key, []);
+    series.get(key)?.push(manifest);
+  }
+  return series;
+}
+
+/** Maps the newest backup of each source to the preceding backup of each writer that wrote before and after it. */
+function overlapsOf(
+  all: readonly BackupManifest[],
+  everySource: BackupSeries['sources'],
+  writers: BackupSeries['sources'],
+): ReadonlyMap<BackupManifest | undefined, readonly BackupManifest[]> {
+  const overlaps = new Map(everySource.map(([newest]) => [newest, [] as BackupManifest[]]));
+  const positions = new Map(all.map((manifest, position) => [manifest, position]));
+  for (const writer of writers) {
+    for (const [at, before] of writer.slice(1).entries()) {
+      const after = writer[at] as BackupManifest;
+      for (const between of all.slice(positions.get(after), positions.get(before)).slice(1))
+        if (!mayContinue(after, between)) overlaps.get(between)?.push(before);
+    }
+  }
+  return overlaps;
+}
+
+/**
+ * Returns whether one cluster can have written both backups, even if they were assigned to two sources. That
+ * happens if it regains its former term soon after a recovery, or if only the leader of a backup is known.
+ */
+function mayContinue(later: BackupManifest, earlier: BackupManifest): boolean {
+  const { leader, members = [leader] } = earlier;
+  return members.some(one => one === leader || later.members?.includes(one)) && hasAdvanced(later, earlier);
 }
 
 function sourcesOf(series: readonly BackupManifest[]): BackupManifest[][] {
@@ -57,11 +103,12 @@ function sourcesOf(series: readonly BackupManifest[]): BackupManifest[][] {
   const endsByKey = new Map<string, Set<BackupManifest>>();
   for (const manifest of [...series].reverse()) {
     const { own, continued } = keysOf(manifest);
-    // Raft only moves forward, so of several candidates the most advanced is the closest.
-    const [previous] = continued
+    const candidates = continued
       .flatMap(key => [...(endsByKey.get(key) ?? [])])
-      .filter(earlier => !manifest.members || !earlier.members || hasAdvanced(manifest, earlier))
-      .sort(newestDataFirst);
+      .filter(earlier => !manifest.members || !earlier.members || hasAdvanced(manifest, earlier));
+    // Raft only moves forward, so of the candidates that were still writing the most advanced is the closest.
+    const newestMs = Math.max(...candidates.map(timeOf));
+    const [previous] = candidates.filter(one => timeOf(one) >= newestMs - silentMs).sort(newestDataFirst);
     const source = (previous && sourceEndingIn.get(previous)) ?? [];
     if (previous !== undefined) {
       sourceEndingIn.delete(previous);
@@ -92,7 +139,7 @@ function hasAdvanced(later: BackupManifest, earlier: BackupManifest): boolean {
   return later.term >= earlier.term && (later.index >= earlier.index || isConcurrent);
 }
 
-export function timeOf({ takenAt }: BackupManifest): number {
+function timeOf({ takenAt }: BackupManifest): number {
   return Date.parse(takenAt);
 }
 

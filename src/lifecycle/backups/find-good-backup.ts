@@ -32,11 +32,11 @@ type PassedOver = FoundBackup['passedOver'][number];
 
 /**
  * Finds the newest intact backup in a store. It reads and verifies the backups, newest first, until one
- * passes.
+ * passes. To undo damage, choose from {@link listBackups} instead, because the newest backup may contain it.
  *
  * Backups that a wrong clock dated in the future are tried last. If the result has `nextSteps`, review them
- * before you restore it. They name each other source of the cluster that is still writing, as
- * {@link chooseBackups} defines it, and an older one that wrote beside the source of this backup.
+ * before you restore it. They name each other source of the cluster that is not a predecessor, as
+ * {@link chooseBackups} defines it.
  *
  * A newer snapshot that is damaged, unreadable, missing or without a valid manifest is listed in
  * `passedOver`. The backup of an upgrade is never returned. To restore any such file, pass `() =>
@@ -53,8 +53,7 @@ type PassedOver = FoundBackup['passedOver'][number];
  * const store = backupFolder('backups');
  * const { manifest, nextSteps } = await findGoodBackup(store);
  * if (nextSteps) throw new Error(nextSteps.join('\n'));
- * const report = await restoreSnapshot(vault, () => store.read(manifest.snapshot));
- * for (const step of report.nextSteps) console.log(step);
+ * console.log(manifest.snapshot, manifest.takenAt);
  * ```
  */
 export async function findGoodBackup(

@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupManifest, prefixOf } from './backup-manifest.ts';
-import { groupBySeries, timeOf } from './backup-sources.ts';
+import { groupBySeries } from './backup-sources.ts';
 
 /**
  * Returns a warning for a caller who named no cluster, if the store has backups of several.
@@ -35,7 +35,7 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
 
 /**
  * Returns a warning if the id of the chosen cluster also appears under another prefix, or on other nodes that
- * may still be writing.
+ * it has not replaced.
  *
  * @param backups - The backups with the cluster id of `chosen`.
  */
@@ -43,16 +43,7 @@ export function checkOtherSources(chosen: BackupManifest, backups: readonly Back
   const isOwn = (source: readonly BackupManifest[]): boolean =>
     source.some(({ snapshot }) => snapshot === chosen.snapshot);
   const others = groupBySeries(backups)
-    .flatMap(({ sources, predecessors }) => {
-      // A source that wrote both before and after this one began was not replaced by it. It may be the
-      // original, whose backups have been failing.
-      const first = sources.find(isOwn)?.at(-1);
-      const wroteBeside = (source: readonly BackupManifest[]): boolean =>
-        first !== undefined &&
-        timeOf(source.at(-1) ?? first) < timeOf(first) &&
-        timeOf(first) < timeOf(source[0] ?? first);
-      return [...sources.filter(source => !isOwn(source)), ...predecessors.filter(wroteBeside)];
-    })
+    .flatMap(({ sources, paused }) => [...sources, ...paused].filter(source => !isOwn(source)))
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];
   const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;

@@ -8,10 +8,9 @@ import {
   isDatedInFuture,
   isSelected,
   manifestName,
-  prefixOf,
 } from './backup-manifest.ts';
 import { type BackupRetention, checkRetention, keptOfSeries } from './backup-retention.ts';
-import { type BackupSeries, groupBySeries, newestDataFirst } from './backup-sources.ts';
+import { type BackupSeries, bySeries, groupBySeries, newestDataFirst, seriesKey } from './backup-sources.ts';
 import type { BackupStore } from './backup-store.ts';
 import { expectReadable, type Inventory, readInventory } from './list-backups.ts';
 import { recoverMembers } from './recover-members.ts';
@@ -31,7 +30,10 @@ export interface PruneOptions {
    * unfinished writes.
    */
   readonly planOnly?: boolean | undefined;
-  /** Called once with the names of the files that no valid manifest accounts for, if there are any. */
+  /**
+   * Called once with the names of the files that only you can delete, if there are any: those that no valid
+   * manifest accounts for, and the backups of a source that wrote beside the others and has stopped.
+   */
   readonly onLeftAlone?: ((names: readonly string[]) => void) | undefined;
 }
 
@@ -47,7 +49,7 @@ export interface PruneOptions {
  * A locked backup is left for a later call.
  *
  * Give each restored copy its own prefix. Under one prefix, a copy can displace the original's backups if it
- * has the same node IDs and addresses, or if the original's newest intact backup is more than eight days older.
+ * has the same node IDs and addresses, or if its machines took their first backup after the original's last.
  *
  * Releases before 0.4.0 recorded no `members`. They are read from the beginning of such a snapshot until it is
  * more than eight days older than the newest backup. After that, its `leader` address identifies its source.
@@ -96,7 +98,9 @@ export async function pruneStore(
     await recoverMembers(store, inventory.backups.filter(isCandidate), { where: 'pruneBackups' }),
   );
 
-  const ofCopies = allSeries.flatMap(({ sources }) => sources.filter(source => !isOwn(source)).flat());
+  const ofCopies = allSeries.flatMap(({ sources, paused }) =>
+    [...sources.filter(source => !isOwn(source)), ...paused].flat(),
+  );
   const names = [...unknownNames(inventory), ...ofCopies.flatMap(namesOf)].sort();
   if (names.length > 0) notify(onLeftAlone, names);
 
@@ -112,10 +116,11 @@ export async function pruneStore(
   };
   const isIntact = async (manifest: BackupManifest): Promise<boolean> =>
     isTaken(manifest) || (await verifyBackup(store, manifest)).ok;
+  const orphans = bySeries(inventory.orphans.filter(isCandidate));
   for (const series of allSeries) {
     const own = series.sources.filter(isOwn);
     if (retention === undefined || own.length === 0) continue;
-    for (const orphan of expiredOrphans(inventory.orphans.filter(isCandidate), own.flat(), retention))
+    for (const orphan of expiredOrphans(orphans, own.flat(), retention))
       await remove(manifestName(orphan.snapshot));
     // The oldest backups are deleted first, so that a failure leaves the newer ones.
     for (const manifest of (await expiredOf(series, own, retention, isIntact)).reverse())
@@ -131,14 +136,11 @@ export async function pruneStore(
  * interrupted pruning leaves such manifests. Any other one stays, because it shows that a backup was lost.
  */
 function expiredOrphans(
-  orphans: readonly BackupManifest[],
+  orphans: ReadonlyMap<string, readonly BackupManifest[]>,
   backups: readonly BackupManifest[],
   retention: BackupRetention,
 ): BackupManifest[] {
-  const { clusterId, snapshot } = backups[0] as BackupManifest;
-  const prefix = prefixOf(snapshot);
-  const related = orphans
-    .filter(one => one.clusterId === clusterId && prefixOf(one.snapshot) === prefix)
+  const related = (orphans.get(seriesKey(backups[0] as BackupManifest)) ?? [])
     // Without the snapshot, missing members cannot be read. No data is left to lose, so they are assumed.
     .map(one => ({ ...one, members: one.members ?? backups.at(-1)?.members }));
   if (related.length === 0) return [];

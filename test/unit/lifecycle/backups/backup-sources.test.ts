@@ -125,6 +125,15 @@ it('after all nodes were replaced, chooseBackups keeps older backups until the n
   expect(chooseBackups(all, { daily: 3 }).remove).toEqual([all[0]]);
 });
 
+it.each<[string, Facts, number]>([
+  ['keeps a backup of other nodes', { members: ['x'] }, 3],
+  ['keeps a backup with a higher term', { term: 6, members: ['x', 'a'], index: 50 }, 3],
+  ['expires a backup of the same nodes after a rollback', { term: 2 }, 1],
+  ['expires a backup without members from another leader', { ...legacy, leader: 'http://b:8200' }, 1],
+])('between two backups of one source, chooseBackups %s', (_, between, kept) => {
+  expect(chooseBackups(backups({}, between, { minute: 2 * eightDays }), { last: 1 }).keep).toHaveLength(kept);
+});
+
 it('chooseBackups does not count the backups of a stopped clone against the retention limit of the live cluster', () => {
   const all = backups({}, { members: ['copy'] }, { minute: 2 * eightDays });
   expect(chooseBackups(all, { last: 2 }).keep).toContain(all[0]);

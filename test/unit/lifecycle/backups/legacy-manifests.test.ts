@@ -214,7 +214,8 @@ it('pruneBackups keeps the monthly old-format backups of both a cluster and its 
   const upgraded = Array.from({ length: 10 }, (_, day) => (day % 2 ? copy : { ...old, legacy: false }));
   const [store, ...names] = await storeOf(old, { ...copy, legacy: true }, ...upgraded);
   await pruneBackups(store, { monthly: 2 }, { nowMs });
-  expect(snapshotsIn(store)).toEqual([...names.slice(0, 2), ...names.slice(-2)]);
+  // The clone's previous backup shows that both wrote side by side.
+  expect(snapshotsIn(store)).toEqual([...names.slice(0, 2), ...names.slice(-3)]);
 });
 
 it('pruneBackups keeps an unreadable old-format backup although a clone with the same address has a newer one', async () => {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   type BackupManifest,
   backupName,
@@ -96,12 +96,14 @@ it("in random histories of a cluster and its clones, pruning keeps each one's ne
     const original: Cluster = { members: undefined, term: 5, index: 100 };
     let members = newMachines(3);
     let copies: Cluster[] = [];
+    const everyCopy = new Set<Cluster>();
     let day = 0;
     /** The days on which a source may have begun or ended. */
     const changedOn: number[] = [withMembersFromDay];
 
     const playDay = async (damaged: boolean): Promise<void> => {
       original.members = day < withMembersFromDay ? undefined : members;
+      for (const copy of copies) everyCopy.add(copy);
       const writers = [original, ...(day % copyEveryDays === 0 ? copies : [])];
       for (const [hour, cluster] of writers.entries()) {
         const nowMs = startMs + day * dayMs + hour * hourMs;
@@ -114,7 +116,7 @@ it("in random histories of a cluster and its clones, pruning keeps each one's ne
         }
       }
       // Each recent source keeps the policy and one intact backup, and may hold on to a set of old ones.
-      const sources = 1 + copies.length + 3 * changedOn.filter(one => day - one <= 9).length;
+      const sources = 1 + everyCopy.size + 3 * changedOn.filter(one => day - one <= 9).length;
       expect(snapshotsIn(store).length).toBeLessThanOrEqual(sources * (2 * policySize + 1));
       day++;
     };
@@ -136,11 +138,93 @@ it("in random histories of a cluster and its clones, pruning keeps each one's ne
     changedOn.push(day);
     // After this time, the policy covers no period in which a copy or a predecessor wrote.
     for (let left = keep.monthly === undefined ? 16 : 64; left > 0; left--) await playDay(false);
+    // A copy that has stopped looks like a paused original, so the operator deletes its backups.
+    const onLeftAlone = (names: readonly string[]): void => {
+      for (const name of names) if (!name.includes('T000000Z')) store.files.delete(name);
+    };
+    await pruneBackups(store, undefined, { onLeftAlone });
+    await playDay(false);
     expect(snapshotsIn(store).length).toBeLessThanOrEqual(policySize);
     expect(await findGoodBackup(store)).toEqual({ manifest: original.newestGood, passedOver: [] });
   });
   await fc.assert(property, { numRuns: Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 30) });
 }, 120_000);
+
+describe.each<BackupRetention>([{ last: 1 }, { daily: 3 }, { last: 2, weekly: 2, monthly: 3 }])(
+  'over months of pruning with %j',
+  keep => {
+    const policySize = Object.values(keep).reduce((sum: number, count) => sum + count, 0);
+
+    /** Runs the job of each cluster every other day, and returns what the last run left alone. */
+    async function play(
+      store: MemoryStore,
+      [from, to]: [number, number],
+      clusters: Cluster[],
+      bySchedule = true,
+    ): Promise<readonly string[]> {
+      const leftAlone: string[] = [];
+      for (let day = from; day < to; day += 2) {
+        for (const [hour, cluster] of clusters.entries()) {
+          const nowMs = startMs + day * dayMs + hour * hourMs;
+          const taken = backUp(store, cluster, nowMs);
+          leftAlone.length = 0;
+          await pruneStore(
+            store,
+            keep,
+            { nowMs, onLeftAlone: names => leftAlone.push(...names) },
+            bySchedule ? taken : undefined,
+          );
+        }
+      }
+      return leftAlone;
+    }
+
+    it.each([
+      ['schedule', { members: ['copy'], term: 9 }, 40, true],
+      ['cron job', { members: ['copy'], term: 9 }, 40, false],
+      ['job with a clock that jumps ahead', { members: ['copy'], term: 9 }, 138, false],
+      ['job on nodes with the same names', { members: ['a'], term: 2 }, 40, true],
+    ])(
+      "a copy's %s keeps and reports the backups of a paused original",
+      async (_, facts, nextDay, bySchedule) => {
+        const store = new MemoryStore();
+        const original: Cluster = { members: ['a'], term: 5, index: 100 };
+        const copy: Cluster = { ...facts, index: 200 };
+        await play(store, [0, 40], [original, copy], bySchedule);
+        const ofOriginal = snapshotsIn(store).filter(name => name.endsWith('T000000Z.snap'));
+        const leftAlone = await play(store, [nextDay, 140], [copy], bySchedule);
+        expect(leftAlone).toContain(original.newestGood?.snapshot);
+        expect(snapshotsIn(store)).toEqual(expect.arrayContaining(ofOriginal.slice(-(keep.last ?? 3))));
+        expect(snapshotsIn(store).length).toBeLessThanOrEqual(2 * (policySize + 1));
+        expect((await findGoodBackup(store)).nextSteps?.[0]).toContain(original.newestGood?.snapshot);
+      },
+    );
+
+    it('the store stays bounded if all machines are replaced again and again beside a copy', async () => {
+      const store = new MemoryStore();
+      const copy: Cluster = { members: ['copy'], term: 2, index: 100 };
+      for (let day = 0; day < 144; day += 12)
+        await play(store, [day, day + 12], [{ members: [`n${day}`], term: 5, index: day }, copy]);
+      expect(snapshotsIn(store).length).toBeLessThanOrEqual(2 * (policySize + 1));
+    });
+
+    it.each([2, 8, 20, 50])(
+      'a cluster is not its own copy if it reaches its former raft term %i days after a recovery',
+      async days => {
+        const store = new MemoryStore();
+        const cluster: Cluster = { members: ['a'], term: 5, index: 100 };
+        await play(store, [20, 32], [cluster]);
+        await play(store, [32, 32 + days], [Object.assign(cluster, { term: 2 })]);
+        cluster.term = 5;
+        for (let day = 32 + days; day < 100; day += 2) {
+          const leftAlone = await play(store, [day, day + 1], [cluster]);
+          if (day >= 48) expect(leftAlone).toEqual([]);
+        }
+        expect((await findGoodBackup(store)).nextSteps).toBeUndefined();
+      },
+    );
+  },
+);
 
 it('pruneBackups keeps the backups of stopped clones while the live cluster has no recent intact backup', async () => {
   const store = new MemoryStore();
@@ -208,11 +292,7 @@ it.each([
     ['original', 'copy', 'original', 'copy'],
     true,
   ],
-  [
-    'does not warn of a clone that has stopped taking backups',
-    ['original', 'copy', 'copy', 'original'],
-    false,
-  ],
+  ['warns of a stopped clone, which looks the same', ['original', 'copy', 'copy', 'original'], true],
   ['does not warn of the backups of machines that were replaced', ['old', 'old', 'new', 'new'], false],
 ])('findGoodBackup %s', async (_, writers, isNamed) => {
   const store = new MemoryStore();
