@@ -130,6 +130,13 @@ export class ApplyWatcher {
     };
   }
 
+  /** Returns which data the leader has after the nodes were restarted, which only the sentinel can show. */
+  async recheck(): Promise<'new' | 'old' | 'unknown'> {
+    this.#restored = undefined;
+    if (this.#restore.sentinel === undefined) return 'unknown';
+    return (await this.poll(() => {})).leader?.data ?? 'unknown';
+  }
+
   /**
    * Returns which data the active node has. It has the snapshot's once the sentinel, or the token itself, no
    * longer exists.

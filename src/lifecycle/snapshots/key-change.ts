@@ -52,12 +52,12 @@ export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
   return mark !== undefined && previousMark !== undefined && mark.seal !== previousMark.seal;
 }
 
-/** Returns the next steps for the key shares, or none if they stay the same. */
-export function shareSteps({ valid, mark, previousMark }: RestoredShares): string[] {
-  if (valid === 'same') return [];
+/** Returns the next steps for key shares that may have changed. With `restart`, unseal shares were proven before the upload. */
+export function shareSteps({ valid, mark, previousMark }: RestoredShares, canRestart: boolean): string[] {
+  const rehearse = `Prove them with rehearseShares${canRestart ? '' : ' before you restart a node that works'}. `;
   const caveat = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   return [
-    `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. Prove them with rehearseShares before you restart a node that works. Tokens and logins are those of that time too`,
+    `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. ${canRestart && mark?.seal === 'shamir' ? '' : rehearse}Tokens and logins are those of that time too`,
     `keep the shares from before the restore${inParentheses(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];

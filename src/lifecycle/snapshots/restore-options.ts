@@ -97,6 +97,7 @@ export function reportProgress(
   total?: number,
   appliedNodes: readonly string[] = [],
   failure?: Error,
+  restarting?: RestoreProgress['restarting'],
 ): void {
   notify(onProgress, {
     phase,
@@ -105,6 +106,7 @@ export function reportProgress(
     transferredBytes: done,
     totalBytes: total,
     appliedNodes,
+    ...(restarting && { restarting }),
     ...(failure && { problem: failure.message }),
   });
 }

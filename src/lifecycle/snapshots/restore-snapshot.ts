@@ -1,13 +1,13 @@
 import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
-import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
+import { expectOneCluster, type NodeStatus } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { leaderFor } from '../../cluster/find-leader.ts';
-import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
+import { undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { OnFailure } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -15,6 +15,7 @@ import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
 import { type ClusterKeyRecords, readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watcher.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
@@ -27,10 +28,12 @@ import {
   namespacesWithOtherKeys,
   restoreKeyRecords,
 } from './replaced-keys.ts';
+import { expectSameSeal, proveShares, workingMembers } from './restart-checks.ts';
+import { findMembers } from './restore-members.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
 import { findRoleChanges } from './role-changes.ts';
-import { settleRestore, unconfirmedSteps } from './settle-restore.ts';
+import { settleRestore, type Uploaded, withUnconfirmedSteps } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
 import { SnapshotTime } from './snapshot-time.ts';
@@ -55,6 +58,10 @@ const where = 'restoreSnapshot';
  * diverged from the cluster's, requires `force` too. A divergence can go unnoticed after a change of leader,
  * so any restore across a keyring rotation may seal the nodes.
  *
+ * With `restart`, it finishes the job: it corrects roles, restarts and unseals every member that is up, the leader last,
+ * and verifies that each applies a new entry. After a failure, the error's message ends with the steps that remain.
+ * The next two paragraphs describe a restore without `restart`.
+ *
  * Running nodes keep some keys in memory. Unless the snapshot is known to have the same ones, the report is
  * `restart-needed` and says to restart every node. A namespace with its own seal that has other keys in the
  * snapshot must be sealed first, because later writes to it would be lost.
@@ -63,8 +70,8 @@ const where = 'restoreSnapshot';
  * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and marks them as `stale`.
  * Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so they need no reload.
  *
- * If the snapshot is of another cluster that still runs, block the network between the two first. Otherwise
- * Vault's followers can mark themselves as removed, which leaves no quorum.
+ * A copy of a cluster that still runs must reach nothing but its KMS, because it revokes and rotates credentials in the
+ * original's databases. If it reaches the original, Vault's followers can mark themselves as removed.
  *
  * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
  * reloaded without it. The report says whether it needs a restart or has to be replaced.
@@ -74,12 +81,16 @@ const where = 'restoreSnapshot';
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
- * invalidate the token. With `shares` it must stay valid, and also needs what `rehearseShares` needs, update
- * and sudo on `sys/seal`, and read on `sys/ha-status` and `sys/storage/raft/configuration`. Retried: the
- * upload never.
+ * invalidate the token. With `restart`, it needs read on `sys/ha-status` and `sys/storage/raft/configuration`, and
+ * corrects roles only if it is still valid for `sys/storage/raft/promote` and `demote`. With `shares` alone it must stay
+ * valid, and needs those two reads, what `rehearseShares` needs, and update and sudo on `sys/seal`. Retried: the upload
+ * never.
  *
  * @param client - A client with the addresses of all nodes of the cluster.
  * @throws {@link SnapshotInvalidError} before anything is sent.
+ * @throws {@link SharesRejectedError} before the upload, if `shares` are wrong.
+ * @throws {@link QuorumAtRiskError} before the upload if the restarts would cost the quorum, or before a restart if a
+ *   voter has failed since.
  * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster still has its previous data;
  *   `NOT_CONVERGED` if that is unknown, or if the probe fails; `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE` or
  *   `ABORTED`. Aborting after the upload ends the wait, but does not cancel the restore.
@@ -107,6 +118,8 @@ export async function restoreSnapshot(
   const vault = clientOf(client);
   checkDurations(options, 'timeoutMs');
   checkOptions(options, { rejects: ['planOnly'] });
+  if (options.restart !== undefined && typeof options.restart !== 'function')
+    throw new InvalidInputError('restart', 'must be a function that restarts one node');
   return await withReusableShares(options.shares, shares => restore(vault, source, { ...options, shares }));
 }
 
@@ -115,20 +128,67 @@ async function restore(
   source: SnapshotSource,
   options: RestoreSnapshotOptions,
 ): Promise<RestoreReport> {
-  const { force = false, signal, unsealKey } = options;
+  const { signal, unsealKey, restart } = options;
   const open = openerOf(source);
   const contents = new SnapshotContents(restoreKeyRecords());
   const time = new SnapshotTime();
   const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
   const good = await verifySource(open, { signal, unsealKey, contents, time, onProgress });
 
-  const target = await findTarget(vault, signal, failure =>
-    reportProgress(options, 'verify', good.archiveBytes, undefined, [], failure),
-  );
+  const check = (): Promise<Checked> => checkTarget(vault, { good, contents, time }, options);
+  const first = await check();
+  const provenShares = await takeProvenShares(first, contents, options);
+  // Holders can take minutes, in which a voter may fail or another node may become the leader.
+  const checked = provenShares === undefined || Array.isArray(options.shares) ? first : await check();
+  const { shares, difference } = checked;
+  const uploaded = { ...checked, provenShares: restart || mayReload(checked) ? provenShares : undefined };
+  // Unless it is forced, the server decrypts the snapshot's checksums. Only that proves that its KMS key will unseal it.
+  const force = restart && shares.mark?.seal !== 'shamir' ? false : options.force;
+  const watcher = await send(checked, open, good, { ...options, force }).catch((error: unknown) => {
+    throw withUnconfirmedSteps(error, uploaded, options);
+  });
+  const { state, nodes, nextSteps } = await settleRestore(uploaded, watcher, options);
+  const { sha256, archiveBytes, meta, sealedSums } = good;
+  return {
+    state,
+    leader: checked.address,
+    nodes,
+    snapshot: { sha256, archiveBytes, meta, sealedSums },
+    shares,
+    differences: [
+      ...(shares.valid === 'snapshot' ? (['shares'] as const) : []),
+      ...(changesSeal(shares) ? (['seal'] as const) : []),
+      ...(difference === undefined ? [] : [difference]),
+    ],
+    nextSteps: [...nextSteps, ...(difference === 'product' ? [otherProductWarning] : [])],
+  };
+}
+
+interface Verified {
+  readonly good: GoodSnapshot;
+  readonly contents: SnapshotContents;
+  readonly time: SnapshotTime;
+}
+
+interface Checked extends Target, Omit<Uploaded, 'provenShares'> {
+  readonly difference: 'version' | 'product' | undefined;
+}
+
+/** Compares the snapshot with the cluster, and runs every check that needs no key shares. */
+async function checkTarget(
+  vault: VaultClient,
+  { good, contents, time }: Verified,
+  options: RestoreSnapshotOptions,
+): Promise<Checked> {
+  const { force = false, signal, timeoutMs = 120_000, restart } = options;
+  const onFailure: OnFailure = failure =>
+    reportProgress(options, 'verify', good.archiveBytes, undefined, [], failure);
+  const target = await findTarget(vault, signal, onFailure);
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
   const clusterKeys = await readKeys(leader, signal);
   const shares = checkKeyChange(contents.mark(), clusterKeys?.mark, force);
+  if (restart) expectSameSeal(shares);
   if (!force && shares.mark?.seal === 'shamir') {
     const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
     await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
@@ -138,41 +198,43 @@ async function restore(
   const replaced = findReplacedKeys(contents.keyRecords, clusterKeys?.records);
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
-  const configuration = isOpenBao
-    ? await optionalRequest(leader, (node, call) => node.raft.configuration(call), signal)
-    : undefined;
-  const unlisted = isOpenBao ? unlistedStandbySteps(vault, configuration?.servers, good.meta) : [];
+  const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
+  const members = await findMembers(waits, leader, target.statuses, options);
+  const available = restart
+    ? await workingMembers(waits, members, target.available, options)
+    : target.available;
+  const unlisted = isOpenBao ? unlistedStandbySteps(vault, members.servers, good.meta) : [];
   const roles = isOpenBao
-    ? findRoleChanges(contents.keyRecords, clusterKeys?.records, configuration?.servers)
+    ? findRoleChanges(contents.keyRecords, clusterKeys?.records, members.servers)
     : { demoted: [], promoted: [] };
-  // Shares that are verified now can unseal a node after the restore only if the snapshot has the same ones.
-  const mayReload =
-    isOpenBao && vault.nodes.length > 1 && compareKeyGenerations(shares.mark, shares.previousMark) === 'same';
-  // A reload of the standbys cannot replace a namespace's keyring in the leader. A demotion while a standby is
-  // sealed could lose the quorum.
-  const provenShares =
-    mayReload && !replaced.namespaces && roles.demoted.length === 0 ? options.shares : undefined;
-  if (provenShares !== undefined) await verifyShares(vault, provenShares, signal);
+  return { ...target, available, members, good, shares, replaced, isOpenBao, unlisted, roles, difference };
+}
 
-  const restored = { ...target, good, shares, replaced, isOpenBao, unlisted, roles, provenShares };
-  try {
-    const watcher = await send(target, open, good, options);
-    const { nextSteps, ...outcome } = await settleRestore(restored, watcher, options);
-    const { sha256, archiveBytes, meta, sealedSums } = good;
-    return {
-      ...outcome,
-      snapshot: { sha256, archiveBytes, meta, sealedSums },
-      shares,
-      differences: [
-        ...(shares.valid === 'snapshot' ? (['shares'] as const) : []),
-        ...(changesSeal(shares) ? (['seal'] as const) : []),
-        ...(difference === undefined ? [] : [difference]),
-      ],
-      nextSteps: [...nextSteps, ...(difference === 'product' ? [otherProductWarning] : [])],
-    };
-  } catch (error) {
-    throw withSteps(error, unconfirmedSteps(restored));
-  }
+/** Reads the caller's shares if a node will need them, and proves that they unseal it. */
+async function takeProvenShares(
+  checked: Checked,
+  contents: SnapshotContents,
+  options: RestoreSnapshotOptions,
+): Promise<ShareSource | undefined> {
+  const { restart, shares, signal } = options;
+  const { mark } = checked.shares;
+  if (restart) return mark?.seal === 'shamir' ? await proveShares(contents, mark, options) : undefined;
+  if (shares === undefined || !mayReload(checked)) return undefined;
+  await verifyShares(checked.vault, shares, signal);
+  return shares;
+}
+
+function mayReload({ vault, isOpenBao, shares, replaced, roles }: Checked): boolean {
+  return (
+    isOpenBao &&
+    vault.nodes.length > 1 &&
+    // Shares that the cluster verifies can unseal a node after the restore only if the snapshot has the same ones.
+    compareKeyGenerations(shares.mark, shares.previousMark) === 'same' &&
+    // A reload of the standbys cannot replace a namespace's keyring in the leader.
+    !replaced.namespaces &&
+    // A demotion while a standby is sealed could lose the quorum.
+    roles.demoted.length === 0
+  );
 }
 
 /** The cluster as it is before the upload. */
@@ -181,6 +243,7 @@ interface Target {
   readonly leader: VaultClient;
   /** The address of the leader. */
   readonly address: string;
+  readonly statuses: readonly NodeStatus[];
   /** The nodes that are up and unsealed. */
   readonly available: readonly string[];
   /** How long the network may take for a request to any node. */
@@ -204,7 +267,7 @@ async function findTarget(
   const available = statuses
     .filter(node => node.address === address || node.status?.sealed === false)
     .map(node => node.address);
-  return { vault, leader, address, available, latencyMs };
+  return { vault, leader, address, statuses, available, latencyMs };
 }
 
 /** Reads the cluster's keys, or returns `undefined` if it rejects the request. */
@@ -244,13 +307,4 @@ async function send(
     roundTripMs,
     signal,
   });
-}
-
-/** Adds the steps that an error does not name yet, because an aborted or unconfirmed restore may have been applied. */
-function withSteps(error: unknown, steps: readonly string[]): unknown {
-  if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'ABORTED')) return error;
-  const missing = steps.filter(step => !error.message.includes(step));
-  if (missing.length === 0) return error;
-  const message = `${error.message}. If the snapshot was applied, ${missing.join('; ')}`;
-  return new VaultError(error.code, message, { cause: error.cause });
 }

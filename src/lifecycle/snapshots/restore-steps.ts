@@ -1,46 +1,105 @@
-import {
-  changesSeal,
-  describeSeal,
-  lacksUnsealKeyCopy,
-  type RestoredShares,
-  shareSteps,
-} from './key-change.ts';
+/** Plans what remains after a restore. The same list is either executed or printed as `nextSteps`. */
+import { changesSeal, lacksUnsealKeyCopy, type RestoredShares } from './key-change.ts';
 import type { ReplacedKeys } from './replaced-keys.ts';
 import type { RestoredNode } from './restore-report.ts';
-import { staleReason, staleSteps } from './stale-standbys.ts';
+import type { RoleChanges } from './role-changes.ts';
 
-/** What a restore has left behind. */
+/** What a restore has left behind. Nodes are named by their addresses. */
 export interface RestoreResult {
+  /** The client's nodes, without those that are known not to be raft members. */
   readonly nodes: readonly RestoredNode[];
-  /** The nodes that were unreachable or sealed before the upload, and were not seen to receive the snapshot. */
+  readonly leader: string;
+  /** Whether too few nodes are unsealed to elect a leader. */
+  readonly isSealed: boolean;
+  /** The nodes that were unavailable before the upload, and were not seen to receive the snapshot. */
   readonly absent: readonly string[];
+  /** The client's nodes that have yet to join. */
+  readonly unjoined: readonly string[];
+  readonly voterCount: number;
+  readonly nonVoters: readonly string[];
+  /** The advice for OpenBao standbys that the client has no address of. */
+  readonly unlisted: readonly string[];
+  readonly roles: RoleChanges;
   readonly shares: RestoredShares;
   readonly replaced: ReplacedKeys;
   readonly isOpenBao: boolean;
+  /** Whether the snapshot was taken on other servers. */
+  readonly hasOtherServers: boolean;
+  /** Whether the caller passed `restart`. */
+  readonly canRestart: boolean;
 }
 
-const replaceIt =
-  'replace it: stop it, call removeNode, and call addNode when it runs with an empty data directory';
+export interface RestartStep {
+  readonly do: 'restart';
+  /** The nodes in the order of their restarts. */
+  readonly nodes: readonly string[];
+  /** What the nodes have to reload: their caches, their keys too, or even their seal. */
+  readonly reload: 'caches' | 'keys' | 'seal';
+  readonly lockedOut: readonly string[];
+  readonly costsQuorum: boolean;
+  /** Set once other nodes have been restarted. */
+  readonly hasBegun?: boolean;
+}
 
-const checkStep =
-  'wait for a leader, and check that the raft_applied_index in sys/leader of every node reaches that of the leader. ' +
-  `A node that stays behind is locked out, although it reports itself as healthy, so ${replaceIt}`;
+export type RestoreStep =
+  | RestartStep
+  | { readonly do: 'set-role'; readonly ids: readonly string[]; readonly voter: boolean }
+  | { readonly do: 'unseal' | 'confirm-restart' | 'add'; readonly nodes: readonly string[] }
+  | { readonly do: 'bring-back' | 'replace'; readonly node: RestoredNode }
+  | {
+      readonly do:
+        | 'isolate'
+        | 'seal-namespaces'
+        | 'configure-seal'
+        | 'review-shares'
+        | 'restart-unlisted'
+        | 'log-in'
+        | 'rejoin-removed'
+        | 'verify'
+        | 'check-data'
+        | 'unseal-namespaces';
+    };
 
-const sealNamespacesStep =
-  'seal every namespace that has its own seal now, unless it is sealed: what is written to it before the restarts can be lost';
-
-/** A restart seals such a namespace, and so does a server with auto-unseal that has to reload its root keyring. */
-const unsealNamespacesStep =
-  'unseal every namespace that has its own seal and is sealed, with the key shares that it had when the snapshot was taken';
-
-function restartStep(result: RestoreResult): string {
-  const lockedOut = result.absent.filter(address => isLockedOut(address, result));
-  return (
-    'restart every node, the standbys first and the leader last, and unseal each before you go on to the next. ' +
-    'Do not wait for it to catch up, since it may be locked out until the others have been restarted. ' +
-    (lockedOut.length > 0 ? `Leave out ${lockedOut.join(', ')}, which must stay stopped. ` : '') +
-    'Do this before any backup, join or root key rotation: running nodes can keep keys from before a restore in memory'
-  );
+export function planRestoreSteps(result: RestoreResult): RestoreStep[] {
+  const { nodes, isSealed, shares, replaced, unjoined, canRestart } = result;
+  const otherSeal = needsOtherSeal(result);
+  const lockedOut = nodes.filter(node => isLockedOut(node, result));
+  const kept = nodes.filter(node => !lockedOut.includes(node));
+  const restart = planRestart(result, kept);
+  const restartsAll = restart.reload !== 'caches';
+  const onlyUnseal = isSealed && !otherSeal && !canRestart;
+  const bringBack = kept
+    .filter(({ state, stale }) => (state === 'sealed' ? !isSealed && !otherSeal : state === 'away' && !stale))
+    .map((node): RestoreStep => ({ do: 'bring-back', node }));
+  const { demoted, promoted } = result.roles;
+  const setRoles = [
+    ...when(demoted.length > 0, { do: 'set-role', ids: demoted, voter: true }),
+    ...when(promoted.length > 0, { do: 'set-role', ids: promoted, voter: false }),
+  ];
+  const reviewShares = when(shares.valid !== 'same', { do: 'review-shares' });
+  const needsNewConfiguration = changesSeal(shares) || (shares.mark && shares.mark.seal !== 'shamir');
+  return [
+    ...when(otherSeal || result.hasOtherServers, { do: 'isolate' }),
+    ...when(replaced.namespaces && !onlyUnseal, { do: 'seal-namespaces' }),
+    // A demoted voter is one less to spare, but a change of roles needs a leader.
+    ...when(!isSealed, ...setRoles),
+    ...when(otherSeal && !canRestart && needsNewConfiguration, { do: 'configure-seal' }),
+    ...when(onlyUnseal, { do: 'unseal', nodes: addressesOf(kept) }, { do: 'check-data' }),
+    // A working node is restarted only when the absent ones are back, and the shares are proven.
+    ...when(!otherSeal, ...bringBack, ...reviewShares),
+    ...when(restart.nodes.length > 0, restart),
+    ...when(!restartsAll && !isSealed && result.unlisted.length > 0, { do: 'restart-unlisted' }),
+    ...when(otherSeal, ...bringBack, { do: 'log-in' }, ...when(nodes.length > 1, { do: 'rejoin-removed' })),
+    ...when(replaced.raftTls || canRestart, { do: 'verify' }),
+    ...when(isSealed && canRestart, { do: 'check-data' }),
+    ...when(isSealed, ...setRoles),
+    // A node that joins gets the raft TLS key from the leader's storage, so the others must have loaded that key.
+    ...lockedOut.map((node): RestoreStep => ({ do: 'replace', node })),
+    ...when(unjoined.length > 0, { do: 'add', nodes: unjoined }),
+    // A restart seals such a namespace, and so does a server with auto-unseal that has to reload its root keyring.
+    ...when(replaced.hasNamespaceSeals, { do: 'unseal-namespaces' }),
+    ...when(otherSeal, ...reviewShares),
+  ];
 }
 
 /** Every node needs a restart, unless the restore is known to leave the keys in their memory valid. */
@@ -48,128 +107,63 @@ export function needsRestart({ shares, replaced }: RestoreResult): boolean {
   return replaced.raftTls || replaced.namespaces || changesSeal(shares) || lacksUnsealKeyCopy(shares);
 }
 
-/**
- * Returns the steps for a cluster that has a leader.
- *
- * @param unlisted - The steps for OpenBao standbys that the client has no address of.
- */
-export function runningClusterSteps(result: RestoreResult, unlisted: readonly string[]): string[] {
-  const { nodes, shares, replaced } = result;
-  // With the wrong seal, nodes serve secrets but respond to `sys/seal-status` with 500.
-  if (changesSeal(shares)) return otherSealSteps(result);
-  const stale = nodes.filter(node => node.stale).map(({ address }) => address);
-  const reason = stale.length + unlisted.length > 0 ? `, and ${staleReason}` : '';
-  // The restarts come after the other steps, because they need the absent nodes back and the shares proven.
-  const restarts = needsRestart(result)
-    ? [restartStep(result) + reason, ...stepsAfterRestart(result)]
-    : [...staleSteps(stale), ...unlisted, ...(replaced.hasNamespaceSeals ? [unsealNamespacesStep] : [])];
-  return [
-    ...(replaced.namespaces ? [sealNamespacesStep] : []),
-    ...nodes.flatMap(node => nodeSteps(node, result)),
-    ...shareSteps(shares),
-    ...restarts,
-  ];
+/** Returns whether the data needs other unseal keys or another seal than the nodes have loaded. */
+export function needsOtherSeal({ isSealed, shares }: Pick<RestoreResult, 'isSealed' | 'shares'>): boolean {
+  // With the wrong seal, nodes can go on serving secrets.
+  return isSealed ? shares.valid !== 'same' || shares.mark?.seal !== 'shamir' : changesSeal(shares);
 }
 
-/** Returns the steps for nodes that sealed themselves although the key shares are the same. */
-export function sealedClusterSteps(result: RestoreResult): string[] {
-  const { nodes, shares, replaced } = result;
-  const toUnseal = nodes.filter(({ address }) => !isLockedOut(address, result));
-  return [
-    `unseal ${toUnseal.map(({ address }) => address).join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation`,
-    'check the data: a server that could not apply the snapshot seals itself too, and then its log says why',
-    ...nodes.filter(({ state }) => state !== 'sealed').flatMap(node => nodeSteps(node, result)),
-    ...shareSteps(shares),
-    // Unsealing loads every key from storage, as a restart does.
-    ...(needsRestart(result) && toUnseal.some(({ state }) => state !== 'sealed')
-      ? [restartStep(result)]
-      : []),
-    ...(needsRestart(result) || replaced.hasNamespaceSeals ? stepsAfterRestart(result) : []),
-  ];
+function planRestart(result: RestoreResult, kept: readonly RestoredNode[]): RestartStep {
+  const { leader, isSealed, voterCount, nonVoters, canRestart } = result;
+  const reload = whatToReload(result, kept);
+  // The proven shares may not unseal a node that has missed the snapshot.
+  const running = canRestart ? kept.filter(node => !hasMissed(node, result)) : kept;
+  // In a sealed cluster, the nodes that are known to have the snapshot must win the election.
+  const isLast = ({ address, state }: RestoredNode): number =>
+    Number(isSealed && (canRestart || reload === 'seal') ? state !== 'sealed' : address === leader);
+  const nodes = addressesOf(
+    running
+      .filter(({ stale }) => stale || reload !== 'caches')
+      .sort((one, other) => isLast(one) - isLast(other)),
+  );
+  const missing = (among: readonly RestoredNode[]): string[] =>
+    addressesOf(result.nodes.filter(node => !among.includes(node)));
+  const votes = (address: string): boolean => !nonVoters.includes(address);
+  const remaining = voterCount - missing(running).filter(votes).length - 1;
+  return {
+    do: 'restart',
+    nodes,
+    reload,
+    lockedOut: missing(kept),
+    costsQuorum: nodes.some(votes) && remaining * 2 <= voterCount,
+  };
 }
 
-/** Returns the steps for a cluster whose data needs other unseal keys or another seal than its nodes have loaded. */
-export function otherSealSteps(result: RestoreResult): string[] {
-  const { nodes, shares, replaced } = result;
-  const { mark } = shares;
-  const isAutoUnseal = mark !== undefined && mark.seal !== 'shamir';
-  const steps = [
-    ...(replaced.namespaces ? [sealNamespacesStep] : []),
-    'if the snapshot is of another cluster that still runs, cut the network between the two: standbys would forward ' +
-      'requests to it, and Vault nodes would mark themselves as removed',
-  ];
-  if (mark !== undefined && (isAutoUnseal || changesSeal(shares)))
-    steps.push(
-      `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${isAutoUnseal ? '' : ': take the seal stanza out'}. Keep any KMS key that other backups need`,
-    );
-  const toRestart = nodes.map(({ address }) => address).filter(address => !isLockedOut(address, result));
-  const restart = `restart every node (${toRestart.join(', ')})`;
-  if (isAutoUnseal) steps.push(`${restart}: each unseals itself if it reaches that key`);
-  else
-    steps.push(
-      `${restart}: until then each rejects every key share, even the right ones`,
-      "unseal each with the key shares that the snapshot's cluster had when it was taken",
-    );
-  for (const { address, state, stale } of nodes)
-    if (state === 'away' && !stale && !isLockedOut(address, result))
-      steps.push(
-        `${address} may have missed the restore: it then needs the seal and the key shares that it had before${replaced.raftTls ? '' : ', until it has caught up'}`,
-      );
-  steps.push("log in with a token or a login of the snapshot's cluster");
-  if (nodes.length > 1)
-    steps.push(
-      'if a node reports that it was removed, wait until another one leads; then move its data directory aside, and join it again. ' +
-        'If too few are left for a leader, call planRecovery with the removed nodes as "lost"',
-    );
-  return [...steps, ...stepsAfterRestart(result), ...shareSteps(shares)];
+function whatToReload(result: RestoreResult, kept: readonly RestoredNode[]): RestartStep['reload'] {
+  if (needsOtherSeal(result)) return 'seal';
+  // After an interrupted restore, equal records do not prove that the nodes have loaded them.
+  if (result.canRestart) return 'keys';
+  // Unsealing loads every key from storage, as a restart does.
+  return needsRestart(result) && kept.some(({ state }) => state !== 'sealed') ? 'keys' : 'caches';
 }
 
-/** Replacing a node comes last, because a node that joins gets the raft TLS key from the leader's storage. */
-function stepsAfterRestart(result: RestoreResult): string[] {
-  const { absent, replaced } = result;
-  return [
-    ...(replaced.raftTls ? [checkStep] : []),
-    ...absent
-      .filter(address => isLockedOut(address, result))
-      .map(
-        address =>
-          `${address} was sealed or unreachable during the restore, and the others may reject its raft TLS key for good. ` +
-          `Do not unseal it, but ${replaceIt}`,
-      ),
-    ...(replaced.hasNamespaceSeals ? [unsealNamespacesStep] : []),
-  ];
+/** Without a leader, nothing shows whether an unsealed node has the snapshot. */
+function hasMissed({ address, state, stale }: RestoredNode, { absent, isSealed }: RestoreResult): boolean {
+  return absent.includes(address) || (state === 'away' && !stale && !isSealed);
 }
 
 /**
  * A node that lacks the restored raft TLS key cannot receive the snapshot that contains it. The cluster had a leader,
  * so if half of the nodes seemed absent, some were only unreachable for this client, and the quorum needs them.
  */
-function isLockedOut(address: string, { nodes, absent, replaced }: RestoreResult): boolean {
+function isLockedOut({ address }: RestoredNode, { nodes, absent, replaced }: RestoreResult): boolean {
   return replaced.raftTls && absent.includes(address) && absent.length * 2 < nodes.length;
 }
 
-/** Returns what a node needs that is sealed or has missed the restore, before any restart of all nodes. */
-function nodeSteps({ address, state, stale }: RestoredNode, result: RestoreResult): string[] {
-  if (state === 'applied' || stale || isLockedOut(address, result)) return [];
-  const { shares, replaced, isOpenBao } = result;
-  const hasOtherShares = shares.valid !== 'same' && shares.mark?.seal === 'shamir';
-  if (hasOtherShares && state === 'sealed')
-    return [`${address} is sealed: restart it, and unseal it with the key shares of the snapshot's time`];
-  if (replaced.raftTls)
-    return [
-      state === 'sealed'
-        ? `${address} was sealed or restarted meanwhile: unseal it`
-        : `${address} is sealed, unreachable or behind, and may have missed the restore: start it if it is down`,
-    ];
-  if (hasOtherShares)
-    return [
-      `${address} may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time`,
-    ];
-  // A node that missed the restore loads its old keyring and mounts when it is unsealed, before it receives the snapshot.
-  const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
-  return [
-    state === 'sealed'
-      ? `${address} was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
-      : `${address} was sealed or unreachable: when it is up and unsealed, check that it catches up with the others${restart}`,
-  ];
+function when(condition: boolean | undefined, ...steps: RestoreStep[]): RestoreStep[] {
+  return condition ? steps : [];
+}
+
+export function addressesOf(nodes: readonly { readonly address: string }[]): string[] {
+  return nodes.map(({ address }) => address);
 }

@@ -32,22 +32,6 @@ export function findRoleChanges(
   };
 }
 
-/** `raft.promote` and `raft.demote` edit the list. `promoteNode` and `demoteNode` work only once autopilot has acted. */
-export function roleSteps({ demoted, promoted }: RoleChanges): string[] {
-  const steps: string[] = [];
-  if (demoted.length > 0)
-    steps.push(
-      `call "raft.promote" for ${demoted.join(', ')}, and wait until each votes: ` +
-        'autopilot demotes the permanent non-voters of the snapshot, and the remaining voters may be unable to spare a node',
-    );
-  if (promoted.length > 0)
-    steps.push(
-      `call "raft.demote" for ${promoted.join(', ')}, unless you want more voters: ` +
-        'autopilot promotes every member that is not a permanent non-voter in the snapshot',
-    );
-  return steps;
-}
-
 function nonVoters(records: Records): string[] {
   return Object.keys(jsonOf(records.get(nonVotersRecord)));
 }

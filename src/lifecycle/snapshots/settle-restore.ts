@@ -1,16 +1,30 @@
 import type { VaultClient } from '../../client.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
+import { isUnsealed } from '../../cluster/poll-nodes.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
+import type { Restart } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
+import { describeSteps } from './describe-steps.ts';
 import type { RestoredShares } from './key-change.ts';
 import { reloadStandbys } from './reload-standbys.ts';
 import type { ReplacedKeys } from './replaced-keys.ts';
-import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
+import type { Members } from './restore-members.ts';
+import { type RestoreProgress, type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import { type RestoredNode, type RestoreReport, stateOf, unconfirmedRestoreError } from './restore-report.ts';
-import { needsRestart, otherSealSteps, runningClusterSteps, sealedClusterSteps } from './restore-steps.ts';
-import { type RoleChanges, roleSteps } from './role-changes.ts';
+import {
+  addressesOf,
+  needsOtherSeal,
+  needsRestart,
+  planRestoreSteps,
+  type RestoreResult,
+} from './restore-steps.ts';
+import type { RoleChanges } from './role-changes.ts';
 import { staleStandbys } from './stale-standbys.ts';
-import { untilApplied } from './until-applied.ts';
+import { StepRunner } from './step-runner.ts';
+import { type ApplyOutcome, untilApplied } from './until-applied.ts';
 import { untilProbed } from './until-probed.ts';
 
 const where = 'restoreSnapshot';
@@ -20,8 +34,9 @@ export interface Uploaded {
   readonly vault: VaultClient;
   /** The address of the leader that received the snapshot. */
   readonly address: string;
-  /** The nodes that were up and unsealed. */
+  /** The nodes that were up and unsealed. With `restart`, only the members that also applied a new entry. */
   readonly available: readonly string[];
+  readonly members: Members;
   readonly good: GoodSnapshot;
   readonly shares: RestoredShares;
   readonly replaced: ReplacedKeys;
@@ -33,14 +48,46 @@ export interface Uploaded {
   readonly provenShares: ShareSource | undefined;
 }
 
-/** Waits until the outcome is known for each node, and works out the next steps. */
+type Settled = Pick<RestoreReport, 'state' | 'nodes' | 'nextSteps'>;
+
+/** The cluster once the outcome of the upload is known. */
+interface Observed extends CheckedStandbys {
+  readonly leader: string;
+  readonly outcome: ApplyOutcome;
+}
+
+/** Waits until the outcome is known for each node, plans the next steps, and executes those that it can. */
 export async function settleRestore(
   uploaded: Uploaded,
   watcher: ApplyWatcher,
   options: RestoreSnapshotOptions,
-): Promise<Pick<RestoreReport, 'state' | 'leader' | 'nodes' | 'nextSteps'>> {
-  const { vault, address: leader, available, good, shares, isOpenBao, unlisted, roles } = uploaded;
-  const { signal, timeoutMs = 120_000, probe } = options;
+): Promise<Settled> {
+  const { restart } = options;
+  const observed = await observe(uploaded, watcher, options).catch((error: unknown) => {
+    throw withUnconfirmedSteps(error, uploaded, options);
+  });
+  const settled = restart
+    ? await finish(uploaded, observed, watcher, { ...options, restart })
+    : advise(observed, resultOf(uploaded, observed, options));
+  if (observed.outcome === 'sealed' && restart === undefined) return settled;
+  const prefix = observed.outcome === 'applied' ? 'the snapshot was applied, but ' : '';
+  for (const node of addressesInState('applied', settled.nodes))
+    await probeNode(uploaded, node, prefix, options).catch((error: unknown) => {
+      // The error replaces the report, so it has to name the nodes that are sealed or stale.
+      throw settled.nextSteps.length > 0
+        ? withUnfinished(error, `These steps remain: ${settled.nextSteps.join('; ')}`)
+        : error;
+    });
+  return settled;
+}
+
+async function observe(
+  uploaded: Uploaded,
+  watcher: ApplyWatcher,
+  options: RestoreSnapshotOptions,
+): Promise<Observed> {
+  const { vault, address: leader, available, good, shares, replaced, isOpenBao } = uploaded;
+  const { signal, timeoutMs = 120_000, probe, restart } = options;
   const { outcome, view } = await untilApplied(watcher, {
     vault,
     where,
@@ -56,45 +103,140 @@ export async function settleRestore(
   const observed = vault.nodes.map(
     (address): RestoredNode => ({ address, state: stateOf(address, available, outcome, view) }),
   );
-  const absent = addressesInState('away', observed).filter(node => !available.includes(node));
-  const known = { absent, shares, replaced: uploaded.replaced, isOpenBao };
   if (outcome === 'sealed') {
-    const hasSameShares = shares.valid === 'same' && shares.mark?.seal === 'shamir';
+    const hasSameShares = !needsOtherSeal({ isSealed: true, shares });
     // A node that has not sealed itself still has the old keyring in memory, even if it has received the snapshot.
     const nodes = observed.map(
       (node): RestoredNode => (hasSameShares && node.state === 'applied' ? { ...node, state: 'away' } : node),
     );
-    const unsealSteps = (hasSameShares ? sealedClusterSteps : otherSealSteps)({ ...known, nodes });
-    return { state: 'restart-needed', leader, nodes, nextSteps: [...unsealSteps, ...roleSteps(roles)] };
+    return { outcome, leader, nodes, replaced, problems: [] };
   }
 
+  const active = view.leader?.address ?? leader;
+  // The proven shares unseal only the snapshot, so no node is restarted until that is known to be in place.
+  if (outcome === 'unknown' && restart) await probeNode(uploaded, active, '', options);
   // A node reloads its policies and mounts when it applies a snapshot as the leader, and when it becomes the leader.
-  const standbys = addressesInState('applied', observed).filter(
-    node => node !== leader && node !== view.leader?.address,
-  );
-  const { problems, ...checked } = await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], signal);
-  const result = { ...known, ...checked };
-  const { nodes } = result;
-  const nextSteps = [...problems, ...roleSteps(roles), ...runningClusterSteps(result, unlisted)];
-  for (const node of addressesInState('applied', nodes)) {
-    const notFound = `${outcome === 'applied' ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
-    // The error replaces the report, so it has to name the nodes that are sealed or stale.
-    const missing = [notFound, ...nextSteps].join('; ');
-    if (probe !== undefined)
-      await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
-  }
-  const isStale = unlisted.length + problems.length > 0 || nodes.some(({ stale }) => stale);
-  return { state: isStale || needsRestart(result) ? 'restart-needed' : 'applied', leader, nodes, nextSteps };
+  const standbys = addressesInState('applied', observed).filter(node => node !== leader && node !== active);
+  return {
+    outcome,
+    leader: active,
+    ...(await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], options)),
+  };
 }
 
-/** Returns the steps that apply if a restore with an unknown outcome was applied by every available node. */
-export function unconfirmedSteps(uploaded: Uploaded): string[] {
-  const { vault, available, shares, replaced, isOpenBao, roles } = uploaded;
+function advise({ nodes, problems }: Observed, result: RestoreResult): Settled {
+  const isStale = result.unlisted.length + problems.length > 0 || nodes.some(({ stale }) => stale);
+  return {
+    state: result.isSealed || isStale || needsRestart(result) ? 'restart-needed' : 'applied',
+    nodes,
+    nextSteps: [...problems, ...describeSteps(planRestoreSteps(result), result)],
+  };
+}
+
+async function finish(
+  uploaded: Uploaded,
+  observed: Observed,
+  watcher: ApplyWatcher,
+  options: RestoreSnapshotOptions & { readonly restart: Restart },
+): Promise<Settled> {
+  const { signal, timeoutMs = 120_000, restart } = options;
+  const { archiveBytes } = uploaded.good;
+  const result = resultOf(uploaded, observed, options);
+  const applied = addressesOf(observed.nodes.filter(({ state, stale }) => state === 'applied' || stale));
+  let restarting: RestoreProgress['restarting'];
+  const report = (failure?: VaultError): void => {
+    // A node that restarts does not respond.
+    if (failure === undefined || !isOutage(failure))
+      reportProgress(options, 'apply', archiveBytes, archiveBytes, applied, failure, restarting);
+  };
+  const { remaining, restarted } = await new StepRunner(planRestoreSteps(result), {
+    vault: uploaded.vault.withNodes(addressesOf(result.nodes)),
+    call: { where, signal, timeoutMs, onFailure: report },
+    result,
+    members: uploaded.members,
+    watcher,
+    restart,
+    shares: uploaded.provenShares,
+    allowDowntime: options.allowDowntime === true,
+    onRestart(next) {
+      restarting = next;
+      report();
+    },
+  }).run();
+  return {
+    state: remaining.some(step => step.do === 'confirm-restart') ? 'restart-needed' : 'applied',
+    nodes: observed.nodes.map(({ address }) => ({
+      address,
+      state: restarted.includes(address) ? 'applied' : 'away',
+    })),
+    nextSteps: describeSteps(remaining, result),
+  };
+}
+
+async function probeNode(
+  { vault }: Uploaded,
+  node: string,
+  prefix: string,
+  { probe, signal, timeoutMs = 120_000 }: RestoreSnapshotOptions,
+): Promise<void> {
+  const missing = `${prefix}the probe did not succeed on ${node}`;
+  if (probe !== undefined)
+    await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
+}
+
+function resultOf(
+  { available, members, good, shares, isOpenBao, unlisted, roles }: Uploaded,
+  { leader, outcome, replaced, nodes: all }: Omit<Observed, 'problems'>,
+  { restart }: RestoreSnapshotOptions,
+): RestoreResult {
+  const { servers, identified, others } = members;
+  const nodes = all
+    .filter(({ address }) => !addressesOf(others).includes(address))
+    // A node that has come back meanwhile cannot be restarted if its ID is unknown.
+    .map(
+      (node): RestoredNode =>
+        restart && !addressesOf(identified).includes(node.address)
+          ? { address: node.address, state: 'away' }
+          : node,
+    );
+  const missed = addressesOf(nodes.filter(({ state, stale }) => state === 'away' && !stale));
+  const earlier = addressesOf(good.meta.servers);
+  return {
+    nodes,
+    leader,
+    isSealed: outcome === 'sealed',
+    absent: missed.filter(node => !available.includes(node)),
+    // An address that is unsealed may be that of a load balancer.
+    unjoined: addressesOf(others.filter(node => !isUnsealed(node))),
+    voterCount: servers?.filter(({ voter }) => voter).length ?? nodes.length,
+    nonVoters: addressesOf(identified.filter(({ voter }) => !voter)),
+    hasOtherServers:
+      earlier.length > 0 && servers?.some(({ address }) => earlier.includes(address)) === false,
+    canRestart: restart !== undefined,
+    unlisted,
+    roles,
+    shares,
+    replaced,
+    isOpenBao,
+  };
+}
+
+/** Adds the next steps to the error of an aborted or unconfirmed restore, which every available node may have applied. */
+export function withUnconfirmedSteps(
+  error: unknown,
+  uploaded: Uploaded,
+  options: RestoreSnapshotOptions,
+): unknown {
+  if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'ABORTED')) return error;
+  const { vault, available, address: leader, replaced } = uploaded;
   const nodes = vault.nodes.map(
     (address): RestoredNode => ({ address, state: available.includes(address) ? 'applied' : 'away' }),
   );
-  const absent = addressesInState('away', nodes);
-  return [...roleSteps(roles), ...runningClusterSteps({ nodes, absent, shares, replaced, isOpenBao }, [])];
+  const result = resultOf(uploaded, { nodes, leader, replaced, outcome: 'unknown' }, options);
+  const steps = describeSteps(planRestoreSteps(result), result);
+  if (steps.length === 0) return error;
+  const message = `${error.message}. If the snapshot was applied, ${steps.join('; ')}`;
+  return new VaultError(error.code, message, { cause: error.cause });
 }
 
 interface CheckedStandbys {
@@ -108,14 +250,14 @@ async function checkStandbys(
   { vault, available, provenShares, replaced }: Uploaded,
   nodes: readonly RestoredNode[],
   standbys: readonly string[],
-  signal: AbortSignal | undefined,
+  { signal, restart }: RestoreSnapshotOptions,
 ): Promise<CheckedStandbys> {
   const stale = await staleStandbys(vault, standbys, signal);
   const canSpareNode = nodes.every(
     ({ address, state }) => state === 'applied' || available.includes(address),
   );
   const reloaded =
-    provenShares !== undefined && stale.length > 0 && canSpareNode
+    restart === undefined && provenShares !== undefined && stale.length > 0 && canSpareNode
       ? await reloadStandbys(vault, stale, provenShares, signal)
       : undefined;
   return {

@@ -47,13 +47,6 @@ function forwardsReads(
   );
 }
 
-export function staleSteps(stale: readonly string[]): string[] {
-  if (stale.length === 0) return [];
-  return [
-    `restart and unseal ${stale.join(', ')}, one at a time and only while the other voters are up: ${staleReason}`,
-  ];
-}
-
 /**
  * Returns a step for the members that the client has no address of.
  *

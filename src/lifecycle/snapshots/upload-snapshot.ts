@@ -54,16 +54,16 @@ export async function upload(
     const mayBeApplied = isComplete && !isRejectedByServer(error);
     const advice = mayBeApplied
       ? 'the response to the upload was lost; it is unknown whether the server restored the snapshot, so check its data before you continue'
-      : adviceFor(error);
+      : adviceFor(error, options);
     const code = mayBeApplied ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED';
     throw new VaultError(code, `${where}: ${advice} (${error.message})`, { cause: error });
   }
 }
 
 /** Explains an upload that changed nothing. */
-function adviceFor(error: VaultError): string {
+function adviceFor(error: VaultError, { restart }: RestoreSnapshotOptions): string {
   if (/could not verify hash file/.test(error.message))
-    return 'the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
+    return `the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace${restart ? ', and a restore without "restart"' : ''}`;
   const remedy =
     'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
   if (!isRejectedByServer(error))

@@ -1,0 +1,119 @@
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { describeSeal, shareSteps } from './key-change.ts';
+import type { RestoredNode } from './restore-report.ts';
+import { needsOtherSeal, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
+import { staleReason } from './stale-standbys.ts';
+
+const replaceIt =
+  'replace it: stop it, call removeNode, and call addNode when it runs with an empty data directory';
+
+/** Words the steps after a restore for an operator. */
+export function describeSteps(steps: readonly RestoreStep[], result: RestoreResult): string[] {
+  return steps.flatMap(step => describeStep(step, result));
+}
+
+function describeStep(step: RestoreStep, result: RestoreResult): string | readonly string[] {
+  switch (step.do) {
+    case 'isolate':
+      return (
+        'if the snapshot is of another cluster that still runs, this copy must reach nothing but its KMS: it revokes and ' +
+        "rotates credentials in that cluster's databases. Also cut the network between the two: standbys would forward " +
+        'requests to it, and Vault nodes would mark themselves as removed'
+      );
+    case 'seal-namespaces':
+      return 'seal every namespace that has its own seal now, unless it is sealed: what is written to it before the restarts can be lost';
+    case 'set-role':
+      return step.voter
+        ? `call "raft.promote" for ${step.ids.join(', ')}, and wait until each votes: ` +
+            'autopilot demotes the permanent non-voters of the snapshot, and the remaining voters may be unable to spare a node'
+        : `call "raft.demote" for ${step.ids.join(', ')}, unless you want more voters: ` +
+            'autopilot promotes every member that is not a permanent non-voter in the snapshot';
+    case 'configure-seal': {
+      const mark = result.shares.mark as KeyMark;
+      return `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${mark.seal === 'shamir' ? ': take the seal stanza out' : ''}. Keep any KMS key that other backups need`;
+    }
+    case 'unseal':
+      return `unseal ${step.nodes.join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation`;
+    case 'check-data':
+      return 'check the data: a server that could not apply the snapshot seals itself too, and then its log says why';
+    case 'bring-back':
+      return `${step.node.address} ${describeReturn(step.node, result)}`;
+    case 'review-shares':
+      return shareSteps(result.shares, result.canRestart);
+    case 'restart':
+      return describeRestart(step, result);
+    case 'confirm-restart':
+      return `check that "restart" has restarted ${step.nodes.join(', ')}: the old process was never seen to exit, and it can keep keys and policies from before the restore in memory`;
+    case 'restart-unlisted':
+      return result.unlisted;
+    case 'log-in':
+      return "log in with a token or a login of the snapshot's cluster";
+    case 'rejoin-removed':
+      return (
+        'if a node reports that it was removed, wait until another one leads; then move its data directory aside, and join it again. ' +
+        'If too few are left for a leader, call planRecovery with the removed nodes as "lost"'
+      );
+    case 'verify':
+      return (
+        'wait for a leader, and check that the raft_applied_index in sys/leader of every node reaches that of the leader. ' +
+        `A node that stays behind is locked out, although it reports itself as healthy, so ${replaceIt}`
+      );
+    case 'replace':
+      return (
+        `${step.node.address} was sealed, unreachable or behind during the restore, and the others may reject its raft TLS key for good. ` +
+        `Do not unseal it, but ${replaceIt}`
+      );
+    case 'add':
+      return `add ${step.nodes.join(', ')} with addNode, if the cluster should have more members: start each only now, with an empty data directory`;
+    case 'unseal-namespaces':
+      return 'unseal every namespace that has its own seal and is sealed, with the key shares that it had when the snapshot was taken';
+  }
+}
+
+function describeRestart(step: RestartStep, result: RestoreResult): string | readonly string[] {
+  const nodes = step.nodes.join(', ');
+  const outage = step.costsQuorum
+    ? '. Expect an outage, and have any key shares ready first: too few voters are known to be up to keep the quorum during a restart'
+    : '';
+  if (step.reload === 'caches')
+    return `restart and unseal ${nodes}, one at a time and only while the other voters are up: ${staleReason}${outage}`;
+  const restart = `restart every node${step.hasBegun ? ' that is left' : ''}`;
+  if (step.reload === 'seal')
+    return (result.shares.mark?.seal ?? 'shamir') === 'shamir'
+      ? [
+          `${restart} (${nodes}): until then each rejects every key share, even the right ones${outage}`,
+          "unseal each with the key shares that the snapshot's cluster had when it was taken",
+        ]
+      : `${restart} (${nodes}): each unseals itself if it reaches that key${outage}`;
+  const isStale = result.unlisted.length > 0 || result.nodes.some(({ stale }) => stale);
+  // Without `restart`, the client need not have the address of every member.
+  const order = result.canRestart ? `in this order (${nodes})` : 'the standbys first and the leader last';
+  return (
+    `${restart}, ${order}, and unseal each before you go on to the next${outage}. ` +
+    'Do not wait for it to catch up, since it may be locked out until the others have been restarted. ' +
+    (step.lockedOut.length > 0 ? `Leave out ${step.lockedOut.join(', ')}, which must stay stopped. ` : '') +
+    'Do this before any backup, join or root key rotation: running nodes can keep keys from before a restore in memory' +
+    (isStale ? `, and ${staleReason}` : '')
+  );
+}
+
+/** Says what a node needs that is sealed, or may have missed the restore. */
+function describeReturn({ state }: RestoredNode, result: RestoreResult): string {
+  const { shares, replaced, isOpenBao, canRestart } = result;
+  if (needsOtherSeal(result))
+    return `may have missed the restore: it then needs the seal and the key shares that it had before${replaced.raftTls ? '' : ', until it has caught up'}`;
+  const hasOtherShares = shares.valid !== 'same' && shares.mark?.seal === 'shamir';
+  if (hasOtherShares && state === 'sealed')
+    return "is sealed: restart it, and unseal it with the key shares of the snapshot's time";
+  if (replaced.raftTls)
+    return state === 'sealed'
+      ? 'was sealed or restarted meanwhile: unseal it'
+      : `is sealed, unreachable or behind, and may have missed the restore: ${canRestart ? `restart and unseal it. If it stays behind once the others have been restarted, ${replaceIt}` : 'start it if it is down'}`;
+  if (hasOtherShares)
+    return "may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time";
+  // A node that missed the restore loads its old keyring and mounts when it is unsealed, before it receives the snapshot.
+  const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
+  return state === 'sealed'
+    ? `was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
+    : `was sealed or unreachable${canRestart ? ', or applied no writes' : ''}: when it is up and unsealed, check that it catches up with the others${restart}`;
+}

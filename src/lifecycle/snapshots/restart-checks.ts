@@ -1,0 +1,134 @@
+/** What has to hold before a restore may restart a node. */
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { type NodeState, readNode } from '../../cluster/node-state.ts';
+import { graceMs, type NodeWaits } from '../../cluster/poll-nodes.ts';
+import { checkSpareIfAllowed } from '../../cluster/spare-node.ts';
+import { latestIndex, type ReplicationStatus, untilApplied } from '../../cluster/until-applied.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
+import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { trySnapshotShares } from '../../seal/shares/try-snapshot-shares.ts';
+import { formatShare } from '../../shamir/share-text.ts';
+import { type QuorumView, quorumOf } from '../members/quorum.ts';
+import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
+import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
+import type { Members } from './restore-members.ts';
+import type { RestoreSnapshotOptions } from './restore-options.ts';
+import { addressesOf } from './restore-steps.ts';
+import type { SnapshotContents } from './snapshot-contents.ts';
+
+const where = 'restoreSnapshot';
+
+/** Throws unless the nodes can unseal the snapshot with the configuration that they have. */
+export function expectSameSeal(shares: RestoredShares): void {
+  const { mark, previousMark } = shares;
+  if (mark !== undefined && previousMark !== undefined && !changesSeal(shares)) return;
+  const describe = (one: KeyMark | undefined): string => (one ? describeSeal(one) : 'an unknown seal');
+  throw new VaultError(
+    'RESTORE_NOT_APPLIED',
+    `${where}: the snapshot needs ${describe(mark)} and the cluster has ${describe(previousMark)}, so a restarted node may not unseal; nothing was changed. Restore it without "restart", and follow the report's nextSteps`,
+  );
+}
+
+/**
+ * Returns a threshold of shares that decrypt the snapshot's root key, as an unseal does. The sealed checksums would
+ * prove less: after a migration back to Shamir, servers seal them with an earlier key.
+ */
+export async function proveShares(
+  contents: SnapshotContents,
+  mark: KeyMark,
+  { shares, signal }: RestoreSnapshotOptions,
+): Promise<readonly string[]> {
+  if (shares === undefined)
+    throw new InvalidInputError(
+      'shares',
+      `are required with "restart"; the snapshot needs ${describeKeyGeneration(mark)}`,
+    );
+  const blob = contents.keyRecords.get('core/hsm/barrier-unseal-keys') ?? new Uint8Array();
+  const { proven } = await trySnapshotShares(
+    { shares, option: 'shares', where, signal },
+    mark,
+    async (key, set) => {
+      // A seal encrypts the root key in the same format as the checksums.
+      const rootKey = await decryptChecksums(blob, await importUnsealKey(key));
+      if (!(rootKey instanceof Uint8Array)) return undefined;
+      rootKey.fill(0);
+      return { proven: set.map(({ bytes }) => formatShare(bytes, 'hex')) };
+    },
+  );
+  return proven;
+}
+
+/** Returns the members that apply a new entry. Throws if they cannot spare a voter, unless downtime is allowed. */
+export async function workingMembers(
+  waits: NodeWaits,
+  members: Members,
+  available: readonly string[],
+  { allowDowntime }: RestoreSnapshotOptions,
+): Promise<readonly string[]> {
+  const up = addressesOf(members.identified).filter(address => available.includes(address));
+  const { behind } = await replicate(waits, up, graceMs);
+  const working = up.filter(address => !addressesOf(behind).includes(address));
+  if (allowDowntime === true) return working;
+  for (const address of working) {
+    const outcome = 'Nothing was changed. Repair or add voters, or set "allowDowntime" to accept the outage';
+    const risk = quorumRisk(members, working, address, outcome);
+    if (risk !== undefined) throw risk;
+  }
+  return working;
+}
+
+/** Returns an error if the restart of the node at `address` would leave too few working voters. */
+export function quorumRisk(
+  { servers = [], identified }: Members,
+  working: readonly string[],
+  address: string,
+  outcome: string,
+): QuorumAtRiskError | undefined {
+  const quorumWithout = (stopped?: string): QuorumView =>
+    quorumOf(
+      servers.map(({ node_id: id, voter, leader }) => {
+        const at = identified.find(member => member.id === id)?.address ?? '';
+        return { id, voter, leader, healthy: working.includes(at) && at !== stopped };
+      }),
+    );
+  const [before, after] = [quorumWithout(), quorumWithout(address)];
+  const member = identified.find(one => one.address === address);
+  if (!member?.voter || after.failuresTolerated >= 0) return undefined;
+  const dead =
+    before.deadVoters.length > 0 ? `; down, sealed or behind: ${before.deadVoters.join(', ')}` : '';
+  const refusals = [
+    `a restart of ${member.id} would cost the quorum, which needs ${after.quorum} of the voters ${after.voters.join(', ')}${dead}`,
+  ];
+  const change = { kind: 'remove', id: member.id } as const;
+  return new QuorumAtRiskError({ change, before, after, refusals, leader: member.active }, outcome, where);
+}
+
+/**
+ * Waits until the nodes have applied a new entry. If the token may not write one, as when it is not in the snapshot,
+ * the leader's latest entry has to do. After the leader's restart that is a new one too, because an election writes it.
+ */
+export function replicate(
+  waits: NodeWaits,
+  addresses: readonly string[],
+  limitMs: number = waits.call.timeoutMs,
+): Promise<ReplicationStatus<NodeState>> {
+  const { vault, call } = waits;
+  const wait = {
+    ...call,
+    clock: vault.clock,
+    timeoutMs: Math.min(limitMs, call.timeoutMs),
+    readNodes: () => readNodes(waits, addresses),
+  };
+  return onActiveNode(
+    vault,
+    wait,
+    async leader =>
+      (await checkSpareIfAllowed(leader, wait)) ??
+      (await untilApplied(await latestIndex(leader.withToken(undefined), { signal: call.signal }), wait)),
+  );
+}
+
+export function readNodes({ vault, call }: NodeWaits, addresses: readonly string[]): Promise<NodeState[]> {
+  return Promise.all(addresses.map(address => readNode(vault.withNode(address), call.signal)));
+}

@@ -1,0 +1,71 @@
+import type { VaultClient } from '../../client.ts';
+import type { NodeStatus } from '../../cluster/expect-one-cluster.ts';
+import { type MemberState, matchNodes } from '../../cluster/match-members.ts';
+import type { NodeState } from '../../cluster/node-state.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
+import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
+import { VaultError } from '../../core/errors.ts';
+import type { RaftServer } from '../../raft/routes.ts';
+import type { RestoreSnapshotOptions } from './restore-options.ts';
+
+/** The raft members. They are read before the upload, because the token may be invalid after it. */
+export interface Members {
+  /** `undefined` if the raft configuration cannot be read. */
+  readonly servers: readonly RaftServer[] | undefined;
+  /** The client's nodes whose `node_id` is known. */
+  readonly identified: readonly MemberState[];
+  /** The client's nodes that are known not to be members, because every member is at another address. */
+  readonly others: readonly NodeState[];
+}
+
+/**
+ * Finds out which member each of the client's nodes is.
+ *
+ * @throws {@link VaultError} only with `restart`, which has to reach every member that is up.
+ */
+export async function findMembers(
+  waits: NodeWaits,
+  leader: VaultClient,
+  statuses: readonly NodeStatus[],
+  { restart, addresses, signal }: RestoreSnapshotOptions,
+): Promise<Members> {
+  const [active] = leader.nodes as readonly [string];
+  const nodes = statuses.map(
+    ({ address, status }): NodeState => ({
+      address,
+      status,
+      active: address === active,
+      error: undefined,
+      leaderAddress: undefined,
+      appliedIndex: undefined,
+    }),
+  );
+  const configuration = restart
+    ? await leader.raft.configuration({ signal })
+    : await optionalRequest(leader, (node, call) => node.raft.configuration(call), signal);
+  const servers = configuration?.servers;
+  if (!servers?.[0]) return { servers, identified: [], others: [] };
+  const given = servers.length === 1 ? { [servers[0].node_id]: active, ...addresses } : { ...addresses };
+  const match = async (): Promise<Members & { readonly isComplete: boolean }> => {
+    const haNodes = await optionalRequest(leader, (node, call) => node.sys.haStatus(call), signal);
+    const identified = matchNodes(nodes, servers, haNodes ?? [], given);
+    const rest = nodes.filter(node => !identified.some(({ address }) => address === node.address));
+    if (identified.length === servers.length) return { servers, identified, others: rest, isComplete: true };
+    const isComplete = nodes.length >= servers.length && !rest.some(isUnsealed);
+    return { servers, identified, others: [], isComplete };
+  };
+  if (restart === undefined) return await match();
+  // A new leader lists a standby only after its first heartbeat.
+  const found = await pollNodes(
+    waits,
+    match,
+    seen => seen.isComplete || nodes.length < servers.length,
+    graceMs,
+  );
+  if (found.isComplete) return found;
+  throw new VaultError(
+    'CLUSTER_MISMATCH',
+    `${waits.call.where}: the members ${servers.map(({ node_id }) => node_id).join(', ')} do not match the client's nodes ${waits.vault.nodes.join(', ')}; nothing was changed. ` +
+      '"restart" needs one address for each member. If the cluster knows its nodes by other names, or the token may not read sys/ha-status, pass "addresses"',
+  );
+}

@@ -1,0 +1,188 @@
+import { onActiveNode } from '../../cluster/active-node.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import type { MemberState } from '../../cluster/match-members.ts';
+import { mainFailure } from '../../cluster/node-failure.ts';
+import { describeNode, readNode } from '../../cluster/node-state.ts';
+import { isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import type { ApplyWatcher } from './apply-watcher.ts';
+import { describeSteps } from './describe-steps.ts';
+import { quorumRisk, readNodes, replicate } from './restart-checks.ts';
+import type { Members } from './restore-members.ts';
+import type { RestoreProgress } from './restore-options.ts';
+import { addressesOf, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
+
+export interface StepContext extends NodeWaits {
+  readonly result: RestoreResult;
+  readonly members: Members;
+  readonly watcher: ApplyWatcher;
+  readonly restart: Restart;
+  /** With a Shamir seal, the shares that are proven to unseal the snapshot. */
+  readonly shares: ShareSource | undefined;
+  readonly allowDowntime: boolean;
+  readonly onRestart: (restarting: NonNullable<RestoreProgress['restarting']>) => void;
+}
+
+/** How long a restarted node gets to rejoin, before it counts as locked out by the nodes with the old raft TLS key. */
+const rejoinMs = 5000;
+
+/** Executes the steps after a restore. A step stays in the list until it is known to be done. */
+export class StepRunner {
+  readonly #context: StepContext;
+  #remaining: readonly RestoreStep[];
+  readonly #restarted: string[] = [];
+
+  constructor(steps: readonly RestoreStep[], context: StepContext) {
+    this.#remaining = steps;
+    this.#context = context;
+  }
+
+  /** Returns the steps that need an operator. An error names all that remain. */
+  async run(): Promise<{
+    readonly remaining: readonly RestoreStep[];
+    readonly restarted: readonly string[];
+  }> {
+    try {
+      for (const step of this.#remaining) await this.#execute(step);
+      return { remaining: this.#remaining, restarted: this.#restarted };
+    } catch (error) {
+      if (isVaultError(error, 'RESTORE_NOT_APPLIED')) throw error;
+      const steps = describeSteps(this.#remaining, this.#context.result).join('; ');
+      throw withUnfinished(error, `The snapshot was uploaded, and these steps remain: ${steps}`);
+    }
+  }
+
+  async #execute(step: RestoreStep): Promise<void> {
+    switch (step.do) {
+      case 'set-role':
+        return await this.#setRoles(step);
+      case 'bring-back':
+        if (step.node.state !== 'sealed') return;
+        // It may receive the snapshot only now, so it is restarted again with the others.
+        await this.#restartOne(step.node.address);
+        await this.#following([step.node.address], rejoinMs);
+        return this.#replace(step);
+      case 'restart':
+        return await this.#restartAll(step);
+      case 'verify':
+        return await this.#verify();
+      case 'check-data':
+        if (await this.#hasRestoredData()) this.#replace(step);
+    }
+  }
+
+  #replace(step: RestoreStep, ...rest: RestoreStep[]): void {
+    this.#remaining = this.#remaining.flatMap(one => (one === step ? rest : [one]));
+  }
+
+  /** `promoteNode` and `demoteNode` would do nothing until autopilot has acted on the restored list of non-voters. */
+  async #setRoles(step: Extract<RestoreStep, { do: 'set-role' }>): Promise<void> {
+    const { vault, call } = this.#context;
+    const { ids, voter } = step;
+    const { signal } = call;
+    try {
+      for (const id of ids)
+        await onActiveNode(vault, call, ({ raft }) =>
+          raft[voter ? 'promote' : 'demote'](id, { signal }),
+        ).catch((error: unknown) => {
+          if (!isVaultError(error) || !/is (not|already) a non-voter/.test(error.message)) throw error;
+        });
+      const readPending = async (): Promise<readonly object[]> => {
+        const { servers } = await onActiveNode(vault, call, ({ raft }) => raft.configuration({ signal }));
+        return servers.filter(server => ids.includes(server.node_id) && server.voter !== voter);
+      };
+      const pending = await pollNodes(this.#context, readPending, ({ length }) => length === 0);
+      if (pending.length === 0) this.#replace(step);
+    } catch (error) {
+      // The token may not be in the snapshot, and the restarts need none.
+      if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+      call.onFailure?.(error);
+    }
+  }
+
+  async #restartAll(step: RestartStep): Promise<void> {
+    const total = step.nodes.length;
+    let current = step;
+    for (const [done, address] of step.nodes.entries()) {
+      this.#context.onRestart({ id: this.#memberAt(address).id, done, total });
+      // A sealed cluster has no quorum to lose.
+      if (!this.#context.result.isSealed) await this.#expectSpare(address, step.nodes);
+      const isProven = await this.#restartOne(address);
+      this.#restarted.push(address);
+      const rest = { ...step, nodes: step.nodes.slice(done + 1), hasBegun: true };
+      const unproven: RestoreStep[] = isProven ? [] : [{ do: 'confirm-restart', nodes: [address] }];
+      this.#replace(current, ...unproven, ...(rest.nodes.length > 0 ? [rest] : []));
+      current = rest;
+    }
+  }
+
+  async #restartOne(address: string): Promise<boolean> {
+    const context = this.#context;
+    const { status } = await readNode(context.vault.withNode(address), context.call.signal);
+    const member = { ...this.#memberAt(address), status };
+    const isProven = await restartNode(context, member, context);
+    await unsealRestarted(context, member, context);
+    return isProven;
+  }
+
+  #memberAt(address: string): MemberState {
+    return this.#context.members.identified.find(member => member.address === address) as MemberState;
+  }
+
+  async #expectSpare(address: string, nodes: readonly string[]): Promise<void> {
+    const { members, result, allowDowntime, call } = this.#context;
+    const others = nodes.filter(node => node !== address);
+    const demoted = this.#remaining.flatMap(step => (step.do === 'set-role' && step.voter ? step.ids : []));
+    const servers = members.servers?.filter(({ node_id }) => !demoted.includes(node_id));
+    const riskAfter = async (limitMs: number): Promise<VaultError | undefined> => {
+      const following = await this.#following(others, limitMs);
+      // Nodes that are locked out form the next quorum, and only further restarts get them there.
+      const lockedOut = result.replaced.raftTls ? await readNodes(this.#context, this.#restarted) : [];
+      const working = [address, ...following, ...addressesOf(lockedOut.filter(isUnsealed))];
+      return quorumRisk({ ...members, servers }, working, address, 'It was not restarted');
+    };
+    if ((await riskAfter(rejoinMs)) === undefined || allowDowntime) return;
+    const risk = await riskAfter(call.timeoutMs);
+    if (risk !== undefined) throw risk;
+  }
+
+  /** Returns the nodes that apply a new entry in time. While some are locked out, there may be no leader to write one. */
+  async #following(nodes: readonly string[], limitMs: number): Promise<readonly string[]> {
+    try {
+      const { behind } = await replicate(this.#context, nodes, limitMs);
+      return nodes.filter(node => !addressesOf(behind).includes(node));
+    } catch (error) {
+      if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+      this.#context.call.onFailure?.(error);
+      return [];
+    }
+  }
+
+  async #verify(): Promise<void> {
+    const { done, index, behind } = await replicate(this.#context, this.#restarted);
+    if (!done)
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `${this.#context.call.where}: every restarted node must reach raft index ${index}, but ${behind.map(describeNode).join(', ')}`,
+        { cause: mainFailure(behind) },
+      );
+    // These steps only lead up to a cluster whose nodes have been restarted and follow one leader.
+    this.#remaining = this.#remaining.filter(step =>
+      step.do === 'bring-back'
+        ? !this.#restarted.includes(step.node.address)
+        : !['seal-namespaces', 'log-in', 'rejoin-removed', 'verify'].includes(step.do),
+    );
+  }
+
+  async #hasRestoredData(): Promise<boolean> {
+    const { watcher, call } = this.#context;
+    const data = await watcher.recheck();
+    if (data !== 'old') return data === 'new';
+    throw new VaultError(
+      'RESTORE_NOT_APPLIED',
+      `${call.where}: the nodes sealed themselves and were restarted, but have the data from before; their logs say why`,
+    );
+  }
+}
