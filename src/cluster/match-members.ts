@@ -1,8 +1,14 @@
-import type { RaftServer } from '../raft/routes.ts';
 import type { HaNode } from '../sys/routes.ts';
 import { hostAndPort, hostOf } from './host-and-port.ts';
 import type { NodeState } from './node-state.ts';
 import { isUnsealed } from './poll-nodes.ts';
+
+/** An entry of the raft configuration. */
+interface RaftServer {
+  readonly node_id: string;
+  readonly address: string;
+  readonly voter: boolean;
+}
 
 /** A raft member, as it was when the run began. */
 export interface MemberState extends NodeState {

@@ -6,6 +6,7 @@ import type { LeaderView } from '../../cluster/no-leader.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { eachNode, queryNodes } from '../../cluster/query-nodes.ts';
+import { hasApplied } from '../../cluster/until-applied.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { RecordFailure } from '../../core/poll.ts';
@@ -117,7 +118,10 @@ export class ApplyWatcher {
     );
     return {
       applied: views
-        .filter(({ leader: own }) => target !== undefined && own && appliedIndexOf(own) >= target)
+        .filter(
+          ({ leader: own }) =>
+            target !== undefined && hasApplied({ appliedIndex: own && appliedIndexOf(own) }, target),
+        )
         .map(view => view.address),
       sealed,
       unresponsive: views

@@ -3,7 +3,7 @@ import { findLeader } from '../../cluster/find-leader.ts';
 import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { readNode } from '../../cluster/node-state.ts';
 import { eachNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
-import { verifyReplication, writeProbe } from '../../cluster/verify-replication.ts';
+import { expectSpare } from '../../cluster/spare-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
@@ -143,8 +143,7 @@ async function unsealWithRetries(
 /** Returns the leader, once every node has applied a new write. */
 async function verifiedLeader(vault: VaultClient, signal: AbortSignal | undefined): Promise<VaultClient> {
   const call = { where, signal, timeoutMs: settleMs };
-  const index = await writeProbe(await findLeader(vault, { signal, timeoutMs: settleMs }), call);
-  const address = await verifyReplication(index, {
+  const address = await expectSpare(await findLeader(vault, { signal, timeoutMs: settleMs }), {
     ...call,
     clock: vault.clock,
     addresses: vault.nodes,

@@ -44,7 +44,10 @@ export async function findMembers(
     ? await leader.raft.configuration({ signal })
     : await optionalRequest(leader, (node, call) => node.raft.configuration(call), signal);
   const servers = configuration?.servers;
-  if (!servers?.[0]) return { servers, identified: [], others: [] };
+  // The advice depends on which member a node is only if some of the nodes may not be voters.
+  const needsIds =
+    restart !== undefined || nodes.length > (servers ?? []).filter(({ voter }) => voter).length;
+  if (!servers?.[0] || !needsIds) return { servers, identified: [], others: [] };
   const given = servers.length === 1 ? { [servers[0].node_id]: active, ...addresses } : { ...addresses };
   const match = async (): Promise<Members & { readonly isComplete: boolean }> => {
     const haNodes = await optionalRequest(leader, (node, call) => node.sys.haStatus(call), signal);

@@ -207,7 +207,9 @@ async function checkTarget(
   const roles = isOpenBao
     ? findRoleChanges(contents.keyRecords, clusterKeys?.records, members.servers)
     : { demoted: [], promoted: [] };
-  return { ...target, available, members, good, shares, replaced, isOpenBao, unlisted, roles, difference };
+  // The waits for the members can outlast a leader.
+  const current = restart ? await findTarget(vault, signal, onFailure) : target;
+  return { ...current, available, members, good, shares, replaced, isOpenBao, unlisted, roles, difference };
 }
 
 /** Reads the caller's shares if a node will need them, and proves that they unseal it. */

@@ -51,7 +51,11 @@ async function setup() {
     });
     return new Uint8Array(await new Response(stream).arrayBuffer());
   };
-  return { vault, shares, listing, sent, denied };
+  const restart = ({ id }: { readonly id: string }) => {
+    sent.push('restart');
+    cluster.restart(id);
+  };
+  return { vault, shares, listing, sent, denied, restart };
 }
 
 describe('restoreSnapshot with a snapshot that lists a voter as a permanent non-voter', () => {
@@ -74,6 +78,21 @@ describe('restoreSnapshot with a snapshot that lists a voter as a permanent non-
       expect((await restoreSnapshot(vault, snapshot)).nextSteps[0]).toEqual(demotes('node2'));
     },
   );
+
+  it('with "restart", promotes it before the restarts', async () => {
+    const { vault, shares, listing, sent, restart } = await setup();
+    const { nextSteps } = await restoreSnapshot(vault, await listing('{"node2":true}'), { shares, restart });
+    expect(nextSteps).toEqual([]);
+    expect(sent.find(route => /promote|restart/.test(route))).toBe('POST /v1/sys/storage/raft/promote');
+  });
+
+  it('with "restart", restarts neither of the two voters that remain if the promotion is denied', async () => {
+    const { vault, shares, listing, sent, denied, restart } = await setup();
+    denied.push('POST /v1/sys/storage/raft/promote');
+    const error = await failure(restoreSnapshot(vault, await listing('{"node3":true}'), { shares, restart }));
+    expect(error.message).toMatch(/would cost the quorum.* remain: call "raft.promote" for node3/);
+    expect(sent).not.toContain('restart');
+  });
 
   it('advises a promotion in the error if the restore is aborted after the upload', async () => {
     const { vault, listing } = await setup();

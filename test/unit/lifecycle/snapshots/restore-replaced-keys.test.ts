@@ -267,7 +267,7 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
     });
     const { message } = await failure(restoreSnapshot(cluster.client(), snapshot, { force: true }));
     expect(message).toMatch(
-      /applied, seal every namespace.*configure the seal "transit".*restart every node.*unseal every namespace/,
+      /applied, if .*its KMS.*; seal every namespace.*configure the seal "transit".*restart every node.*unseal every namespace/,
     );
   });
 

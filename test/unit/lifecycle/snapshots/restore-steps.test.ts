@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { describeSteps } from '../../../../src/lifecycle/snapshots/describe-steps.ts';
 import type { RestoredShares } from '../../../../src/lifecycle/snapshots/key-change.ts';
 import type { RestoredNode } from '../../../../src/lifecycle/snapshots/restore-report.ts';
 import {
   needsRestart,
-  otherSealSteps,
+  planRestoreSteps,
   type RestoreResult,
-  runningClusterSteps,
-  sealedClusterSteps,
+  type RestoreStep,
 } from '../../../../src/lifecycle/snapshots/restore-steps.ts';
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 
@@ -27,13 +27,98 @@ function result(
 ): RestoreResult {
   return {
     nodes: states.map((state, at) => ({ address: `node${at + 1}`, state })),
+    leader: 'node1',
+    isSealed: states[0] === 'sealed',
     absent: [],
+    unjoined: [],
+    voterCount: states.length,
+    nonVoters: [],
+    unlisted: [],
+    roles: { demoted: [], promoted: [] },
+    hasOtherServers: false,
+    canRestart: false,
     shares: { valid: 'same', mark: shamir, previousMark: shamir },
     replaced: { ...otherTlsKey, raftTls: false },
     isOpenBao: true,
     ...changes,
   };
 }
+
+const advice = (given: RestoreResult): string[] => describeSteps(planRestoreSteps(given), given);
+
+function outline(step: RestoreStep): string {
+  const names =
+    'nodes' in step ? step.nodes : 'ids' in step ? step.ids : 'node' in step ? [step.node.address] : [];
+  return [step.do, ...names, ...(step.do === 'restart' && step.costsQuorum ? ['outage'] : [])]
+    .join(' ')
+    .replaceAll('node', '');
+}
+
+const up = (count: number): RestoredNode['state'][] => Array(count).fill('applied');
+const tls = { replaced: otherTlsKey };
+const canRestart = true;
+const roles = { demoted: ['node2'], promoted: ['node3'] };
+
+it.each<[string, RestoredNode['state'][], Partial<RestoreResult>, string]>([
+  ['the same keys', up(3), {}, ''],
+  ['the same keys, with "restart"', up(3), { canRestart }, 'restart 2 3 1, verify'],
+  ['another TLS key', up(3), { ...tls, leader: 'node2' }, 'restart 1 3 2, verify'],
+  ['one voter', up(1), tls, 'restart 1 outage, verify'],
+  ['one address of three voters', up(1), { ...tls, voterCount: 3 }, 'restart 1, verify'],
+  ['two voters', up(2), tls, 'restart 2 1 outage, verify'],
+  [
+    'one of three down',
+    [...up(2), 'away'],
+    { ...tls, absent: ['node3'] },
+    'restart 2 1 outage, verify, replace 3',
+  ],
+  [
+    'one of five down',
+    [...up(4), 'away'],
+    { ...tls, absent: ['node5'] },
+    'restart 2 3 4 1, verify, replace 5',
+  ],
+  [
+    'two of five down',
+    [...up(3), 'away', 'away'],
+    { ...tls, absent: ['node4', 'node5'] },
+    'restart 2 3 1 outage, verify, replace 4, replace 5',
+  ],
+  [
+    'a non-voter down',
+    [...up(3), 'away'],
+    { ...tls, absent: ['node4'], nonVoters: ['node4'], voterCount: 3 },
+    'restart 2 3 1, verify, replace 4',
+  ],
+  ['a node that fell behind', [...up(2), 'away'], tls, 'bring-back 3, restart 2 3 1, verify'],
+  [
+    'a node that fell behind, with "restart"',
+    [...up(2), 'away'],
+    { canRestart },
+    'bring-back 3, restart 2 1 outage, verify',
+  ],
+  ['other roles', up(3), { ...tls, roles }, 'set-role 2, set-role 3, restart 2 3 1, verify'],
+  [
+    'other roles and sealed nodes',
+    ['sealed', 'away', 'sealed'],
+    { roles, canRestart },
+    'bring-back 2, restart 1 3 2, verify, check-data, set-role 2, set-role 3',
+  ],
+  ['a copy', up(3), { ...tls, hasOtherServers: true }, 'isolate, restart 2 3 1, verify'],
+  [
+    'a total loss',
+    ['sealed'],
+    { ...tls, shares: changed(shamir), unjoined: ['node2', 'node3'] },
+    'isolate, restart 1 outage, log-in, verify, add 2 3, review-shares',
+  ],
+])(
+  'the steps after a restore are in a safe order, and announce an outage: %s',
+  (_, states, changes, steps) => {
+    const given = result(states, changes);
+    expect(planRestoreSteps(given).map(outline).join(', ')).toBe(steps);
+    expect(advice(given).join().includes('Expect an outage')).toBe(steps.includes('outage'));
+  },
+);
 
 describe('the next steps after restoring a snapshot with a different seal or key shares', () => {
   it.each([
@@ -45,11 +130,11 @@ describe('the next steps after restoring a snapshot with a different seal or key
     ],
     ['unknown keys', changed(undefined), /as removed\nrestart every node.*\nunseal each/],
   ])('say how to unseal the nodes if the snapshot has %s', (_, shares, steps) => {
-    expect(otherSealSteps(result(['sealed'], { shares })).join('\n')).toMatch(steps);
+    expect(advice(result(['sealed'], { shares })).join('\n')).toMatch(steps);
   });
 
   it('say that a node that missed the restore needs its previous seal and shares', () => {
-    const steps = otherSealSteps(result(['sealed', 'sealed', 'away'], { shares: changed(shamir) }));
+    const steps = advice(result(['sealed', 'sealed', 'away'], { shares: changed(shamir) }));
     expect(steps.filter(step => step.includes('missed the restore: it then needs the seal'))).toEqual([
       expect.stringMatching(/^node3 /),
     ]);
@@ -75,13 +160,13 @@ describe('the next steps after a restore in which only one node sealed itself', 
     ],
     ['another raft TLS key', { replaced: otherTlsKey }, 'was sealed or restarted meanwhile: unseal it'],
   ])('say how to unseal that node if the snapshot has %s', (_, changes, step) => {
-    const [first] = runningClusterSteps(result(['applied', 'applied', 'sealed'], changes), []);
+    const [first] = advice(result(['applied', 'applied', 'sealed'], changes));
     expect(first).toContain(`node3 ${step}`);
   });
 });
 
 it('the next steps after a restore that sealed the cluster but kept its keys are only to unseal it and check the data', () => {
-  expect(sealedClusterSteps(result(['sealed', 'sealed']))).toEqual([
+  expect(advice(result(['sealed', 'sealed']))).toEqual([
     expect.stringMatching(/^unseal node1, node2 with the same key shares/),
     expect.stringMatching(/^check the data/),
   ]);
@@ -92,7 +177,7 @@ it('the next steps after a restore do not advise replacing two unreachable nodes
     absent: ['node3', 'node4'],
     replaced: otherTlsKey,
   });
-  expect(runningClusterSteps(half, []).join()).not.toMatch(/Leave out|Do not unseal/);
+  expect(advice(half).join()).not.toMatch(/Leave out|Do not unseal/);
 });
 
 it.each([
@@ -101,7 +186,7 @@ it.each([
 ])(
   'after a restore, the advice to restart all nodes mentions stale permissions only if there are standbys (cluster with %s)',
   (_, unlisted, warns) => {
-    const [restart] = runningClusterSteps(result(['applied'], { replaced: otherTlsKey }), unlisted);
+    const [restart] = advice(result(['applied'], { replaced: otherTlsKey, unlisted }));
     expect(restart?.includes('they can grant permissions')).toBe(warns);
   },
 );

@@ -1,0 +1,283 @@
+import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { findLeader, type RestoreSnapshotOptions, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
+import {
+  createFakeCluster,
+  type FakeClusterOptions,
+  type FakeFlavor,
+} from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { movingClock } from '../../../support/moving-clock.ts';
+import { responseOf } from '../../../support/response-of.ts';
+
+const transit = { seal: { type: 'transit' } } as const;
+
+/** Returns a cluster that is led by node1, and has lost the policy `canary` since its snapshot. */
+async function setup(options: FakeClusterOptions<FakeFlavor> = {}) {
+  const timing = { restoreMs: 0, leaseMs: 0 };
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 3, timing, ...options });
+  const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 3, threshold: 2 });
+  fake.elect('node1');
+  const clock = movingClock(fake);
+  const uploads: string[] = [];
+  const hooks: { respond?: (path: string) => ReturnType<typeof responseOf> | undefined } = {};
+  const transport: Transport = async request => {
+    const { method, origin, path } = request;
+    if (method === 'POST' && path.includes('raft/snapshot')) uploads.push(origin + path);
+    return hooks.respond?.(path) ?? (await fake.transport(request));
+  };
+  const urls = fake.nodes.map(({ url }) => url);
+  const client = (nodes = urls) =>
+    new VaultClient({ address: nodes[0] as string, nodes, token, clock, transport });
+  const vault = client();
+  const save = async () =>
+    new Uint8Array(await new Response(await (await findLeader(vault)).raft.snapshot()).arrayBuffer());
+  await vault.write('sys/policies/acl/canary', { policy: '# empty' });
+  const snapshot = await save();
+  await vault.delete('sys/policies/acl/canary');
+  const probed: string[] = [];
+  const probe = async (node: VaultClient) => {
+    probed.push(...node.nodes);
+    return (await node.withToken(token).sys.policies.list()).includes('canary');
+  };
+  const restarted: string[] = [];
+  const restart = async ({ id }: { readonly id: string }) => {
+    restarted.push(id);
+    fake.kill(id);
+    await new Promise<void>(resolve => clock.schedule(500, resolve));
+    fake.restart(id);
+  };
+  /** Returns a `restart` that does something else to the cluster after one node's restart. */
+  const restartAnd = (id: string, act: () => void) => async (node: { readonly id: string }) => {
+    await restart(node);
+    if (node.id === id) act();
+  };
+  const restore = (more: RestoreSnapshotOptions = {}, source = snapshot, through = vault) =>
+    restoreSnapshot(through, source, { restart, shares, probe, timeoutMs: 30_000, ...more });
+  return {
+    fake,
+    vault,
+    client,
+    urls,
+    shares,
+    snapshot,
+    save,
+    hooks,
+    uploads,
+    probe,
+    probed,
+    restarted,
+    restartAnd,
+    restore,
+  };
+}
+
+type Setup = Awaited<ReturnType<typeof setup>>;
+const all = ['node2', 'node3', 'node1'];
+const denied = () => responseOf(403, '{"errors":["permission denied"]}');
+
+describe.each<FakeClusterOptions<FakeFlavor>>([
+  {},
+  transit,
+  { flavor: 'vault-2.0' },
+  { flavor: 'vault-2.0', ...transit },
+])('restoreSnapshot with "restart" on a cluster with %j', options => {
+  it('restarts the leader last, probes every node, and reads the source twice', async () => {
+    const { vault, snapshot, shares, restartAnd, probe, probed, restarted, urls } = await setup(options);
+    let reads = 0;
+    const shown: unknown[] = [];
+    async function* source() {
+      reads++;
+      yield snapshot;
+    }
+    const report = await restoreSnapshot(vault, source, {
+      restart: restartAnd('', () => {}),
+      shares,
+      probe,
+      onProgress: ({ restarting }) => restarting && shown.push(restarting),
+    });
+    expect(report).toMatchObject({ state: 'applied', nextSteps: [] });
+    expect(report.nodes).toEqual(urls.map(address => ({ address, state: 'applied' })));
+    expect({ restarted, probed, reads }).toEqual({ restarted: all, probed: urls, reads: 2 });
+    expect(shown).toEqual(all.map((id, done) => ({ id, done, total: 3 })));
+  });
+
+  it("finishes with another cluster's snapshot, in which its token is invalid", async () => {
+    const { snapshot, shares, probe, probed } = await setup({ ...options, seed: 4, basePort: 9200 });
+    const { restore, restarted, urls } = await setup(options);
+    const { state, nextSteps } = await restore({ shares, probe, force: true }, snapshot);
+    expect([state, restarted.toSorted(), probed]).toEqual(['applied', all.toSorted(), urls]);
+    expect(nextSteps[0]).toMatch(/^if .* must reach nothing but its KMS: .* databases/);
+    expect(nextSteps.join()).not.toMatch(/restart|check/);
+  });
+});
+
+describe('restoreSnapshot with "restart" uploads nothing', () => {
+  const other = () => setup({ seed: 4 });
+  const given = (act: (fake: Setup['fake']) => void) => (cluster: Setup) => {
+    act(cluster.fake);
+    return cluster.restore();
+  };
+
+  it.each<[string, (cluster: Setup) => Promise<unknown>, string]>([
+    ['without shares', ({ restore }) => restore({ shares: undefined }), 'INVALID_INPUT'],
+    ['if "restart" is no function', ({ restore }) => restore({ restart: true as never }), 'INVALID_INPUT'],
+    [
+      'with wrong shares',
+      async ({ restore }) => restore({ shares: (await other()).shares }),
+      'SHARES_REJECTED',
+    ],
+    [
+      "with the cluster's shares for another's snapshot",
+      async ({ restore }) => restore({ force: true }, (await other()).snapshot),
+      'SHARES_REJECTED',
+    ],
+    [
+      'if the snapshot has another seal',
+      async ({ restore }) => restore({ force: true }, (await setup(transit)).snapshot),
+      'RESTORE_NOT_APPLIED',
+    ],
+    ['if a voter is down', given(fake => fake.kill('node3')), 'QUORUM_AT_RISK'],
+    ['if a voter applies no writes', given(fake => fake.lag('node3', Infinity)), 'QUORUM_AT_RISK'],
+    [
+      "without a member's address",
+      ({ restore, client, urls }) => restore({}, undefined, client(urls.slice(0, 2))),
+      'CLUSTER_MISMATCH',
+    ],
+    [
+      'if a voter fails while the holders type',
+      ({ restore, fake, shares }) => {
+        async function* typed() {
+          fake.kill('node3');
+          yield* shares;
+        }
+        return restore({ shares: typed() });
+      },
+      'QUORUM_AT_RISK',
+    ],
+  ])('%s', async (_, run, code) => {
+    const cluster = await setup();
+    expect(await failure(run(cluster))).toMatchObject({ code });
+    expect([cluster.uploads, cluster.restarted]).toEqual([[], []]);
+  });
+});
+
+describe('restoreSnapshot with "restart"', () => {
+  it('reads each share once and before the upload, which goes to the node that leads by then', async () => {
+    const { fake, shares, restore, uploads, urls } = await setup();
+    const uploadsAtPrompt: number[] = [];
+    async function* typed() {
+      fake.elect('node2');
+      for (const share of shares) {
+        uploadsAtPrompt.push(uploads.length);
+        yield share;
+      }
+    }
+    await restore({ shares: typed() });
+    expect([uploadsAtPrompt, uploads]).toEqual([[0, 0], [`${urls[1]}/v1/sys/storage/raft/snapshot`]]);
+  });
+
+  it('lets the server check the KMS key, even with "force"', async () => {
+    const { restore, uploads } = await setup(transit);
+    await restore({ force: true, shares: undefined });
+    expect(uploads).toEqual([expect.stringMatching(/snapshot$/)]);
+  });
+
+  it('is not blocked by a slow standby', async () => {
+    const { fake, restore, restarted } = await setup();
+    fake.lag('node3', '8s');
+    expect((await restore()).nextSteps).toEqual([]);
+    expect(restarted).toEqual(all);
+  });
+
+  it.each([
+    [3, true],
+    [5, false],
+  ])('leaves a node of %i that is down to the operator (allowDowntime: %s)', async (nodes, allowDowntime) => {
+    const { fake, restore, restarted, urls } = await setup({ nodes });
+    fake.kill('node3');
+    expect((await restore({ allowDowntime })).nextSteps).toEqual([expect.stringContaining(`${urls[2]} was`)]);
+    expect(restarted).toHaveLength(nodes - 1);
+    expect(restarted).not.toContain('node3');
+  });
+
+  it.each<[string, (fake: Setup['fake']) => void]>([
+    ['another voter fails', fake => fake.kill('node1')],
+    ['a restarted node does not catch up', fake => fake.lag('node2', Infinity)],
+  ])('stops while there is a quorum if %s', async (_, act) => {
+    const { fake, restore, restarted, restartAnd, urls } = await setup();
+    const { code, message } = await failure(restore({ restart: restartAnd('node2', () => act(fake)) }));
+    expect([code, restarted]).toEqual(['QUORUM_AT_RISK', ['node2']]);
+    expect(message).toContain(`restart every node that is left, in this order (${urls[2]}, ${urls[0]})`);
+  });
+
+  it.each([0, 1, 2])('names the steps that remain after an abort during restart %i', async at => {
+    const { fake, restore, restartAnd } = await setup();
+    const abort = new AbortController();
+    const restart = restartAnd(all[at] as string, () => abort.abort());
+    const { code, message } = await failure(restore({ restart, signal: abort.signal }));
+    const left = all.slice(at).map(id => fake.node(id).url);
+    expect(code).toBe('ABORTED');
+    expect(message).toMatch(
+      new RegExp(`steps remain: restart .*\\(${left.join(', ')}\\).*; wait for a leader`),
+    );
+  });
+
+  it('fails if the last node applies no entry after its restart', async () => {
+    const { fake, restore, restartAnd, urls } = await setup();
+    const restart = restartAnd('node1', () => fake.partition(['node1'], ['node2', 'node3']));
+    const { message } = await failure(restore({ restart, probe: undefined }));
+    expect(message).toMatch(new RegExp(`but ${urls[0]} .* steps remain: wait for a leader`));
+  });
+
+  it('does not report success for a "restart" that does nothing, with auto-unseal', async () => {
+    const { restore } = await setup(transit);
+    const { state, nextSteps } = await restore({ restart() {}, probe: undefined });
+    expect([state, nextSteps[0]]).toEqual(['restart-needed', expect.stringMatching(/^check that "restart"/)]);
+  });
+
+  it('restarts no node until the probe confirms a restore that nothing else can', async () => {
+    const { restore, hooks, restarted } = await setup();
+    hooks.respond = path => (path.includes('cubbyhole') ? denied() : undefined);
+    const { message } = await failure(restore({ probe: async () => false, timeoutMs: 2000 }));
+    expect([message, restarted]).toEqual([expect.stringContaining('If the snapshot was applied'), []]);
+  });
+
+  it('fails if the nodes sealed themselves without applying the snapshot', async () => {
+    const { fake, restore, hooks, uploads } = await setup();
+    hooks.respond = () => {
+      if (uploads.pop() === undefined) return undefined;
+      for (const id of all) fake.seal(id);
+      return responseOf(204, '');
+    };
+    expect(await failure(restore({ probe: undefined }))).toMatchObject({ code: 'RESTORE_NOT_APPLIED' });
+  });
+
+  it('first brings back a node that was sealed during the restore', async () => {
+    const { fake, restore, restarted } = await setup();
+    const { nextSteps } = await restore({
+      onProgress: ({ phase }) => phase === 'upload' && fake.seal('node3'),
+    });
+    expect([nextSteps, restarted]).toEqual([[], ['node3', ...all]]);
+  });
+});
+
+it.each([true, false])(
+  'restoreSnapshot names an address that is no member only as one to add (restart: %s)',
+  async restarts => {
+    const { snapshot, shares, probe } = await setup({ seed: 4 });
+    const { fake, restore, client, urls } = await setup({ nodes: 1 });
+    const empty = fake.add();
+    fake.kill(empty.id);
+    const options = {
+      shares,
+      probe,
+      force: true,
+      allowDowntime: true,
+      ...(!restarts && { restart: undefined }),
+    };
+    const { nextSteps } = await restore(options, snapshot, client([...urls, empty.url]));
+    expect(nextSteps.filter(step => step.includes(empty.url))).toEqual([expect.stringMatching(/^add /)]);
+  },
+);
