@@ -1,6 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { forwardsReads } from '../../cluster/forwards-reads.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 
@@ -18,33 +17,6 @@ export async function staleStandbys(
 ): Promise<readonly string[]> {
   const forwards = await Promise.all(standbys.map(address => forwardsReads(vault, address, signal)));
   return standbys.filter((_, at) => forwards[at] !== true);
-}
-
-/** A standby with `disable_standby_reads`, or of a version before 2.5, redirects a read that it may not forward. */
-function forwardsReads(
-  vault: VaultClient,
-  address: string,
-  signal: AbortSignal | undefined,
-): Promise<boolean | undefined> {
-  // This client does not follow a redirect to another node. It has no token, because every standby redirects
-  // a request whose token it does not know.
-  const standby = vault.withNodes([address]).withToken(undefined).withReads('any');
-  return optionalRequest(
-    standby,
-    async (node, call) => {
-      const headers = { 'X-Vault-No-Request-Forwarding': 'true' };
-      try {
-        await node.send({ ...call, route: 'GET /sys/internal/ui/mounts', headers });
-        return false;
-      } catch (error) {
-        if (!isVaultError(error, 'REDIRECT_REFUSED')) throw error;
-        // A gateway may redirect too, for example to its login page.
-        const { leader_address: leader = '' } = await node.sys.leader(call);
-        return URL.canParse(leader) && error.message.includes(new URL(leader).origin);
-      }
-    },
-    signal,
-  );
 }
 
 /**
