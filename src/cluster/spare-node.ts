@@ -4,32 +4,55 @@
  * cluster, even a partitioned node has the leader's index.
  */
 import type { VaultClient } from '../client.ts';
-import { VaultError } from '../core/errors.ts';
+import { isVaultError, VaultError } from '../core/errors.ts';
 import { isBlocked, mayBeFromMock } from '../http/errors/intermediary.ts';
 import { uncached } from '../http/request/uncached.ts';
 import type { CallOptions } from '../routes.ts';
 import { mainFailure } from './node-failure.ts';
 import { describeNode, type NodeState } from './node-state.ts';
-import {
-  latestIndex,
-  type Replica,
-  type ReplicationStatus,
-  type ReplicationWait,
-  untilApplied,
-} from './until-applied.ts';
+import { type Replica, type ReplicationStatus, type ReplicationWait, untilApplied } from './until-applied.ts';
+
+interface SpareCheck<Node extends Replica> extends ReplicationWait<Node> {
+  /** An index that the leader had before the check. Pass it if the leader may be reached through a standby. */
+  readonly earlierIndex?: bigint | undefined;
+}
 
 /** Commits a new raft entry, by creating a wrapping token that expires after a second. */
 async function writeProbe(leader: VaultClient, where: string, call: CallOptions): Promise<void> {
   await leader.sys.wrapping.wrap({ probe: where }, { ...call, ttl: '1s' });
 }
 
+/** Like {@link writeProbe}, for an address that may belong to a standby or a load balancer. */
+async function writeProbeAnywhere(vault: VaultClient, where: string, call: CallOptions): Promise<void> {
+  try {
+    await writeProbe(vault, where, uncached(call));
+  } catch (error) {
+    if (!isVaultError(error, 'SERVER_ERROR')) throw error;
+    // An OpenBao standby fails on `sys/wrapping/wrap`, but forwards other wrapped requests. The default policy allows both.
+    await vault.send(
+      uncached({
+        ...call,
+        route: 'POST /sys/tools/hash',
+        body: { input: 'AA==' },
+        wrapTtl: '1s',
+        needs: ['wrap_info'],
+      }),
+    );
+  }
+}
+
 async function checkSpare<Node extends Replica>(
   leader: VaultClient,
-  wait: ReplicationWait<Node>,
-  call: CallOptions,
+  wait: SpareCheck<Node>,
+  write: typeof writeProbe,
 ): Promise<ReplicationStatus<Node>> {
-  await writeProbe(leader, wait.where, call);
-  return await untilApplied(await latestIndex(leader, call), wait);
+  const call = { signal: wait.signal };
+  await write(leader, wait.where, call);
+  const { is_self, raft_committed_index = 0 } = await leader.sys.leader(call);
+  const reported = BigInt(raft_committed_index);
+  // A standby reports its own index, and it may be the very node that is stuck.
+  const { earlierIndex = -1n } = wait;
+  return await untilApplied(is_self || reported > earlierIndex ? reported : earlierIndex + 1n, wait);
 }
 
 /**
@@ -38,9 +61,9 @@ async function checkSpare<Node extends Replica>(
  */
 export async function checkSpareIfAllowed<Node extends Replica>(
   leader: VaultClient,
-  wait: ReplicationWait<Node>,
+  wait: SpareCheck<Node>,
 ): Promise<ReplicationStatus<Node> | undefined> {
-  return await checkSpare(leader, wait, uncached({ signal: wait.signal })).catch(undefinedIfBlocked);
+  return await checkSpare(leader, wait, writeProbeAnywhere).catch(undefinedIfBlocked);
 }
 
 /**
@@ -52,7 +75,7 @@ export async function confirmCommit(
   where: string,
   call: CallOptions,
 ): Promise<true | undefined> {
-  return await writeProbe(leader, where, uncached(call)).then(() => true, undefinedIfBlocked);
+  return await writeProbeAnywhere(leader, where, call).then(() => true, undefinedIfBlocked);
 }
 
 function undefinedIfBlocked(error: unknown): undefined {
@@ -76,7 +99,7 @@ export async function expectSpare(
   const isDone = (behind: readonly NodeState[], all: readonly NodeState[]): boolean =>
     all.filter(node => node.active).length === 1 &&
     !behind.some(({ address }) => wait.addresses.includes(address));
-  const { done, index, nodes } = await checkSpare(leader, { ...wait, isDone }, { signal: wait.signal });
+  const { done, index, nodes } = await checkSpare(leader, { ...wait, isDone }, writeProbe);
   if (done) return (nodes.find(node => node.active) as NodeState).address;
   throw new VaultError(
     'NOT_CONVERGED',

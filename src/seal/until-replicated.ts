@@ -1,8 +1,8 @@
 import type { VaultClient } from '../client.ts';
 import { appliedIndexOf } from '../cluster/applied-index.ts';
 import { eachNode, queryNodes, slowNodeTimeoutMs } from '../cluster/query-nodes.ts';
-import { pollUntil } from '../core/poll.ts';
-import type { Leader } from '../sys/routes.ts';
+import { hasApplied, type Replica, untilApplied } from '../cluster/until-applied.ts';
+import { runAtMost } from '../core/wait.ts';
 
 export interface Replication {
   /**
@@ -26,7 +26,7 @@ export interface Replication {
  */
 export async function untilReplicated(vault: VaultClient, signal?: AbortSignal): Promise<Replication> {
   let nodes = eachNode(vault);
-  const indexes = async (indexOf: (status: Leader) => bigint) => {
+  const readNodes = async () => {
     // An unreachable or sealed node is not waited for, and a node that times out is not queried again.
     const results = await queryNodes(nodes, (node, call) => node.sys.leader(call), {
       nodeTimeoutMs: slowNodeTimeoutMs,
@@ -34,75 +34,65 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
     });
     nodes = nodes.filter((_, index) => results[index]?.error?.code !== 'TIMEOUT');
     return results.flatMap(({ address, response }) =>
-      response ? [{ address, index: indexOf(response) }] : [],
+      response
+        ? [
+            {
+              address,
+              appliedIndex: appliedIndexOf(response),
+              lastIndex: BigInt(response.raft_committed_index ?? 0),
+            },
+          ]
+        : [],
     );
   };
   let written = 0n;
-  const committed = await pollBriefly(
-    vault,
-    () => indexes(status => BigInt(status.raft_committed_index ?? 0)),
-    () => true,
-    signal,
-  );
-  for (const { index } of committed ?? []) if (index > written) written = index;
-  const applied = await pollBriefly(
-    vault,
-    () => indexes(appliedIndexOf),
-    all => all.every(({ index }) => index >= written),
-    signal,
-  );
-  const missed = vault.nodes.filter(
-    node => !applied?.some(({ address, index }) => address === node && index >= written),
-  );
-  const others = await unknownMembersBehind(vault, written, signal);
-  return { missed: [...missed, ...(others ?? [])], isComplete: others !== undefined };
-}
-
-/**
- * Returns the lagging members according to the leader, if the cluster has more members than the client knows.
- * Returns `undefined` if the leader does not tell.
- */
-async function unknownMembersBehind(
-  vault: VaultClient,
-  written: bigint,
-  until?: AbortSignal,
-): Promise<string[] | undefined> {
-  return await pollBriefly(
-    vault,
-    async signal => {
-      const { servers } = await vault.raft.configuration({ signal });
-      if (servers.length <= vault.nodes.length) return [];
-      const state = await vault.raft.autopilot.state({ signal });
-      return servers
-        .filter(
-          ({ node_id, leader }) => !leader && BigInt(state?.servers[node_id]?.last_index ?? 0) < written,
-        )
-        .map(({ node_id }) => node_id);
-    },
-    behind => behind.length === 0,
-    until,
-  );
-}
-
-/**
- * Polls for at most 10 s, and returns the last result instead of throwing. The keys have already changed, and
- * no error may hide that from the caller.
- */
-async function pollBriefly<Value>(
-  vault: VaultClient,
-  poll: (signal: AbortSignal) => Promise<Value>,
-  done: (seen: Value) => boolean,
-  signal: AbortSignal | undefined,
-): Promise<Value | undefined> {
-  let last: Value | undefined;
-  const onPoll = (seen: Value): void => {
-    last = seen;
+  for (const { lastIndex } of (await waitBriefly(vault, 0n, readNodes, signal)) ?? [])
+    if (lastIndex > written) written = lastIndex;
+  const known = await waitBriefly(vault, written, readNodes, signal);
+  const others = await waitBriefly(vault, written, limit => readUnknownMembers(vault, limit), signal);
+  return {
+    missed: [
+      ...vault.nodes.filter(
+        address => !known?.some(node => node.address === address && hasApplied(node, written)),
+      ),
+      ...(others ?? []).filter(member => !hasApplied(member, written)).map(({ id }) => id),
+    ],
+    isComplete: others !== undefined,
   };
-  const limits = { clock: vault.clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200, signal };
-  try {
-    return await pollUntil(poll, done, { ...limits, onPoll, missing: () => 'a node is behind' });
-  } catch (error) {
+}
+
+/** Returns the standbys according to the leader, if the cluster has more members than the client knows. */
+async function readUnknownMembers(
+  vault: VaultClient,
+  signal: AbortSignal,
+): Promise<(Replica & { readonly id: string })[]> {
+  const { servers } = await vault.raft.configuration({ signal });
+  if (servers.length <= vault.nodes.length) return [];
+  const state = await vault.raft.autopilot.state({ signal });
+  return servers
+    .filter(({ leader }) => !leader)
+    .map(({ node_id: id }) => ({ id, appliedIndex: BigInt(state?.servers[id]?.last_index ?? 0) }));
+}
+
+/**
+ * Waits for about 10 s, and returns the nodes as they were last read instead of throwing. The keys have already changed,
+ * and no error may hide that from the caller.
+ */
+async function waitBriefly<Node extends Replica>(
+  { clock }: VaultClient,
+  index: bigint,
+  read: (signal: AbortSignal) => Promise<readonly Node[]>,
+  signal: AbortSignal | undefined,
+): Promise<readonly Node[] | undefined> {
+  const wait = { clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200, signal };
+  let last: readonly Node[] | undefined;
+  const readNodes = async (): Promise<readonly Node[]> => {
+    const result = await runAtMost(wait.timeoutMs, read, wait);
+    last = result?.value ?? last;
+    return result?.value ?? [];
+  };
+  await untilApplied(index, { ...wait, readNodes }).catch((error: unknown) => {
     if (signal?.aborted) throw error;
-    return last;
-  }
+  });
+  return last;
 }

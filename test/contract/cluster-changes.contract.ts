@@ -162,7 +162,9 @@ describe('cluster membership', () => {
 
   it('removeNode lists the existing members in its error for an unknown ID', async () => {
     const error = await failure(removeNode(root, 'nobody'));
-    expect(error.message).toMatch(/^id: there is no member nobody; there are node\d, node\d$/);
+    expect(error.message).toMatch(
+      /^id: there is no member nobody; there are node\d at \S+:\d+, node\d at \S+:\d+$/,
+    );
   });
 });
 

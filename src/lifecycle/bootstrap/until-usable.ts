@@ -1,5 +1,8 @@
 import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { queryNode } from '../../cluster/query-nodes.ts';
+import { latestIndex, type Replica, untilApplied } from '../../cluster/until-applied.ts';
+import { VaultError } from '../../core/errors.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { isKv2, isUpgraded } from './changes/mounts.ts';
@@ -12,23 +15,21 @@ import type { Login } from './find-login.ts';
  * Wire: `GET /sys/leader` and, for each engine, `GET /{kv2}/config` on every node.
  */
 export async function untilUsable(run: BootstrapRun, active: ClusterNode, login: Login): Promise<void> {
-  const { raft_committed_index = 0 } = await active.vault.sys.leader(run.call);
-  const target = BigInt(raft_committed_index);
+  const index = await latestIndex(active.vault, run.call);
   const engines = Object.entries(run.plan.mounts ?? {}).flatMap(([path, request]) =>
     isKv2(request) ? [path] : [],
   );
   await Promise.all(
     run.nodes.map(async node => {
+      await expectApplied(run, node, index);
       // The node must serve these reads itself, instead of forwarding them to the leader.
       const vault = login.at(node).withReads('any');
       await pollUntil(
         async (signal, failed) => {
-          if (appliedIndexOf(await node.vault.sys.leader(pollCall(signal, failed))) < target)
-            return ['the latest writes of the leader'];
           const ready = await Promise.all(
             engines.map(path => isUpgraded(vault, path, pollCall(signal, failed))),
           );
-          return engines.filter((_, index) => !ready[index]);
+          return engines.filter((_, at) => !ready[at]);
         },
         left => left.length === 0,
         {
@@ -39,4 +40,19 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
       );
     }),
   );
+}
+
+async function expectApplied(run: BootstrapRun, node: ClusterNode, index: bigint): Promise<void> {
+  const wait = run.pollOptions(node, 100);
+  const limits = { signal: wait.signal, nodeTimeoutMs: 5000 };
+  const readNodes = async (): Promise<Replica[]> => {
+    const { response, error } = await queryNode(node.vault, ({ sys }, call) => sys.leader(call), limits);
+    if (error !== undefined && (!error.retryable || error.code === 'SEALED')) throw error;
+    return [{ appliedIndex: response && appliedIndexOf(response), error }];
+  };
+  const [behind] = (await untilApplied(index, { ...wait, readNodes })).behind;
+  if (behind === undefined) return;
+  const message = `${wait.where}: ${addressOf(node)} does not have the latest writes of the leader yet`;
+  const { error: cause } = behind;
+  throw new VaultError('NOT_CONVERGED', cause ? `${message} (${cause.message})` : message, { cause });
 }

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { confirmCommit, uncheckedStep } from '../../cluster/spare-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
@@ -15,15 +16,19 @@ import { pollLeader, raftLeader, stepDownAndWait } from './raft-leader.ts';
 import { type MembershipStatus, removalCheck } from './removal-check.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
+import { verifiedPlan } from './verified-plan.ts';
 
 /**
- * Removes a node from a cluster, unless that would lose the quorum. Returns when neither the raft
- * configuration nor autopilot lists it any more. A non-voter that autopilot promotes in the meantime is
- * removed again.
+ * Removes a node from a cluster, unless that would lose the quorum. The voters that remain must first apply a new raft
+ * entry. Returns when the removal is committed, and autopilot no longer lists the node.
  *
- * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST .../remove-peer`, and
- * `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off. Token: read; update on
- * `remove-peer`; update and sudo on `sys/step-down`. Retried: yes; the step-down only if nothing was sent.
+ * A non-voter that autopilot promotes in the meantime is removed again, so check the members after a timeout or an abort.
+ *
+ * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST /sys/wrapping/wrap`,
+ * `POST .../remove-peer`, and `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off.
+ * Through an OpenBao standby, a wrapped `POST /sys/tools/hash` replaces the wrap. Token: read; update on
+ * `remove-peer`; update and sudo on `sys/step-down`. If the wrap is denied, `nextSteps` says what was not verified.
+ * Retried: yes; the wrap and the step-down only if nothing was sent.
  *
  * @throws {@link QuorumAtRiskError}, {@link InvalidInputError} for an unknown id, or {@link VaultError}
  *   `NOT_CONVERGED`.
@@ -60,7 +65,7 @@ export async function confirmRemoval(
   const leader = await raftLeader(vault, 'removeNode', options);
   const removed = { id, voter, leader: false, healthy: false };
   const plan = await settledPlan(leader, { kind: 'remove', id }, options, [removed]);
-  const nextSteps = await untilApplied(vault, leader, plan, options, removal(id, options));
+  const nextSteps = await untilCommitted(vault, leader, plan, options, removal(id, options));
   return { plan, table: describePlan(plan), changed: true, nextSteps };
 }
 
@@ -149,7 +154,7 @@ async function applyChange(
   const report = stepReporter(changeSteps, requested.id, options.onProgress);
   report('plan');
   let leader = await raftLeader(vault, `${requested.kind}Node`, options, failure => report('plan', failure));
-  let plan = await settledPlan(leader, requested, options);
+  let { plan, unverified } = await verifiedPlan(vault, leader, requested, options);
   if (planOnly) {
     await expectSupported(leader, requested, options);
     plan = { ...plan, refusals: [...plan.refusals, ...leaderRefusals(vault, plan, options)] };
@@ -163,17 +168,20 @@ async function applyChange(
     expectAllNodes(vault, requested.id);
     report('step-down');
     leader = await stepDownAndWait(vault, leader, options, failure => report('step-down', failure));
-    plan = await settledPlan(leader, requested, options);
+    ({ plan, unverified } = await verifiedPlan(vault, leader, requested, options));
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
   await handlers.apply(leader);
-  const nextSteps = await untilApplied(vault, leader, plan, options, handlers);
-  return { plan, table, changed: true, nextSteps };
+  const nextSteps = await untilCommitted(vault, leader, plan, options, handlers);
+  return { plan, table, changed: true, nextSteps: [...new Set([...unverified, ...nextSteps])] };
 }
 
-/** Waits until the raft configuration and autopilot show the change, and returns the next steps. */
-async function untilApplied(
+/**
+ * Waits until the change is committed, and returns the next steps. The raft configuration and autopilot show a change
+ * before that, and a retried request succeeds because of it.
+ */
+async function untilCommitted(
   vault: VaultClient,
   leader: VaultClient,
   { change: requested, before }: MembershipPlan,
@@ -185,25 +193,31 @@ async function untilApplied(
     requested.kind === 'remove' ? removalCheck(requested.id, before.voters.includes(requested.id)) : readOnce;
   const isApplied = ({ configuration, state, pending }: MembershipStatus): boolean =>
     !pending && done(configuration) && (state === undefined || hasSameVoters(configuration, state.voters));
-  const last = await pollUntil(
-    pollLeader(vault, leader, read),
-    status => status !== undefined && isApplied(status),
-    {
-      clock: vault.clock,
-      where: `${requested.kind} ${requested.id}`,
-      timeoutMs,
-      intervalMs: 250,
-      signal,
-      onPoll: () => report('change'),
-      onFailure: failure => report('change', failure),
-      missing: status =>
-        status === undefined
-          ? 'the members cannot be read'
-          : "it was accepted, but the cluster's configuration or autopilot does not show it yet",
-    },
-  ).catch((error: unknown) => {
+  const where = `${requested.kind} ${requested.id}`;
+  let missing: string;
+  const poll = async (current: VaultClient, call: CallOptions): Promise<readonly string[] | undefined> => {
+    missing = 'the members cannot be read';
+    const status = await read(current, call);
+    missing = "it was accepted, but the cluster's configuration or autopilot does not show it yet";
+    if (!isApplied(status)) return undefined;
+    missing =
+      'the cluster does not commit writes; check the disks and logs of the voters, and keep every server running';
+    // A write waits for slow voters, so it gets the client's timeout instead of the short one for reads.
+    const isConfirmed = await confirmCommit(current, where, { ...call, timeoutMs: undefined });
+    return [...(isConfirmed ? [] : [uncheckedStep]), ...nextSteps(status.state)];
+  };
+  const remaining = await pollUntil(pollLeader(vault, leader, poll), steps => steps !== undefined, {
+    clock: vault.clock,
+    where,
+    timeoutMs,
+    intervalMs: 250,
+    signal,
+    onPoll: () => report('change'),
+    onFailure: failure => report('change', failure),
+    missing: () => missing,
+  }).catch((error: unknown) => {
     const steps = ['check the raft configuration', ...nextSteps(undefined)].join(
-      '. Once it shows the change, ',
+      '. Once it shows the change and the cluster accepts writes, ',
     );
     throw withUnfinished(
       error,
@@ -211,7 +225,7 @@ async function untilApplied(
     );
   });
   report('finished');
-  return nextSteps(last?.state);
+  return remaining as readonly string[];
 }
 
 async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembershipStatus> {

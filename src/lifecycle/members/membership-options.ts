@@ -5,11 +5,15 @@ export interface MembershipOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called when a step begins, after each poll while waiting for the cluster, and at the end. */
   readonly onProgress?: OnMembershipProgress;
-  /** How long to wait until the cluster reflects the change. Default 120 000. */
+  /**
+   * How long to wait until the cluster reflects the change. Before the change, a slow voter gets as long to apply a new
+   * entry, but at least 20 s. Default 120 000.
+   */
   readonly timeoutMs?: number | undefined;
   /**
    * Performs a dry run, which plans the change without applying it. The reasons to reject the change are in
-   * `plan.refusals`, except that `replaceNode` throws them.
+   * `plan.refusals`, except that `replaceNode` throws them. It writes nothing, so it misses a voter that looks
+   * healthy but applies no writes.
    */
   readonly planOnly?: boolean | undefined;
   /**

@@ -6,6 +6,8 @@ import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 /** One member, as far as quorum is concerned. */
 export interface Member {
   readonly id: string;
+  /** Its raft address. */
+  readonly address?: string;
   readonly voter: boolean;
   readonly leader: boolean;
   /** The health that autopilot reports. Without an autopilot state, the member is assumed to be healthy. */
@@ -43,10 +45,11 @@ export interface MembershipPlan {
 }
 
 export function membersOf(configuration: RaftConfiguration, state: AutopilotState | undefined): Member[] {
-  return configuration.servers.map(({ node_id, voter, leader }) => {
+  return configuration.servers.map(({ node_id, address, voter, leader }) => {
     const server = state?.servers[node_id];
     return {
       id: node_id,
+      address,
       voter,
       leader,
       healthy: leader || state === undefined || server?.healthy === true,
@@ -81,7 +84,9 @@ export function planMembership(members: readonly Member[], change: MembershipCha
   if (kind === 'add') {
     if (member !== undefined) throw new InvalidInputError('id', `${id} is a member already (${ids})`);
   } else if (member === undefined) {
-    throw new InvalidInputError('id', `there is no member ${shownName(id)}; there are ${ids}`);
+    // A generated ID says nothing about its server, so the address has to identify it.
+    const known = members.map(one => (one.address ? `${one.id} at ${one.address}` : one.id)).join(', ');
+    throw new InvalidInputError('id', `there is no member ${shownName(id)}; there are ${known}`);
   } else if (kind === 'promote' && member.voter) {
     throw new InvalidInputError('id', `${id} is a voter already`);
   } else if (kind === 'demote' && !member.voter) {

@@ -9,6 +9,7 @@ import type { RaftServer } from '../../raft/routes.ts';
 import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
 import { confirmRemoval, removeNode } from './change-member.ts';
 import { previewVersion } from './check-version.ts';
+import { describeMembers } from './find-member.ts';
 import type { JoinPlan } from './join-node.ts';
 import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import { memberIdOf } from './member-id.ts';
@@ -18,7 +19,7 @@ import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
 import { resumable } from './resumable.ts';
-import { settledPlan } from './settled-plan.ts';
+import { verifiedPlan } from './verified-plan.ts';
 
 /**
  * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance
@@ -26,6 +27,9 @@ import { settledPlan } from './settled-plan.ts';
  *
  * It also succeeds if the old member is removed by someone else during the call. The servers do that when the
  * new node has the old one's raft address. `nextSteps` names the new node if it is older than the leader.
+ * No member is removed in favour of a node that is too old to become active, even if that node has joined already.
+ * If `vault` has only the address of a standby, the version check misses a node that is as old as that standby, and
+ * the rejection needs `read` on `sys/ha-status`. The same holds for `addNode` and `joinNode`.
  *
  * @throws what `addNode` and {@link removeNode} throw. After a failure, the new node may already be a member,
  *   and the same call continues from there. If the old node was removed before the call, it throws,
@@ -84,14 +88,21 @@ export async function replaceNode(
       );
     // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
     const added = { id: newId, voter: isVoter || join.nonVoter !== true, leader: false, healthy: true };
-    return { old, version, plan: await settledPlan(leader, { kind: 'remove', id: oldId }, options, [added]) };
+    const removal = { kind: 'remove', id: oldId } as const;
+    const verified = await verifiedPlan(all, leader, removal, { ...options, stepDown }, [added]);
+    return { old, version, plan: verified.plan };
   });
   if (plan.leader && stepDown !== true)
     throw new QuorumAtRiskError({ ...plan, refusals: [leaderRefusal(oldId)] });
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   if (plan.leader) expectAllNodes(client, oldId);
   if (options.planOnly)
-    return { plan, table: describePlan(plan), changed: false, nextSteps: version.nextSteps };
+    return {
+      plan,
+      table: describePlan(plan),
+      changed: false,
+      nextSteps: version.nextSteps,
+    };
   const { id: joinedId, nextSteps } = await addMember(all, node, join, {
     ...options,
     onProgress: partOfReplacement('add', onProgress),
@@ -169,7 +180,7 @@ async function expectOldMember(
     : '';
   throw new InvalidInputError(
     'oldId',
-    `there is no member ${shownName(oldId)}; there are ${ids.join(', ')}${done}`,
+    `there is no member ${shownName(oldId)}; there are ${describeMembers(servers)}${done}`,
   );
 }
 

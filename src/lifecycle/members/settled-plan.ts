@@ -1,27 +1,15 @@
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import type { RaftServer } from '../../raft/routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
-import {
-  type Member,
-  type MembershipChange,
-  type MembershipPlan,
-  membersOf,
-  planMembership,
-} from './quorum.ts';
+import { type Member, type MembershipChange, type MembershipPlan, planMembership } from './quorum.ts';
+import { type ListedMember, readMembers } from './read-members.ts';
 
-async function readMembers(leader: VaultClient, { signal }: MembershipOptions): Promise<Member[]> {
-  const configuration = await leader.raft.configuration({ signal });
-  const state = await leader.raft.autopilot.state({ signal });
-  const members = membersOf(configuration, state);
-  if (state !== undefined) return members;
-  // Without autopilot, the active node still lists the nodes that have reported to it in the last 15 s.
-  const reported = new Set((await leader.sys.haStatus({ signal })).map(node => node.cluster_address));
-  return members.map((member, index) => {
-    const { address, leader: leads } = configuration.servers[index] as RaftServer;
-    return { ...member, healthy: leads || reported.has(`https://${address}`) };
-  });
+export const settleMs = 20_000;
+
+/** One of `others` may already have joined, in a run that was interrupted. */
+export function withOthers(listed: readonly Member[], others: readonly Member[]): Member[] {
+  return [...listed.filter(({ id }) => others.every(other => other.id !== id)), ...others];
 }
 
 /**
@@ -34,14 +22,15 @@ export async function settledPlan(
   change: MembershipChange,
   options: MembershipOptions,
   others: readonly Member[] = [],
+  onRead?: (members: readonly ListedMember[]) => void,
 ): Promise<MembershipPlan> {
   const startedMs = leader.clock.monotonicMs();
   let plan: MembershipPlan | undefined;
   const poll = async (): Promise<boolean> => {
     const polledMs = leader.clock.monotonicMs();
-    const listed = await readMembers(leader, options);
-    // One of `others` may already have joined, in a run that was interrupted.
-    const members = [...listed.filter(({ id }) => others.every(other => other.id !== id)), ...others];
+    const listed = await readMembers(leader, { signal: options.signal });
+    onRead?.(listed);
+    const members = withOthers(listed, others);
     plan = planMembership(members, change);
     // Autopilot reports a node as healthy for 10 s after it dies, so a node that the quorum depends on must
     // have contacted the leader since this call began.
@@ -64,7 +53,7 @@ export async function settledPlan(
     await pollUntil(poll, settled => settled, {
       clock: leader.clock,
       where: `${change.kind} ${change.id}`,
-      timeoutMs: 20_000,
+      timeoutMs: settleMs,
       intervalMs: 500,
       signal: options.signal,
       missing: () => '',

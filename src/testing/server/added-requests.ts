@@ -10,6 +10,7 @@ const checkedPaths: ReadonlySet<string> = new Set([
   'sys/storage/raft/autopilot/state',
   'sys/storage/raft/bootstrap/challenge',
   'sys/storage/raft/configuration',
+  'sys/tools/hash',
   'sys/wrapping/wrap',
 ]);
 

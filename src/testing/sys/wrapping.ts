@@ -1,10 +1,8 @@
 import { coreOf } from '../cluster/node-of.ts';
 import { endpoints } from '../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../endpoint/engine.ts';
-import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
-import { addedRequestRandom } from '../server/added-requests.ts';
 import { keepWrapped, wrappedBy, wrappingToken } from '../server/wrapping.ts';
 import { goTime } from '../wire/go-time.ts';
 import { errorResponse } from '../wire/server-error.ts';
@@ -18,7 +16,7 @@ const routes = endpoints({
     freeForm: true,
     run(call) {
       if (call.request.wrapTtl === 0) throw errorResponse('endpoint requires response wrapping to be used');
-      return replicationProbe(call) ?? { data: call.input as Record<string, never> };
+      return { data: call.input as Record<string, never> };
     },
   },
   'POST /sys/wrapping/lookup': {
@@ -57,31 +55,6 @@ const routes = endpoints({
 }) satisfies Covering<WrappingRoutes>;
 
 export const wrappingRoutes: RouteTable = routes;
-
-/**
- * Serves the write with which the client checks replication. It advances the raft index but stores no token, because
- * seeded IDs after a snapshot depend on the number of entries.
- */
-function replicationProbe(
-  call: Parameters<typeof coreOf>[0] & Pick<Call, 'request'>,
-): LogicalResponse | undefined {
-  const core = coreOf(call);
-  const { data, headers, path, wrapTtl: ttl } = call.request;
-  const random = addedRequestRandom(core, path, headers);
-  if (random === undefined || data['probe'] === undefined) return undefined;
-  core.store.put(path, true);
-  core.store.delete(path);
-  const token = core.facts.servicePrefix + random.base62(24);
-  return {
-    wrapInfo: {
-      token,
-      accessor: random.base62(24),
-      ttl,
-      creation_time: goTime(core.now()),
-      creation_path: path,
-    },
-  };
-}
 
 function lookup(
   call: Parameters<typeof coreOf>[0] & { request: { clientToken: string } },

@@ -246,7 +246,9 @@ describe('an interrupted replaceNode', () => {
     const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const replace = (oldId: string) => replaceNode(root, { oldId, node, join: { shares: keys } });
     const mistyped = await failure(replace('nod4'));
-    expect(mistyped.message).toBe('oldId: there is no member nod4; there are node1, node2, node3, node4');
+    expect(mistyped.message).toMatch(
+      /^oldId: there is no member nod4; there are (node\d at \S+:\d+(, |$)){4}$/,
+    );
     expect((await replace(old)).changed).toBe(true);
     const again = await failure(replace(old));
     expect(again.code).toBe('INVALID_INPUT');

@@ -95,6 +95,6 @@ describe('removeNode for a non-voter that autopilot may still promote', () => {
   ])('confirms the removal without repeated polling %s', async (_, scenario) => {
     const { vault, requests } = withStaleAutopilot(scenario);
     await removeNode(vault, 'node4');
-    expect(requests).toEqual(['remove-peer', 'configuration', 'state']);
+    expect(requests).toEqual(['remove-peer', 'configuration', 'state', 'wrap']);
   });
 });

@@ -1,0 +1,103 @@
+import type { VaultClient } from '../../client.ts';
+import { hostAndPort } from '../../cluster/host-and-port.ts';
+import { readNode } from '../../cluster/node-state.ts';
+import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
+import { uncached } from '../../http/request/uncached.ts';
+import { leaderRefusals } from './leader-refusals.ts';
+import type { MembershipOptions } from './membership-options.ts';
+import { type Member, type MembershipChange, type MembershipPlan, planMembership } from './quorum.ts';
+import { type ListedMember, readMembers } from './read-members.ts';
+import { settledPlan, settleMs, withOthers } from './settled-plan.ts';
+
+interface VerifiedPlan {
+  readonly plan: MembershipPlan;
+  /** The next steps for what could not be verified. */
+  readonly unverified: readonly string[];
+}
+
+/**
+ * Returns a plan in which a member is healthy only if it applies a new raft entry. The wait ends as soon as the members
+ * that are behind make no difference. A dry run writes nothing, so it has only the health that the leader reports.
+ *
+ * @param others - Members that will have joined before the change. They are not checked.
+ */
+export async function verifiedPlan(
+  vault: VaultClient,
+  leader: VaultClient,
+  change: MembershipChange,
+  options: MembershipOptions,
+  others: readonly Member[] = [],
+): Promise<VerifiedPlan> {
+  const { signal, timeoutMs = 120_000 } = options;
+  let earlierIndex: bigint | undefined;
+  const settled = await settledPlan(leader, change, options, others, members => {
+    earlierIndex = members.find(member => member.leader)?.appliedIndex;
+  });
+  const isRejected = settled.refusals.length + leaderRefusals(vault, settled, options).length > 0;
+  if (options.planOnly || isRejected || !dependsOnStandbys(settled)) return { plan: settled, unverified: [] };
+
+  const planWith = (members: readonly ListedMember[], stuck: readonly Member[]): MembershipPlan => {
+    const judged = members.map(member => (stuck.includes(member) ? { ...member, healthy: false } : member));
+    return planMembership(withOthers(judged, others), change);
+  };
+  const status = await checkSpareIfAllowed(leader, {
+    clock: vault.clock,
+    where: `${change.kind} ${change.id}`,
+    signal,
+    timeoutMs: Math.max(timeoutMs, settleMs),
+    earlierIndex,
+    readNodes: () => readReplicas(vault, leader, signal),
+    isDone(behind, members) {
+      const stuck = behind.filter(isCheckable);
+      const isSafe = (unhealthy: readonly Member[]): boolean =>
+        planWith(members, unhealthy).refusals.length === 0;
+      // The node being changed may only be slow, and a healthy voter must not go while a stuck one stays.
+      return !isSafe([]) || (isSafe(stuck) && isSafe(stuck.filter(({ id }) => id !== change.id)));
+    },
+  });
+  if (status === undefined) return { plan: settled, unverified: [uncheckedStep] };
+
+  const stuck = status.done ? [] : status.behind.filter(isCheckable);
+  const plan = planWith(status.nodes, stuck);
+  const remains = ({ id }: Member): boolean => plan.after.voters.includes(id);
+  const causes = (plan.refusals.length > 0 ? stuck.filter(remains) : []).map(
+    ({ id }) => `${id} has not applied raft index ${status.index}, so check its disk and its log`,
+  );
+  return {
+    plan: { ...plan, refusals: [...causes, ...plan.refusals] },
+    unverified: status.nodes
+      .filter(member => remains(member) && isHealthyStandby(member) && !isCheckable(member))
+      .map(
+        ({ id }) =>
+          `check that ${id} applies new writes. That could not be verified, because autopilot is off and the client does not have its api_addr`,
+      ),
+  };
+}
+
+/** A leader that remains as the only voter commits the change alone, even if a stuck voter blocks all writes until then. */
+function dependsOnStandbys({ before, after, leader }: MembershipPlan): boolean {
+  return after.voters.length !== before.voters.length && (leader || after.voters.length > 1);
+}
+
+function isHealthyStandby({ healthy, leader }: Member): boolean {
+  return healthy && !leader;
+}
+
+function isCheckable(member: ListedMember): boolean {
+  return isHealthyStandby(member) && member.appliedIndex !== undefined;
+}
+
+/** Without autopilot, only a node itself knows its index. It is queried if the client has its address. */
+async function readReplicas(
+  vault: VaultClient,
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<ListedMember[]> {
+  const withOwnIndex = async (member: ListedMember): Promise<ListedMember> => {
+    const address = vault.nodes.find(node => hostAndPort(node) === hostAndPort(member.apiAddress ?? ''));
+    if (address === undefined) return member;
+    const { appliedIndex = 0n } = await readNode(vault.withNode(address), signal);
+    return { ...member, appliedIndex };
+  };
+  return await Promise.all((await readMembers(leader, uncached({ signal }))).map(withOwnIndex));
+}
