@@ -18,24 +18,39 @@ export interface RouteFamilies<Api> {
   readonly vaultOption: string;
 }
 
+interface HasStatus {
+  status(options?: CallOptions): Promise<unknown>;
+}
+
+export interface Offered<Api extends HasStatus> {
+  readonly api: Api;
+  readonly status: Awaited<ReturnType<Api['status']>>;
+}
+
 const serverCodes: ReadonlySet<string> = new Set(['PERMISSION_DENIED', 'UNSUPPORTED_BY_SERVER', 'NOT_FOUND']);
 
 /**
- * Probes both sets of endpoints, and returns the one that this client can use on this server.
+ * Probes both sets of endpoints, and returns the one that this client can use on this server, with its status.
  *
  * @throws {@link VaultError} `UNSUPPORTED_BY_SERVER` when both are rejected. The message names the policy
  *   path and the configuration option.
  */
-export async function offeredRoutes<Api extends { status(options?: CallOptions): Promise<unknown> }>(
+export async function offeredRoutes<Api extends HasStatus>(
   where: string,
   families: RouteFamilies<Api>,
   options: CallOptions,
-): Promise<Api> {
+): Promise<Offered<Api>> {
   const { withToken, withoutToken, policyPath, vaultPolicyPath, openbaoOption, vaultOption } = families;
-  const withTokenError = await rejectionOf(withToken, options);
-  if (withTokenError === undefined) return withToken;
-  const withoutTokenError = await rejectionOf(withoutToken, options);
-  if (withoutTokenError === undefined) return withoutToken;
+  const errors: unknown[] = [];
+  for (const api of [withToken, withoutToken]) {
+    try {
+      return { api, status: await api.status(options) } as Offered<Api>;
+    } catch (error) {
+      if (!isBlocked(error)) throw error;
+      errors.push(error);
+    }
+  }
+  const [withTokenError, withoutTokenError] = errors as [VaultError, VaultError];
   // A gateway's rejection says nothing about the token or the server's configuration.
   const byGateway = [withTokenError, withoutTokenError].find(({ code }) => !serverCodes.has(code));
   if (byGateway !== undefined) throw byGateway;
@@ -51,21 +66,4 @@ export async function offeredRoutes<Api extends { status(options?: CallOptions):
       cause: onOpenBao ? withTokenError : withoutTokenError,
     },
   );
-}
-
-/**
- * Returns the error with which these endpoints are rejected, or `undefined` if they work. Throws any other
- * error.
- */
-async function rejectionOf(
-  api: { status(options?: CallOptions): Promise<unknown> },
-  options: CallOptions,
-): Promise<VaultError | undefined> {
-  try {
-    await api.status(options);
-    return undefined;
-  } catch (error) {
-    if (isBlocked(error)) return error as VaultError;
-    throw error;
-  }
 }

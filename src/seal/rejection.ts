@@ -24,6 +24,10 @@ export function explainRejection(
 export const missedRekeyAdvice =
   'A node that missed a rekey or a restore needs the previous shares once. If it was running during a rekey to another threshold, restart its process first. Keep its data and all shares';
 
+/** A background join retries forever with the key that it was given, and blocks all other requests meanwhile. */
+export const hungJoinAdvice =
+  'A wrong share hangs a node that joins with retry_join or as a non-voter. If it no longer responds, kill its process (SIGKILL), restart it, and run this again with the current shares';
+
 /**
  * Returns whether the error can be the server's own rejection of the shares. OpenBao rejects them with 400
  * and Vault with 500, while proxies fail with other statuses.

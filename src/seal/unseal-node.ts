@@ -1,4 +1,6 @@
 import type { VaultClient } from '../client.ts';
+import { withUnfinished } from '../cluster/interrupted.ts';
+import { optionalRequest } from '../cluster/optional-request.ts';
 import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
@@ -9,7 +11,7 @@ import { formatShare } from '../shamir/share-text.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { checkSealOptions } from './check-options.ts';
 import { SharesRejectedError } from './errors.ts';
-import { explainRejection, missedRekeyAdvice } from './rejection.ts';
+import { explainRejection, hungJoinAdvice, missedRekeyAdvice } from './rejection.ts';
 import { findWorkingShares, type SubmitOutcome } from './shares/find-working-shares.ts';
 import type { RejectedSets } from './shares/rejected-sets.ts';
 import { ShareIntake, type TakenShare } from './shares/share-intake.ts';
@@ -101,53 +103,26 @@ interface UnsealOnceOptions extends UnsealNodeOptions {
   readonly whileSealed?: (signal: AbortSignal) => Promise<void>;
 }
 
-/** Implements {@link unsealNode}. It skips the sets of shares that `known` has recorded as rejected. */
+/** Implements {@link unsealNode}. It skips the sets of shares that `known` knows to be wrong. */
 export async function unsealOnce(
   vault: VaultClient,
   shares: ShareSource,
   options: UnsealOnceOptions,
-  known?: RejectedSets,
+  known?: Pick<RejectedSets, 'unlessKnown'>,
 ): Promise<UnsealedNode> {
-  const { signal, onProgress, timeoutMs = 60_000 } = options;
   const node = singleNodeAddress(vault, 'unsealNode');
-  // Reads are retried, so without a short timeout a hanging node would block the caller for minutes.
-  const statusCall = { signal, timeoutMs: 5000 };
-  const before = await vault.sys.sealStatus(statusCall);
+  const before = await readStatus(vault, options.signal);
   if (!before.sealed) return { ...before, wrongShares: [] };
   checkCanUnseal(before, node);
   const { t: threshold } = before;
-
-  const report = (progress: number, refused?: string): void =>
-    notify(onProgress, {
-      node,
-      progress,
-      threshold,
-      done: progress,
-      total: threshold,
-      sealed: true,
-      ...(refused !== undefined && { refused }),
-    });
-  const intake = new ShareIntake(shares, {
-    threshold,
-    where: 'unsealNode',
-    signal,
-    onUnusable: problem => report(intake.taken.length, problem),
-  });
+  const intake = unsealIntake(vault, shares, threshold, options);
   try {
-    while (intake.taken.length < threshold) {
-      if ((await intake.next()) === undefined)
-        throw intake.tooFew(
-          'To send one share per holder, call vault.sys.unseal({ key }). A node that missed a rekey needs the previous shares once',
-        );
-      report(intake.taken.length);
-      const now = await vault.sys.sealStatus(statusCall);
-      if (!now.sealed) return { ...now, wrongShares: [] };
-    }
-    const fromSource = !Array.isArray(shares);
-    const attempt = new UnsealAttempt(vault, fromSource ? await vault.sys.sealStatus(statusCall) : before, {
+    const unsealed = await takeWhileSealed(vault, intake, threshold, options);
+    if (unsealed !== undefined) return { ...unsealed, wrongShares: [] };
+    const status = Array.isArray(shares) ? before : await readStatus(vault, options.signal);
+    const attempt = new UnsealAttempt(vault, status, {
       ...options,
-      // Shares from an async source were already reported as they arrived.
-      onProgress: progress => (fromSource && progress.sealed ? undefined : onProgress?.(progress)),
+      onProgress: sendingProgress(shares, options),
     });
     const found = await findWorkingShares(
       intake,
@@ -165,31 +140,96 @@ export async function unsealOnce(
       );
     }
     const wrongShares = found.wrong.map(share => share.name);
-    if (!attempt.status.sealed) return { ...attempt.status, wrongShares };
-    const unsealed = await pollUntil(
-      async (pollSignal, failed) => {
-        const status = await vault.sys.sealStatus(pollCall(pollSignal, failed));
-        // Vault may find only now that it has been removed, and then seals itself for good.
-        if (status.sealed && status.removed_from_cluster) checkCanUnseal(status, node);
-        if (status.sealed) await options.whileSealed?.(pollSignal);
-        return status;
-      },
-      seen => !seen.sealed,
-      {
-        clock: vault.clock,
-        where: 'unsealNode',
-        timeoutMs,
-        intervalMs: 100,
-        pollTimeoutMs: 5000,
-        signal,
-        missing: () =>
-          `${node} accepted the shares and is still sealed; check its log. A joining node stays sealed until the leader can connect to its cluster_addr. A node that joins after a rekey can try the shares before it has the new key: run this again`,
-      },
-    );
-    return { ...unsealed, wrongShares };
+    return {
+      ...(attempt.status.sealed ? await untilUnsealed(vault, node, options) : attempt.status),
+      wrongShares,
+    };
   } finally {
     await intake.close();
   }
+}
+
+async function untilUnsealed(
+  vault: VaultClient,
+  node: string,
+  { signal, timeoutMs = 60_000, whileSealed }: UnsealOnceOptions,
+): Promise<SealStatus> {
+  return await pollUntil(
+    async (pollSignal, failed) => {
+      const status = await vault.sys.sealStatus(pollCall(pollSignal, failed));
+      // Vault may find only now that it has been removed, and then seals itself for good.
+      if (status.sealed && status.removed_from_cluster) checkCanUnseal(status, node);
+      if (status.sealed) await whileSealed?.(pollSignal);
+      return status;
+    },
+    seen => !seen.sealed,
+    {
+      clock: vault.clock,
+      where: 'unsealNode',
+      timeoutMs,
+      intervalMs: 100,
+      pollTimeoutMs: 5000,
+      signal,
+      missing: () =>
+        `${node} accepted the shares and is still sealed; check its log. A joining node stays sealed until the leader can connect to its cluster_addr. A node that joins after a rekey can try the shares before it has the new key: run this again`,
+    },
+  );
+}
+
+/** Reads are retried, so without a short timeout a hanging node would block the caller for minutes. */
+function readStatus(vault: VaultClient, signal: AbortSignal | undefined): Promise<SealStatus> {
+  return vault.sys.sealStatus({ signal, timeoutMs: 5000 });
+}
+
+/** Creates a {@link ShareIntake} that reports unusable input to `onProgress`. */
+export function unsealIntake(
+  vault: VaultClient,
+  shares: ShareSource,
+  threshold: number,
+  { signal, onProgress }: UnsealNodeOptions,
+): ShareIntake {
+  const intake: ShareIntake = new ShareIntake(shares, {
+    threshold,
+    where: 'unsealNode',
+    signal,
+    onUnusable: refused => notify(onProgress, { ...progressOf(vault, intake, threshold), refused }),
+  });
+  return intake;
+}
+
+/** Reads a threshold of shares. If someone else unseals the node meanwhile, it stops and returns the status. */
+export async function takeWhileSealed(
+  vault: VaultClient,
+  intake: ShareIntake,
+  threshold: number,
+  { signal, onProgress }: UnsealNodeOptions,
+): Promise<SealStatus | undefined> {
+  while (intake.taken.length < threshold) {
+    if ((await intake.next()) === undefined)
+      throw intake.tooFew(
+        'To send one share per holder, call vault.sys.unseal({ key }). A node that missed a rekey needs the previous shares once',
+      );
+    notify(onProgress, progressOf(vault, intake, threshold));
+    // An outage must not discard what the holders have typed. If it lasts, sending the shares reports it.
+    const now = await optionalRequest(vault, (node, call) => node.sys.sealStatus(call), signal);
+    if (now?.sealed === false) return now;
+  }
+  return undefined;
+}
+
+function progressOf(vault: VaultClient, { taken }: ShareIntake, threshold: number): UnsealProgress {
+  const node = vault.nodes[0] as string;
+  return { node, progress: taken.length, threshold, done: taken.length, total: threshold, sealed: true };
+}
+
+/** Returns the listener for sending shares. Those from an async source were already reported as they arrived. */
+export function sendingProgress(
+  shares: ShareSource,
+  { onProgress }: UnsealNodeOptions,
+): UnsealNodeOptions['onProgress'] {
+  return Array.isArray(shares)
+    ? onProgress
+    : progress => (progress.sealed ? undefined : onProgress?.(progress));
 }
 
 function checkCanUnseal(status: SealStatus, node: string): void {
@@ -223,7 +263,6 @@ class UnsealAttempt {
 
   async submit(shares: readonly TakenShare[]): Promise<SubmitOutcome> {
     const { signal } = this.#options;
-    const statusCall = { signal, timeoutMs: 5000 };
     // If someone else's shares caused a rejection, the server has discarded them, so a second round sends
     // only ours.
     for (let round = 1; ; round++) {
@@ -232,8 +271,9 @@ class UnsealAttempt {
         await this.#send(shares);
         return foreign ? 'done' : 'accepted';
       } catch (error) {
+        if (isVaultError(error, 'TIMEOUT')) throw withUnfinished(error, hungJoinAdvice);
         if (!isRejection(error)) throw error;
-        this.status = await this.#vault.sys.sealStatus(statusCall);
+        this.status = await readStatus(this.#vault, signal);
         if (waitsForData(error)) return 'done';
         this.rejection = error;
         if (!foreign || round > 1) return 'refused';

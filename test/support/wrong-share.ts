@@ -8,3 +8,8 @@ export function wrongShare(...given: readonly string[]): string {
   if (x === undefined) throw new Error('wrongShare: more shares were given than it has spare x coordinates');
   return `${'5a'.repeat(32)}${x}`;
 }
+
+/** Returns a hex share with another first character, which no check of its format can detect. */
+export function mistyped(share: string): string {
+  return (share.startsWith('a') ? 'b' : 'a') + share.slice(1);
+}

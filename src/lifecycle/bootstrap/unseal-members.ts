@@ -4,9 +4,10 @@ import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { unsealEach } from '../../seal/unseal-each.ts';
-import { unsealNode } from '../../seal/unseal-node.ts';
+import { unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import { guardPendingJoin } from './guard-pending-join.ts';
 import type { KnownKeys } from './known-keys.ts';
 
 /**
@@ -65,7 +66,7 @@ export async function unsealMember(
   if (isShamir(status)) {
     const shares = await keys.shares();
     if (shares === undefined) throw noShares(run, node, codeWithoutShares);
-    await unsealNode(node.vault, shares, run.unsealOptions());
+    await unsealOnce(node.vault, shares, run.unsealOptions(), guardPendingJoin(run, node, keys));
   } else await untilAutoUnsealed(run, node);
   run.report('unseal', 'done', node);
 }

@@ -1,22 +1,22 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { previewVersion } from './check-version.ts';
-import { findMember } from './find-member.ts';
 import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
 import { memberIdOf } from './member-id.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { addSteps, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
-import { pollLeader, raftLeader } from './raft-leader.ts';
+import { raftLeader } from './raft-leader.ts';
 import { resumable } from './resumable.ts';
 import { settledPlan } from './settled-plan.ts';
 import { staleMountSteps } from './stale-mounts.ts';
+import { untilCaughtUp } from './until-caught-up.ts';
 
 type Join = Omit<JoinPlan, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
@@ -165,43 +165,22 @@ async function joinAndCatchUp(
     if (!(error instanceof InvalidInputError && error.where === 'id')) throw error;
     return expectSafeJoin(leader, node, join, options);
   });
-  const { raft_committed_index } = await leader.sys.leader({ signal });
+  const index = await latestIndex(leader, { signal });
   report('join');
   const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs }, failure =>
     report('join', failure),
   );
   report('catch-up');
-  const target = BigInt(raft_committed_index ?? 0);
-  const caughtUp = await pollUntil(
-    pollLeader(vault, leader, async (current, call) => {
-      const { servers } = await current.raft.configuration(call);
-      const own = await node.vault.sys.leader(call);
-      return {
-        leader: current,
-        own,
-        server: findMember(node, servers),
-        index: BigInt(own.raft_applied_index ?? 0),
-      };
-    }),
-    seen =>
-      seen !== undefined && (seen.server?.voter === true || join.nonVoter === true) && seen.index >= target,
-    {
-      clock: vault.clock,
-      where: 'addNode',
-      timeoutMs,
-      intervalMs: 250,
-      signal,
-      onPoll: () => report('catch-up'),
-      onFailure: failure => report('catch-up', failure),
-      missing: seen => {
-        if (seen === undefined) return `the state of ${node.id} cannot be read`;
-        return `${node.id} ${seen.server?.voter === true ? `is at index ${seen.index} of ${target}` : 'does not vote yet'}`;
-      },
-    },
-  ).catch((error: unknown) => {
+  const caughtUp = await untilCaughtUp(vault, leader, node, {
+    index,
+    needsVote: join.nonVoter !== true,
+    signal,
+    timeoutMs,
+    report: failure => report('catch-up', failure),
+  }).catch((error: unknown) => {
     throw withUnfinished(error, `${node.id} has joined, but may not have caught up; run this again`);
   });
-  const mountSteps = caughtUp ? await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal) : [];
+  const mountSteps = await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal);
   report('finished');
   return { id: joined.server.node_id, nextSteps: [...joined.nextSteps, ...mountSteps] };
 }

@@ -156,7 +156,7 @@ export class RekeyAttempt {
   async #cancelAt(node: VaultClient): Promise<boolean> {
     const call = { timeoutMs: 3000 };
     const isPending = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
-    const api = await rekeyRoutes(node, this.#call.where, call);
+    const { api } = await rekeyRoutes(node, this.#call.where, call);
     const status = await api.status(call);
     if (!isPending(status)) return true;
     await api.cancel(status.nonce, call);
@@ -166,13 +166,13 @@ export class RekeyAttempt {
   }
 
   async #begin(): Promise<PendingRekey> {
-    const { where, signal, takeOver = false } = this.#call;
+    const { where, signal } = this.#call;
     const call = { signal };
     return await onActiveNode(this.#vault, this.#call, async leader => {
-      const api = await rekeyRoutes(leader, where, call);
+      const { api } = await rekeyRoutes(leader, where, call);
       const before = await api.status(call);
       if (before.started) {
-        if (!takeOver && !this.#isOwn(before)) throw inProgress(where, before);
+        if (!this.#isOwn(before)) expectNoOtherRekey(before, this.#call);
         await api.cancel(before.nonce, call);
       }
       const started = await this.#startAt(api);
@@ -258,11 +258,16 @@ interface PendingRekey {
   readonly required: number;
 }
 
-function inProgress(where: string, { progress = 0, required, verification_nonce }: RekeyStatus): VaultError {
+/** Throws if a rekey is in progress that the caller may not cancel. Call it before anyone is prompted for a share. */
+export function expectNoOtherRekey(
+  { started, progress = 0, required, verification_nonce }: RekeyStatus,
+  { where, takeOver }: RekeyCall,
+): void {
+  if (!started || takeOver) return;
   const state = verification_nonce
     ? 'its new shares are not verified yet'
     : `it has ${progress} of ${required} shares`;
-  return new VaultError(
+  throw new VaultError(
     'INVALID_REQUEST',
     `${where}: another rekey is in progress (${state}); it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
   );

@@ -122,20 +122,20 @@ export async function rekeyCluster(
   );
   run.report({ step: 'started', done: 0 });
   const state = (): string => `${validShares(run)}. Log in again, and run the same plan with "takeOver"`;
-  const outcome = await withRekeyPermission(vault, call, state, () => replaceShares(run, stored)).catch(
-    (error: unknown) => {
-      // These errors say themselves what has become of the shares.
-      if (isVaultError(error, 'INVALID_INPUT') || isVaultError(error, 'SHARES_REJECTED')) throw error;
-      if (isVaultError(error) && [state(), oldSharesStillValid].some(text => error.message.includes(text)))
-        throw error;
-      throw withUnfinished(
-        error,
-        run.mayBeValid || progress.done > 0
-          ? 'The rekey may be unfinished: keep both sets of shares, and run the same plan again'
-          : 'This run has replaced no share',
-      );
-    },
-  );
+  const outcome = await withRekeyPermission(vault, call, state, status =>
+    replaceShares(run, stored, status),
+  ).catch((error: unknown) => {
+    // These errors say themselves what has become of the shares.
+    if (isVaultError(error, 'INVALID_INPUT') || isVaultError(error, 'SHARES_REJECTED')) throw error;
+    if (isVaultError(error) && [state(), oldSharesStillValid].some(text => error.message.includes(text)))
+      throw error;
+    throw withUnfinished(
+      error,
+      run.mayBeValid || progress.done > 0
+        ? 'The rekey may be unfinished: keep both sets of shares, and run the same plan again'
+        : 'This run has replaced no share',
+    );
+  });
   const report = await completeReport(run, outcome);
   run.report({ step: 'finished', done: 2 });
   return report;

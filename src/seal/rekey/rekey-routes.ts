@@ -1,9 +1,10 @@
 import type { VaultClient } from '../../client.ts';
 import { type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
+import type { RekeyStatus } from '../../sys/key-routes.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
 import { explainExpiredToken } from '../ceremony.ts';
-import { offeredRoutes } from '../offered-routes.ts';
+import { type Offered, offeredRoutes } from '../offered-routes.ts';
 
 /**
  * Returns the rekey endpoints that the server offers: for unseal keys, or for recovery keys with auto-unseal.
@@ -12,7 +13,7 @@ export async function rekeyRoutes(
   node: VaultClient,
   where: string,
   call: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
-): Promise<RekeyApi> {
+): Promise<Offered<RekeyApi>> {
   const keys = sysKeys(node);
   const byKms = (await node.sys.sealStatus(call)).recovery_seal;
   const families = byKms
@@ -49,13 +50,13 @@ export async function withRekeyPermission<Result>(
   vault: VaultClient,
   call: CeremonyCall,
   state: () => string,
-  work: () => Promise<Result>,
+  work: (status: RekeyStatus) => Promise<Result>,
 ): Promise<Result> {
   const { where, signal } = call;
   const findRoutes = (leader: VaultClient) => rekeyRoutes(leader, where, { signal });
-  await onActiveNode(vault, call, findRoutes);
+  const { status } = await onActiveNode(vault, call, findRoutes);
   try {
-    return await work();
+    return await work(status);
   } catch (error) {
     throw await explainExpiredToken(error, vault, { where, findRoutes, state: state() });
   }

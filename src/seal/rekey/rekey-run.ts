@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import type { RekeyResult } from '../../sys/key-routes.ts';
+import type { RekeyResult, RekeyStatus } from '../../sys/key-routes.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
 import type { KeyMark } from '../key-generation/key-mark.ts';
@@ -14,11 +14,11 @@ import { reserveSpace } from '../stores/reserve-space.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { collectAndVerify } from './collect-new-shares.ts';
 import { oldSharesStillValid, readBack, storeNewShares } from './new-shares.ts';
-import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { resumeRekey } from './resume-rekey.ts';
-import { retireKeyring } from './retire-keyring.ts';
+import { expectRotatePermission, retireKeyring } from './retire-keyring.ts';
 import { readStoreEvidence, recordCancellation, rekeyId } from './store-evidence.ts';
 import { areSharesValid } from './verify-new-shares.ts';
 
@@ -48,12 +48,18 @@ export interface RekeyRun {
 }
 
 /** Runs a new rekey, or resumes the one whose shares are already in the key store. */
-export async function replaceShares(run: RekeyRun, stored: readonly string[]): Promise<RekeyOutcome> {
+export async function replaceShares(
+  run: RekeyRun,
+  stored: readonly string[],
+  status: RekeyStatus,
+): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
   if (stored.length === 0) checkNewShares(plan.newShares ?? []);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
-  if (stored.length === 0 && (await prepareStore(run))) return await createShares(run);
+  if (stored.length === 0 && (await prepareStore(run))) return await createShares(run, status);
   run.mayBeValid = true;
+  // Only the new shares can finish a pending rekey.
+  if (stored.length === 0 && plan.newShares === undefined) expectNoOtherRekey(status, call);
   return await resumeRekey(vault, plan, await readStoreEvidence(plan.keyStore, stored, before), before, call);
 }
 
@@ -79,7 +85,7 @@ async function prepareStore({ plan, call }: RekeyRun): Promise<boolean> {
   return true;
 }
 
-async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
+async function createShares(run: RekeyRun, status: RekeyStatus): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
   const { secret_threshold: threshold, byKms } = await currentScheme(vault, call);
   const old = openIntake(plan.shares, threshold, call);
@@ -93,6 +99,8 @@ async function createShares(run: RekeyRun): Promise<RekeyOutcome> {
     throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.rejection });
   };
   try {
+    expectNoOtherRekey(status, call);
+    if (plan.compromised && old.taken.length < threshold) await expectRotatePermission(vault, call);
     await takeShares(old, threshold, call.onEvent);
     if (old.taken.length < threshold) throw old.tooFew();
     if (plan.compromised) {

@@ -18,7 +18,7 @@ import {
 } from './check-stored-shares.ts';
 import { collectAndVerify, correctEntries, withoutCheckCode } from './collect-new-shares.ts';
 import { saveAgain } from './new-shares.ts';
-import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
@@ -123,10 +123,13 @@ async function finishRekey(
 ): Promise<PendingRekey | undefined> {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   const { api, status } = await onActiveNode(vault, call, async leader => {
-    const api = await rekeyRoutes(leader, call.where, call);
+    const { api } = await rekeyRoutes(leader, call.where, call);
     return { api, status: await api.status({ signal: call.signal }) };
   });
-  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) return undefined;
+  if (!status.verification_nonce || status.n !== shares || status.t !== threshold) {
+    expectNoOtherRekey(status, call);
+    return undefined;
+  }
   await rejectChangedPlan(plan, plan);
   const id = rekeyId(status.nonce ?? '');
   const { mark } = store;

@@ -1,6 +1,9 @@
 import type { VaultClient } from '../../client.ts';
-import { onActiveNode } from '../../cluster/active-node.ts';
+import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
+import { VaultError } from '../../core/errors.ts';
 import { pollUntil, type RecordFailure } from '../../core/poll.ts';
+import { uncached } from '../../http/request/uncached.ts';
 import { readCoreRecords } from '../key-generation/read-key-generation.ts';
 import { addEncryptionKey } from '../rotate-keyring.ts';
 import { untilReplicated } from '../until-replicated.ts';
@@ -8,6 +11,25 @@ import type { RekeyCall } from './rekey-attempt.ts';
 
 /** Servers keep the `core/upgrade/` record for two minutes, and each new leader restarts that timer. */
 const upgradeRecordMs = 130_000;
+
+/** Throws if the server says that the token may not do what {@link retireKeyring} needs. */
+export async function expectRotatePermission(vault: VaultClient, call: RekeyCall): Promise<void> {
+  const needs = { 'sys/key-status': ['read'], 'sys/rotate': ['update', 'sudo'] };
+  const granted = await optionalRequest(
+    await activeNode(vault, call),
+    (leader, options) => leader.sys.capabilities.self(Object.keys(needs), uncached(options)),
+    call.signal,
+  );
+  for (const [path, needed] of Object.entries(needs)) {
+    const held: readonly string[] = granted?.[path] ?? [];
+    // A server lists at least "deny", so an empty list proves nothing.
+    if (held.length > 0 && !held.includes('root') && needed.some(one => !held.includes(one)))
+      throw new VaultError(
+        'PERMISSION_DENIED',
+        `${call.where}: with "compromised", the token needs read on sys/key-status, and update and sudo on sys/rotate`,
+      );
+  }
+}
 
 /**
  * Rotates the keyring, and waits until the old encryption key can no longer decrypt the new one. Servers pass

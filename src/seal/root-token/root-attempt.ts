@@ -114,7 +114,7 @@ export class RootAttempt {
       openbaoOption: 'disable_unauthed_generate_root_endpoints',
       vaultOption: 'enable_unauthenticated_access = ["generate-root"]',
     };
-    return await offeredRoutes(where, families, { signal: this.#options.signal });
+    return (await offeredRoutes(where, families, { signal: this.#options.signal })).api;
   }
 
   /**

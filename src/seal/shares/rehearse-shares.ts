@@ -1,11 +1,12 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import type { RekeyStatus } from '../../sys/key-routes.ts';
 import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
-import { RekeyAttempt, type RekeyCall } from '../rekey/rekey-attempt.ts';
+import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from '../rekey/rekey-attempt.ts';
 import { withRekeyPermission } from '../rekey/rekey-routes.ts';
 import { findWorkingShares, partitionShares } from './find-working-shares.ts';
 import type { ShareIntake, TakenShare } from './share-intake.ts';
@@ -75,14 +76,20 @@ export async function rehearseShares(
   const call = ceremonyCall(vault, 'rehearseShares', options);
   const state = (): string =>
     'The current shares are still valid. Log in again, and run this again with "takeOver"';
-  return await withRekeyPermission(vault, call, state, () => rehearse(vault, shares, call));
+  return await withRekeyPermission(vault, call, state, status => rehearse(vault, shares, status, call));
 }
 
-async function rehearse(vault: VaultClient, shares: ShareSource, call: RekeyCall): Promise<Rehearsal> {
+async function rehearse(
+  vault: VaultClient,
+  shares: ShareSource,
+  status: RekeyStatus,
+  call: RekeyCall,
+): Promise<Rehearsal> {
   const seal = await currentScheme(vault, call);
   const intake = openIntake(shares, seal.secret_threshold, call);
   const attempt = new RekeyAttempt(vault, seal, call);
   try {
+    expectNoOtherRekey(status, call);
     await takeShares(intake, seal.secret_shares, call.onEvent, seal.secret_threshold);
     if (intake.taken.length < seal.secret_threshold) throw intake.tooFew();
     const found = await findWorkingShares(intake, seal.secret_threshold, chosen => attempt.submit(chosen));

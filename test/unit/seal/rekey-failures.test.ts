@@ -136,7 +136,7 @@ it('rekeyCluster rejects pgp_keys without "newShares", the decrypted shares that
 
 it('rekeyCluster finishes an interrupted rekey with "newShares" if the key store cannot read its shares back', async () => {
   const { vault, keys } = openCluster();
-  const api = await rekeyRoutes(vault, 'test', {});
+  const { api } = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
   let newShares: readonly string[] = [];
   for (const key of keys.slice(0, 3)) {
@@ -150,7 +150,7 @@ it('rekeyCluster finishes an interrupted rekey with "newShares" if the key store
 
 it('rekeyCluster throws and leaves the rekey pending for a rerun if the old shares are passed as "newShares"', async () => {
   const { vault, keys } = openCluster();
-  const api = await rekeyRoutes(vault, 'test', {});
+  const { api } = await rekeyRoutes(vault, 'test', {});
   const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
   let newShares: readonly string[] = [];
   for (const key of keys.slice(0, 3)) {

@@ -174,7 +174,7 @@ describe('a rerun of rekeyCluster with a write-only key store without share chec
       await rekey(store, { newShares: sharesIn(store) });
       yield* sharesIn(store);
     }
-    expect((await failure(rekey(store, { shares: shares() }))).code).toBe('NOT_CONVERGED');
+    expect((await failure(rekey(store, { shares: shares() }, true))).code).toBe('NOT_CONVERGED');
   });
 
   it('reports the old shares as valid after a cancelled run, even if the token cannot read the key generation ID', async () => {

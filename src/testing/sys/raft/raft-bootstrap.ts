@@ -1,9 +1,10 @@
 import { toBase64 } from '../../../core/bytes.ts';
-import { nodeOf } from '../../cluster/node-of.ts';
+import { coreOf, nodeOf } from '../../cluster/node-of.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
+import { addedRequestRandom } from '../../server/added-requests.ts';
 import { sealConfig } from '../../storage/barrier.ts';
 import { writeBlob } from '../../storage/protobuf.ts';
 import { sealBytes } from '../../storage/seal-bytes.ts';
@@ -29,7 +30,9 @@ const routes = endpoints({
       // responded to it.
       const { openbao } = world.facts;
       const known = openbao ? undefined : group.challenges.get(id);
-      const challenge = known ?? makeChallenge(world.random, state.unsealKey, openbao);
+      const random =
+        addedRequestRandom(coreOf(call), call.request.path, call.request.headers) ?? world.random;
+      const challenge = known ?? makeChallenge(random, state.unsealKey, openbao);
       group.challenges.set(id, challenge);
       return {
         data: {

@@ -1,0 +1,281 @@
+import type { VaultClient } from '../../client.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { expectRaftStorage, storesInRaft } from '../../cluster/expect-raft.ts';
+import { leaderAmong } from '../../cluster/find-leader.ts';
+import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
+import { amendError } from '../../core/amend-error.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
+import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
+import { hungJoinAdvice } from '../../seal/rejection.ts';
+import type { KeyShare } from '../../seal/shares/share-source.ts';
+import { unsealOnce } from '../../seal/unseal-node.ts';
+import type { SealStatus } from '../../sys/routes.ts';
+import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
+import { checkVersion } from './check-version.ts';
+import { joinAdvice, maxSealMismatches } from './join-failure.ts';
+import type { JoinOptions, JoinPlan } from './join-plan.ts';
+import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
+import { requestChallenge } from './request-challenge.ts';
+
+/** A node that has passed the checks, and is unsealed or lacks only the key shares. */
+interface CheckedNode {
+  readonly leader: VaultClient;
+  readonly status: SealStatus;
+  readonly nextSteps: readonly string[];
+}
+
+/** A node that the cluster lists as `server`. Without `server`, it waits for key shares. */
+export interface JoinState extends CheckedNode {
+  readonly server?: RaftServer;
+}
+
+/** One set of shares for a node that waits for them. */
+interface Unseal extends Pick<JoinOptions, 'onProgress'> {
+  readonly shares: readonly KeyShare[];
+  /** The challenge that the node holds has been replaced. */
+  readonly needsChallenge: boolean;
+}
+
+interface RunOptions extends JoinOptions {
+  readonly timeoutMs: number;
+  readonly onFailure: OnFailure;
+}
+
+/** The parts of a join that have a time limit. They never read a share source, which may prompt people. */
+export class JoinRun {
+  readonly node: ClusterNode;
+  readonly options: RunOptions;
+  readonly #plan: Omit<JoinPlan, 'shares'>;
+  /** The seal status of a member. */
+  readonly #target: SealStatus;
+  readonly #tracker: JoinTracker;
+  /** Where the next attempt continues. After a failure, it begins with the checks again. */
+  #waiting: CheckedNode | undefined;
+  #problem = '';
+  #sealMismatches = 0;
+  /** The node has not responded since it was sent shares. */
+  #isSilent = false;
+  /** The node has no data yet, so only the cluster's current shares can unseal it. */
+  isEmpty = false;
+
+  constructor(node: ClusterNode, plan: Omit<JoinPlan, 'shares'>, target: SealStatus, options: RunOptions) {
+    this.node = node;
+    this.options = options;
+    this.#plan = plan;
+    this.#target = target;
+    this.#tracker = new JoinTracker(node);
+  }
+
+  /** Retries until the cluster lists the node or, without `unseal`, until the node waits for key shares. */
+  async advance(unseal?: Unseal): Promise<JoinState> {
+    const { node } = this;
+    const { signal, timeoutMs, onFailure } = this.options;
+    const state = await pollUntil(
+      // Every request uses the poll's signal, so that no share is submitted after the caller has received an
+      // error.
+      (pollSignal, failed) => this.#attempt(unseal, pollSignal, failed),
+      reached => reached !== undefined,
+      {
+        clock: node.vault.clock,
+        where: 'joinNode',
+        timeoutMs,
+        intervalMs: 500,
+        signal,
+        onFailure,
+        missing: () =>
+          [this.#problem, this.#tracker.adviceIfSealed()].filter(Boolean).join('; ') ||
+          `${addressOf(node)} did not join; its log says why`,
+      },
+    );
+    return state as JoinState;
+  }
+
+  /** Adds what has become of the node to an error that does not say so itself. */
+  explain(error: unknown): unknown {
+    if (!this.#tracker.joinRequested || isAboutNodeId(error) || error instanceof InitHalfDoneError)
+      return error;
+    if (this.#isSilent) withUnfinished(error, hungJoinAdvice);
+    return withUnfinished(error, `The join of ${this.node.id} is unfinished`);
+  }
+
+  async #attempt(
+    unseal: Unseal | undefined,
+    signal: AbortSignal,
+    failed: RecordFailure,
+  ): Promise<JoinState | undefined> {
+    const address = addressOf(this.node);
+    const waiting = this.#waiting;
+    this.#waiting = undefined;
+    const status = waiting?.status ?? (await this.#tracker.sealStatus(pollCall(signal, failed)));
+    this.#isSilent = false;
+    if (storesInRaft(this.#target))
+      expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
+    this.#tracker.failureAdvice = undefined;
+    try {
+      const checked = waiting ?? (await this.#check(status, signal));
+      if (checked === undefined) return undefined;
+      if (!checked.status.sealed) return await this.#findListed(checked, signal);
+      if (unseal === undefined) {
+        this.#waiting = checked;
+        return checked;
+      }
+      // The leader may have changed while the holders typed.
+      const leader = waiting ? await leaderAmong(this.#plan.member, { signal }) : checked.leader;
+      if (waiting && unseal.needsChallenge) await this.#requestJoin(leader, status, signal);
+      return await this.#findListed(
+        { ...checked, leader, status: await this.#unseal(leader, unseal, signal) },
+        signal,
+      );
+    } catch (error) {
+      if (isVaultError(error, 'SHARES_REJECTED')) this.#waiting = waiting;
+      failed(this.#tolerate(error, status));
+      return undefined;
+    }
+  }
+
+  /** Returns the failure to report while the join is retried, or throws if a retry cannot help. */
+  #tolerate(error: unknown, status: SealStatus): VaultError {
+    const address = addressOf(this.node);
+    if (isHalfJoined(error)) throw new InitHalfDoneError(address, { during: 'join', cause: error });
+    if (isVaultError(error, 'SEALED')) throw clusterSealed(address, error);
+    // A node that has restarted while the holders typed has forgotten its challenge.
+    if (!isRetryable(error) && !(this.#tracker.joinRequested && isVaultError(error, 'NOT_INITIALIZED')))
+      throw error;
+    const advice = this.#tracker.failureAdvice;
+    this.#problem = `${address} did not join (${error.message})`;
+    if (isVaultError(error, 'SERVER_ERROR')) this.#problem += '; its log says why';
+    if (advice !== undefined) this.#problem += `. ${advice}`;
+    this.#sealMismatches =
+      advice === undefined || isSameSeal(status, this.#target) ? 0 : this.#sealMismatches + 1;
+    if (this.#sealMismatches >= maxSealMismatches)
+      throw new VaultError('NOT_CONVERGED', `joinNode: ${this.#problem}`, { cause: error });
+    return amendError(error, { message: this.#problem });
+  }
+
+  /** Does everything that needs no shares. Returns `undefined` if the node is not ready for them yet. */
+  async #check(status: SealStatus, signal: AbortSignal): Promise<CheckedNode | undefined> {
+    const { node } = this;
+    const tracker = this.#tracker;
+    // The leader is looked up on each attempt, because it may die while the node is joining.
+    const leader = await leaderAmong(this.#plan.member, { signal });
+    const versions = { node: status.version, member: this.#target.version };
+    const { refusal, nextSteps } = await checkVersion(node, leader, versions, signal);
+    if (status.removed_from_cluster === true) {
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `joinNode: ${addressOf(node)} was removed from its cluster; wipe its data directory and restart it before it joins again`,
+      );
+    }
+    if (!status.sealed) return { leader, status, nextSteps };
+    // Reading the configuration first detects a token that may not read it, before anything is changed.
+    const members = await tracker.read(leader, signal);
+    const listed = members.find(server => server.node_id === node.id);
+    const isNew = listed === undefined || !status.initialized;
+    if (isNew && refusal !== undefined && this.#plan.nonVoter !== true)
+      throw new InvalidInputError('node', refusal);
+    if (listed !== undefined && !status.initialized) await expectMemberDown(node, listed, leader, signal);
+    if (!tracker.joinRequested) await tracker.ruleOutRunningMember(leader, signal);
+    this.isEmpty ||= tracker.listed === undefined || !status.initialized;
+    const others = members.filter(server => server.node_id !== tracker.listed?.node_id);
+    // With auto-unseal, a node that has joined under a member's id stays uninitialized, and fails each further request.
+    if (tracker.joinRequested && !isShamir(status))
+      await tracker.checkSealed(leader, status.initialized, signal);
+    const requestJoin = (): Promise<void> => this.#requestJoin(leader, status, signal);
+    await requestJoin();
+    const current = await tracker.sealStatus({ signal });
+    // With auto-unseal the node has answered its challenge already, and unseals by itself.
+    if (!current.initialized || (current.sealed && !isShamir(current))) return undefined;
+    if (current.sealed && isNew) await expectOwnChallenge(node, others, leader, requestJoin, signal);
+    return { leader, status: current, nextSteps };
+  }
+
+  /** The request is a no-op on a member. A node that holds the challenge of a dead leader gets a new one. */
+  async #requestJoin(leader: VaultClient, status: SealStatus, signal: AbortSignal): Promise<void> {
+    const { tls, leaderApiAddress, nonVoter } = this.#plan;
+    const tracker = this.#tracker;
+    const request: RaftJoinRequest = {
+      ...tls,
+      leader_api_addr: leaderApiAddress ?? (leader.nodes[0] as string),
+      // OpenBao keeps `non_voter` only if `retry` is set too.
+      ...(nonVoter === true && { non_voter: true, retry: true }),
+    };
+    const onFailure = (error: unknown): void => {
+      if (isVaultError(error, 'SERVER_ERROR'))
+        tracker.failureAdvice = joinAdvice(request, status, this.#target);
+    };
+    // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
+    if (tracker.backgroundJoinTo !== request.leader_api_addr)
+      await requestChallenge(this.node, request, onFailure, signal);
+    if (request.retry === true) tracker.backgroundJoinTo = request.leader_api_addr;
+    tracker.joinRequested = true;
+  }
+
+  async #unseal(
+    leader: VaultClient,
+    { shares, onProgress }: Unseal,
+    signal: AbortSignal,
+  ): Promise<SealStatus> {
+    const whileSealed = (pollSignal: AbortSignal): Promise<void> => {
+      this.#isSilent = false;
+      return this.#tracker.checkSealed(leader, true, pollSignal).catch(error => {
+        // The node may still unseal if this leader has died or is sealed.
+        if (!isRetryable(error) && !isVaultError(error, 'SEALED')) throw error;
+      });
+    };
+    this.#isSilent = true;
+    try {
+      const status = await unsealOnce(this.node.vault, shares, { signal, onProgress, whileSealed });
+      this.#isSilent = false;
+      return status;
+    } catch (error) {
+      this.#isSilent &&= isVaultError(error, 'TIMEOUT') || isVaultError(error, 'ABORTED');
+      throw error;
+    }
+  }
+
+  /** Returns the state of an unsealed node, or `undefined` while the cluster may still list it. */
+  async #findListed(checked: CheckedNode, signal: AbortSignal): Promise<JoinState | undefined> {
+    const { cluster_id: own } = checked.status;
+    const { cluster_id: expected } = this.#target;
+    if (own !== undefined && expected !== undefined && own !== expected) {
+      throw new VaultError(
+        'CLUSTER_MISMATCH',
+        `joinNode: ${addressOf(this.node)} belongs to another cluster (cluster_id ${own}); nothing was changed on it. ` +
+          'Check its address. To move it, first remove it from that cluster ("removeNode")',
+      );
+    }
+    this.#problem = `the cluster's configuration does not list ${this.node.id}`;
+    const server = await this.#tracker.find(checked.leader, signal);
+    return server && { ...checked, server };
+  }
+}
+
+function clusterSealed(address: string, cause: VaultError): VaultError {
+  return new VaultError(
+    'SEALED',
+    `joinNode: ${address} cannot join, since the cluster is sealed. Unseal the cluster with "unsealNode" and run this again (${cause.message})`,
+    { cause },
+  );
+}
+
+/**
+ * Recognizes a server's response to the last share after it was stopped during a join. Only wiping its data
+ * directory helps then.
+ */
+function isHalfJoined(error: unknown): boolean {
+  return isVaultError(error) && /cluster already has state/.test(error.message);
+}
+
+/** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
+function isRetryable(error: unknown): error is VaultError {
+  return (
+    isVaultError(error, 'NO_ACTIVE_NODE') ||
+    isVaultError(error, 'NETWORK') ||
+    isVaultError(error, 'TIMEOUT') ||
+    isVaultError(error, 'SERVER_ERROR') ||
+    (isVaultError(error, 'INVALID_REQUEST') && /no expected answer/.test(error.message))
+  );
+}

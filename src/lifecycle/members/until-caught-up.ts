@@ -1,0 +1,75 @@
+import type { VaultClient } from '../../client.ts';
+import { appliedIndexOf } from '../../cluster/applied-index.ts';
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { type Replica, untilApplied } from '../../cluster/until-applied.ts';
+import { VaultError } from '../../core/errors.ts';
+import { runAtMost } from '../../core/wait.ts';
+import type { Leader } from '../../sys/routes.ts';
+import { findMember } from './find-member.ts';
+import { pollLeader } from './raft-leader.ts';
+
+const where = 'addNode';
+
+interface CatchUp {
+  readonly index: bigint;
+  readonly needsVote: boolean;
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  /** Called after each poll that does not end the wait, and for each new failure. */
+  readonly report: (failure?: VaultError) => void;
+}
+
+interface NewMember extends Replica {
+  readonly leader: VaultClient;
+  /** The node's own response to `sys/leader`. */
+  readonly own: Leader;
+  readonly lacksVote: boolean;
+}
+
+type Polled = Replica & Partial<NewMember>;
+
+/** Waits until a node that has joined has applied the entry at `index`, and votes if it should. */
+export async function untilCaughtUp(
+  vault: VaultClient,
+  first: VaultClient,
+  node: ClusterNode,
+  { index, needsVote, signal, timeoutMs, report }: CatchUp,
+): Promise<NewMember> {
+  const read = pollLeader(vault, first, async (leader, call): Promise<NewMember> => {
+    const { servers } = await leader.raft.configuration(call);
+    const own = await node.vault.sys.leader(call);
+    const lacksVote = needsVote && findMember(node, servers)?.voter !== true;
+    return { leader, own, lacksVote, appliedIndex: appliedIndexOf(own) };
+  });
+  const deadlineMs = vault.clock.monotonicMs() + timeoutMs;
+  const { done, nodes } = await untilApplied<Polled>(index, {
+    clock: vault.clock,
+    where,
+    timeoutMs,
+    intervalMs: 250,
+    signal,
+    onFailure: report,
+    async readNodes() {
+      let error: VaultError | undefined;
+      const failed = (failure: VaultError | undefined): void => {
+        error = failure;
+      };
+      const limitMs = Math.max(deadlineMs - vault.clock.monotonicMs(), slowNodeTimeoutMs);
+      const seen = await runAtMost(limitMs, pollSignal => read(pollSignal, failed), { signal, where });
+      return [seen?.value ?? { appliedIndex: undefined, error }];
+    },
+    isDone(behind, [seen]) {
+      const isDone = behind.length === 0 && !seen?.lacksVote;
+      if (!isDone) report();
+      return isDone;
+    },
+  });
+  const last = nodes[0] as Polled;
+  if (done) return last as NewMember;
+  const state = last.lacksVote ? 'does not vote yet' : `is at index ${last.appliedIndex} of ${index}`;
+  const missing = last.own === undefined ? `the state of ${node.id} cannot be read` : `${node.id} ${state}`;
+  const failure = last.error === undefined ? '' : `; the last failure was: ${last.error.message}`;
+  const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}${failure}`;
+  throw new VaultError('NOT_CONVERGED', message, { cause: last.error });
+}
