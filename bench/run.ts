@@ -18,7 +18,7 @@ const quick = [
   'survey',
   'prune',
 ];
-const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover'];
+const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover', 'restore'];
 
 const requested = process.argv.slice(2);
 const unknown = requested.filter(name => ![...quick, ...slow].includes(name));
