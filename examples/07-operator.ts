@@ -16,6 +16,7 @@ import { peers } from './07-operator/peers.ts';
 import { plain, printReport } from './07-operator/print.ts';
 import { recover } from './07-operator/recover.ts';
 import { rekey } from './07-operator/rekey.ts';
+import { restore } from './07-operator/restore.ts';
 import { status } from './07-operator/status.ts';
 import { unseal } from './07-operator/unseal.ts';
 
@@ -27,9 +28,18 @@ const commands: Readonly<Record<string, Command>> = {
   peers,
   unseal,
   backup,
+  restore,
   recover,
   rekey,
 };
+
+const pathCounts = {
+  0: [0, 0, 'no argument'],
+  1: [1, 1, 'one path'],
+  2: [2, 2, 'two paths'],
+  '1 or 2': [1, 2, 'one or two arguments'],
+  some: [1, Infinity, 'one path or more'],
+} as const;
 
 const usage = [
   'Usage: 07-operator.ts COMMAND [--node ADDRESS]... [--json] [--timeout SECONDS]',
@@ -85,10 +95,8 @@ async function main(): Promise<Outcome> {
     return { code: flags.has('help') ? exit.fine : exit.unknown, data: { usage }, lines: [usage] };
   command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) throw new Error('no such command; see --help');
-  const wanted = command.paths ?? 0;
-  const words = { 0: 'no argument', 1: 'one path', 2: 'two paths', some: 'one path or more' };
-  if (wanted === 'some' ? paths.length === 0 : paths.length !== wanted)
-    throw new Error(`${name} takes ${words[wanted]}; see --help`);
+  const [least, most, words] = pathCounts[command.paths ?? 0];
+  if (paths.length < least || paths.length > most) throw new Error(`${name} takes ${words}; see --help`);
   return await command.run({
     ...flags,
     paths,

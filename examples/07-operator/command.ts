@@ -9,7 +9,7 @@ export interface Command {
   /** Its lines of `--help`. */
   readonly usage: string;
   /** How many files or folders follow its name. Default: none. */
-  readonly paths?: 1 | 2 | 'some';
+  readonly paths?: 1 | 2 | '1 or 2' | 'some';
   /** Its own flags, without dashes. */
   readonly flags?: Readonly<Record<string, 'string' | 'boolean'>>;
   /** The library's advice names its options and functions. This puts the command's flags in their place. */

@@ -121,7 +121,9 @@ async function unsealWithOneShare(vault: VaultClient, { timeoutMs, signal }: Con
 }
 
 async function promptOneShare(threshold: number): Promise<string> {
-  for await (const { share } of promptShares({ threshold, holders: ['Key holder'] }))
+  // The other holders are at their own terminals.
+  const output = { write: (text: string) => process.stderr.write(text.replace(/Enter alone .*?; /, '')) };
+  for await (const { share } of promptShares({ threshold, holders: ['Key holder'], output }))
     return typeof share === 'string' ? share : share.reveal();
   throw new Error('no key share was entered');
 }

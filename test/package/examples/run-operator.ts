@@ -12,7 +12,7 @@ interface Run {
 }
 
 export interface Operator {
-  run(words: string, options?: Run): Promise<{ code: unknown; out: string; err: string }>;
+  run(words: string | readonly string[], options?: Run): Promise<{ code: unknown; out: string; err: string }>;
   /** The output of all runs so far. */
   printed(): string;
 }
@@ -37,7 +37,12 @@ export function operatorIn(
     run: (words, { input = '', keepsInputOpen, env, onStart } = {}) =>
       new Promise(resolve => {
         const nodes = addresses.map(address => `--node=${address}`);
-        const args = [program, '--timeout=60', ...words.split(' '), ...nodes];
+        const args = [
+          program,
+          '--timeout=60',
+          ...(typeof words === 'string' ? words.split(' ') : words),
+          ...nodes,
+        ];
         const options = { cwd: folder, env: { HOME: folder, VAULT_TOKEN: token, ...env } };
         const child = execFile(process.execPath, args, options, (error, out, err) => {
           printed += out + err;

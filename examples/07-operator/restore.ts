@@ -1,0 +1,233 @@
+import { exec } from 'node:child_process';
+import { basename, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+import { type VaultClient, VaultError } from '@org/vault-lifecycle';
+import {
+  type BackupManifest,
+  listBackups,
+  type RestoreProgress,
+  type RestoreSnapshotOptions,
+  restoreSnapshot,
+  surveyCluster,
+  takeBackup,
+} from '@org/vault-lifecycle/lifecycle';
+import { backupFolder, promptShares } from '@org/vault-lifecycle/node';
+import { inspectSnapshot, SnapshotInvalidError } from '@org/vault-lifecycle/raft/archive';
+import { type Command, type Context, exit, type Outcome } from './command.ts';
+import { plain, table } from './print.ts';
+
+export const restore: Command = {
+  usage: `restore DIR [NAME]  lists the backups, or replaces all data with backup NAME
+                  --restart 'ssh "$NODE_HOST" sudo systemctl restart openbao'
+                    runs for each node, also with $NODE_ID and $NODE_ADDRESS
+                  --force accepts other key shares, --yes does not ask
+                  --allow-downtime accepts restarts that cost the quorum
+                  --undo-dir DIR/before-restore takes the safety backup`,
+  paths: '1 or 2',
+  flags: {
+    restart: 'string',
+    force: 'boolean',
+    yes: 'boolean',
+    'allow-downtime': 'boolean',
+    'undo-dir': 'string',
+  },
+  withFlags: advice =>
+    advice
+      .replaceAll(/"(force|restart)"/g, '--$1')
+      .replace('"allowDowntime"', '--allow-downtime')
+      .replace(/"(allowVersionMismatch|addresses)"/, '$& in restore.ts'),
+  run,
+};
+
+async function run(context: Context): Promise<Outcome> {
+  const { connect, paths, signal, has, value } = context;
+  const [folder = '', name] = paths;
+  if (name === undefined) return await list(folder);
+  const store = backupFolder(folder);
+  if (!(await store.list()).includes(name))
+    throw new Error(`${folder} has no ${name}; leave out the name to list its backups`);
+  const source = () => store.read(name);
+  // A bad file or token must show before anyone confirms.
+  const { verdict, seal } = await inspectSnapshot(source(), { signal });
+  if (!verdict.ok) throw new SnapshotInvalidError(verdict, name);
+  const manifest = (await listBackups(store)).backups.find(({ snapshot }) => snapshot === name);
+  const vault = await connect();
+  const command = value('restart');
+  const threshold = command && seal?.type === 'shamir' ? seal.secretThreshold : undefined;
+  // In a folder of its own, the safety backup is neither pruned nor mistaken for the newest good one.
+  const undoDir =
+    value('undo-dir') ?? (basename(folder) === 'before-restore' ? folder : join(folder, 'before-restore'));
+  const steps = [
+    `Save the current data in ${undoDir}.`,
+    ...(threshold ? [`Ask for ${threshold} of the key shares from the backup's time, and verify them.`] : []),
+    'Replace ALL data, including tokens and logins. This interrupts service.',
+    command
+      ? `Restart and unseal each node, with: ${command}`
+      : 'Leave the restarts to you, because --restart is missing.',
+  ];
+  console.error(`Backup  ${name}\nTaken   ${manifest ? when(manifest) : 'unknown: it has no manifest'}\n`);
+  console.error((await describeTarget(vault, manifest, context)).join('\n'));
+  console.error(`\n${steps.map((step, at) => `${at + 1}. ${step}`).join('\n')}\n`);
+  if (!has('yes') && !(await confirm(signal)))
+    return { code: exit.warning, data: { state: 'cancelled' }, lines: ['Nothing was changed.'] };
+
+  const safety = await takeBackup(vault, backupFolder(undoDir), { signal });
+  console.error(`Saved and verified ${join(undoDir, safety.snapshot)}`);
+  const undo = undoCommand(undoDir, safety.snapshot, context);
+  const undoLines = [
+    '',
+    'To undo the restore, run this with a token that is valid in the restored data:',
+    `  ${undo}`,
+  ];
+  const bar = progressBar();
+  try {
+    const report = await restoreSnapshot(vault, source, {
+      restart: command ? restartWith(command) : undefined,
+      shares: threshold ? promptShares({ threshold }) : undefined,
+      force: has('force'),
+      allowDowntime: has('allow-downtime'),
+      onProgress: bar.show,
+      signal,
+    }).finally(bar.end);
+    const rows = report.nodes.map(({ address, state, stale }) => [address, stale ? 'stale' : state]);
+    const isFinished = report.nextSteps.length === 0;
+    const summary = `Restored ${name}. ${isFinished ? 'Nothing is left to do.' : 'Follow the next steps.'}`;
+    return {
+      code: isFinished ? exit.fine : exit.warning,
+      data: { ...report, undo },
+      lines: ['', summary, ...table(['ADDRESS', 'STATE'], rows), ...undoLines],
+    };
+  } catch (error) {
+    const mayBeApplied = bar.hasStarted() && (error as VaultError).code !== 'RESTORE_NOT_APPLIED';
+    console.error(mayBeApplied ? `${undoLines.join('\n')}\n` : 'Nothing was restored.');
+    throw error;
+  }
+}
+
+async function list(folder: string): Promise<Outcome> {
+  const data = await listBackups(backupFolder(folder));
+  // The newest come last, so that they stay on the screen.
+  const rows = [
+    ...data.unverified.map(name => [name, 'no manifest', '-', '-']),
+    ...[...data.backups]
+      .reverse()
+      .map(one => [one.snapshot, when(one), `${Math.ceil(one.bytes / 1000)} kB`, one.leader]),
+  ];
+  if (rows.length + data.broken.length === 0) throw new Error(`${folder} has no backups`);
+  const lines = [
+    ...table(['NAME', 'TAKEN', 'SIZE', 'FROM'], rows),
+    ...data.broken.map(name => `Damaged, or without its snapshot: ${name}`),
+    '',
+    'Add the name of a backup from before the damage. The newest may contain it.',
+  ];
+  return { code: exit.fine, data, lines };
+}
+
+function when({ takenAt }: BackupManifest): string {
+  const time = new Date(takenAt);
+  const minutes = Math.floor((Date.now() - time.getTime()) / 60_000);
+  const hours = Math.floor(minutes / 60);
+  const age = hours < 2 ? `${minutes} min` : hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
+  return `${time.toISOString().slice(0, 16).replace('T', ' ')} UTC, ${minutes < 0 ? 'in the future' : `${age} ago`}`;
+}
+
+async function describeTarget(
+  vault: VaultClient,
+  manifest: BackupManifest | undefined,
+  { signal, timeoutMs }: Context,
+): Promise<string[]> {
+  const { servers } = await vault.raft.configuration({ signal, timeoutMs });
+  const { nodes } = await surveyCluster(vault, { depth: 'status', signal, timeoutMs });
+  const lines = table(
+    ['RESTORE INTO', 'STATE'],
+    nodes.map(({ address, state }) => [address, state]),
+  );
+  // A copy that was filled before has the cluster ID of the original, so the members count too.
+  const isOwn =
+    nodes.some(({ seal }) => seal.value?.cluster_id === manifest?.clusterId) &&
+    servers.some(({ node_id, address }) => manifest?.members?.includes(`${node_id}@${address}`));
+  const warning = `
+WARNING: this backup may be of another cluster. A copy must reach nothing but
+its KMS, or it revokes and rotates credentials in the original's databases,
+and both clusters can lose their quorum.`;
+  return isOwn ? lines : [...lines, warning];
+}
+
+async function confirm(signal: AbortSignal): Promise<boolean> {
+  if (!process.stdin.isTTY)
+    throw new Error('there is no terminal to confirm on; pass --yes. Nothing was changed');
+  process.stderr.write('Type "yes" to restore: ');
+  const lines = createInterface({ input: process.stdin, signal });
+  const { value = '' } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  if (signal.aborted) throw new VaultError('ABORTED', 'Nothing was changed.');
+  return value.trim() === 'yes';
+}
+
+/** A node's name comes from the server, so it is passed in a variable and never becomes part of the command. */
+function restartWith(command: string): RestoreSnapshotOptions['restart'] {
+  return ({ id, address }, { signal }) => {
+    const node = { NODE_ID: id, NODE_ADDRESS: address, NODE_HOST: new URL(address).hostname };
+    return promisify(exec)(command, { env: { ...process.env, ...node }, signal });
+  };
+}
+
+function undoCommand(folder: string, name: string, { has, values }: Context): string {
+  const flags = [
+    ...['node', 'restart'].flatMap(flag => values(flag).flatMap(value => [`--${flag}`, value])),
+    ...['force', 'allow-downtime'].filter(has).map(flag => `--${flag}`),
+  ];
+  const program = process.argv[1] ?? '';
+  return [
+    ...(program.endsWith('.ts') ? ['npx', 'tsx'] : ['node']),
+    program,
+    'restore',
+    folder,
+    name,
+    ...flags,
+  ]
+    .map(word => (/^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
+    .join(' ');
+}
+
+/** Prints a line for each step from the upload on. On a terminal, the current one has a bar and the elapsed time. */
+function progressBar() {
+  const { stderr } = process;
+  let step = '';
+  let share = 0;
+  let startedMs: number | undefined;
+  let lastProblem: string | undefined;
+  const clear = stderr.isTTY ? '\r\x1b[K' : '';
+  const draw = (): void => {
+    if (!stderr.isTTY || startedMs === undefined) return;
+    const seconds = Math.round((Date.now() - startedMs) / 1000);
+    stderr.write(`${clear}[${'#'.repeat(Math.round(30 * share)).padEnd(30, '.')}] ${seconds} s`);
+  };
+  const timer = setInterval(draw, 200).unref();
+  return {
+    hasStarted: () => startedMs !== undefined,
+    show({ phase, transferredBytes, totalBytes = 1, restarting, problem }: RestoreProgress): void {
+      if (problem && problem !== lastProblem) stderr.write(`${clear}  waiting: ${plain(problem)}\n`);
+      lastProblem = problem;
+      // The holders are prompted after this phase, and a bar would overwrite their prompt.
+      if (phase === 'verify') return;
+      startedMs ??= Date.now();
+      const [text, reached] = restarting
+        ? [
+            `Restarting ${plain(restarting.id)}, ${restarting.done + 1} of ${restarting.total}`,
+            0.4 + (0.6 * restarting.done) / restarting.total,
+          ]
+        : phase === 'upload'
+          ? ['Uploading', (0.3 * transferredBytes) / totalBytes]
+          : ['Waiting for the nodes', 0.3];
+      if (text !== step) stderr.write(`${clear}${text}\n`);
+      step = text;
+      share = Math.max(share, reached);
+    },
+    end(): void {
+      clearInterval(timer);
+      stderr.write(clear);
+    },
+  };
+}
