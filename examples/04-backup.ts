@@ -1,6 +1,7 @@
 /**
  * Takes a verified backup of a cluster, restores it on a throw-away server, unseals that with the key shares, and reads a
- * value there.
+ * value there. With real data, that server must reach nothing but its KMS, because it would revoke and rotate
+ * credentials in production's databases.
  *
  *   npx tsx examples/04-backup.ts                       on the fake, in this process
  *   npx tsx examples/04-backup.ts --server openbao      on real servers, `vault` too; only in a clone of the repository

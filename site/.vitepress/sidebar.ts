@@ -43,6 +43,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'survey',
     'audit-log',
     'backup',
+    'restore',
     'buckets',
     'snapshots',
     'recover-secrets',

@@ -52,6 +52,10 @@ const given: Readonly<Record<string, string>> = {
     declare const backups: BackupSchedule, alert: (event: unknown) => void;`,
   'docs/recovery.md': `
     declare const vault: import('@org/vault-lifecycle').VaultClient;`,
+  'docs/restore.md': `
+    import type { ClusterNode } from '@org/vault-lifecycle/lifecycle';
+    declare const staging: import('@org/vault-lifecycle').VaultClient, nodes: [ClusterNode, ...ClusterNode[]];
+    declare const restart: (node: ClusterNode) => Promise<void>;`,
   'docs/shamir.md': `
     declare const shares: readonly string[], holders: readonly string[];`,
   'docs/snapshots.md': `

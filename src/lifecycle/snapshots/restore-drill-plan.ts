@@ -8,8 +8,8 @@ import type { RestoreProgress } from './restore-options.ts';
 import type { SnapshotSource } from './snapshot-source.ts';
 
 /**
- * A disposable server for a drill. It must be running, uninitialized, and isolated from production clients
- * and clusters.
+ * A disposable server for a drill. It must reach nothing but its KMS, because it would revoke and rotate
+ * credentials in production's databases. It must be running, uninitialized, and out of the reach of clients.
  */
 export interface DrillNode extends ClusterNode {
   /** Stops the server's process, and starts it again on the same data. */

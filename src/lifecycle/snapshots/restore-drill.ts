@@ -38,7 +38,8 @@ const logAdvice =
  * Tests that a cluster can be recovered from a snapshot and its key shares. It restores the snapshot on
  * disposable servers, unseals them with the shares, reads a canary on each, and stops them.
  *
- * With auto-unseal, the servers need the snapshot's KMS key.
+ * **The servers must reach nothing but their KMS.** Once unsealed, they revoke the snapshot's expired leases and
+ * rotate its static credentials, in production's databases. With auto-unseal, they need the snapshot's KMS key.
  *
  * Nodes that are already initialized are rejected, so a drill cannot overwrite a cluster that is in use.
  *

@@ -1,0 +1,119 @@
+import { execFile } from 'node:child_process';
+import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { buildSync } from 'esbuild';
+import { expect, it } from 'vitest';
+import type { VaultClient } from '../../../src/client.ts';
+import { rehearseShares, takeBackup } from '../../../src/lifecycle/index.ts';
+import { backupFolder } from '../../../src/node/index.ts';
+import { describeOnServers } from '../../servers/vitest/index.ts';
+import { restartCommand } from '../../support/restart-command.ts';
+import { type HardenedCluster, startHardenedCluster } from '../live/hardened-cluster.ts';
+import { startTransitSeal } from '../live/transit-seal.ts';
+import { programOf } from './manual-on-terminal.ts';
+
+interface Run {
+  readonly cluster: HardenedCluster;
+  readonly cwd: string;
+  readonly input: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** Runs the page's program that has these words, with the variables that the page assumes, and returns its output. */
+async function run(words: string, { cluster, cwd, input, env }: Run, ...args: string[]): Promise<string> {
+  await using restarts = await restartCommand(id => cluster.node(id).restart());
+  const options = {
+    address: cluster.first.address,
+    nodes: cluster.vault.nodes.slice(1),
+    tls: { ca: cluster.caPem },
+  };
+  const contents = `
+    import { VaultClient } from '@org/vault-lifecycle';
+    const vault = new VaultClient({ ...${JSON.stringify(options)}, token: process.env.VAULT_TOKEN });
+    const staging = vault;
+    const nodes = vault.nodes.map((address, at) => ({ id: 'node' + (at + 1), vault: vault.withNode(address) }));
+    const restart = ({ id }) => fetch('${restarts.url}/' + id);
+    ${programOf('restore.md', words)}`;
+  const outfile = join(cwd, 'program.mjs');
+  buildSync({
+    stdin: { contents, resolveDir: import.meta.dirname },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    outfile,
+  });
+  const running = promisify(execFile)(process.execPath, [outfile, ...args], { cwd, env });
+  running.child.stdin?.end(input);
+  const { stdout } = await running;
+  console.info(stdout);
+  return stdout;
+}
+
+/** Expects three voters, each of which serves the value and then a new write. */
+async function expectServed(vault: VaultClient, word: string): Promise<void> {
+  const { servers } = await vault.raft.configuration();
+  expect(servers.map(({ voter }) => voter)).toEqual([true, true, true]);
+  const readAll = () =>
+    Promise.all(vault.nodes.map(async node => (await vault.withNode(node).read('kv/app'))?.data));
+  await expect.poll(readAll, { timeout: 10_000 }).toEqual(Array(3).fill({ word }));
+  await vault.write('kv/app', { word: 'later' });
+  await expect.poll(readAll, { timeout: 10_000 }).toEqual(Array(3).fill({ word: 'later' }));
+}
+
+describeOnServers('the programs of docs/restore.md', flavor => {
+  it.each(['shamir', 'transit'])(
+    'roll back, recover from the loss of every disk, and fill a copy, with a %s seal',
+    { timeout: 900_000, retry: 0 },
+    async seal => {
+      await using kms = seal === 'transit' ? await startTransitSeal(flavor) : undefined;
+      const start = () => startHardenedCluster(flavor, kms && { env: kms.env, config: { seal: kms.seal } });
+      const plan = kms && { init: { recovery_shares: 5, recovery_threshold: 3 } };
+      await using cluster = await start();
+      const { keys, recovery_keys, root_token: token } = await cluster.bootstrap(plan);
+      const vault = cluster.vault.withToken(token);
+      const cwd = cluster.folder;
+      const store = backupFolder(join(cwd, 'backups'));
+      const input = kms ? '' : `${keys.slice(0, 3).join('\n')}\n`;
+      const login = { VAULT_ROLE_ID: 'admin', VAULT_SECRET_ID: crypto.randomUUID() };
+      await vault.sys.policies.write(
+        'admin',
+        'path "*" { capabilities = ["create", "read", "update", "delete", "sudo"] }',
+      );
+      await vault.write('sys/auth/approle', { type: 'approle' });
+      await vault.write('auth/approle/role/admin', { role_id: 'admin', token_policies: ['admin'] });
+      await vault.write('auth/approle/role/admin/custom-secret-id', { secret_id: login.VAULT_SECRET_ID });
+      await vault.sys.mounts.enable('kv', { type: 'kv' });
+      await vault.write('kv/app', { word: 'good' });
+      const night = await takeBackup(vault, store);
+      await vault.write('kv/app', { word: 'damaged' });
+      await takeBackup(vault, store);
+
+      const production = { cluster, cwd, input, env: { VAULT_TOKEN: token } };
+      expect(await run('listBackups', production)).toContain(night.takenAt);
+      expect(await run('listBackups', production, night.snapshot)).toMatch(/^To undo, .*\n$/);
+      await expectServed(vault, 'good');
+
+      await vault.write('kv/app', { word: 'newest' });
+      const newest = await takeBackup(vault, store);
+      copyFileSync(join(cwd, 'backups', newest.snapshot), join(cwd, 'raft.snap'));
+      for (const node of cluster.nodes) {
+        await node.kill();
+        rmSync(node.dataDir, { recursive: true });
+        mkdirSync(node.dataDir);
+      }
+      await cluster.first.start();
+      await run('temporary', { ...production, env: login });
+      await expectServed(vault, 'newest');
+      expect((await rehearseShares(vault, (recovery_keys ?? keys).slice(0, 3))).proven).toHaveLength(3);
+
+      // A stopped cluster is as unreachable for the copy as a firewall can make it.
+      for (const node of cluster.nodes) await node.kill();
+      await using staging = await start();
+      const env = { VAULT_TOKEN: (await staging.bootstrap(plan)).root_token };
+      expect(await run('findGoodBackup', { cluster: staging, cwd, input, env })).toContain(newest.snapshot);
+      await expectServed(staging.vault.withToken(token), 'newest');
+    },
+  );
+});
