@@ -10,6 +10,7 @@ import { hasApplied } from '../../cluster/until-applied.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { RecordFailure } from '../../core/poll.ts';
+import { isLostLogin } from './lost-login.ts';
 
 /** The state of the nodes in one poll. */
 export interface ApplyStatus {
@@ -86,6 +87,8 @@ export class ApplyWatcher {
   async poll(failed: RecordFailure): Promise<ApplyStatus> {
     const { leader: uploadedTo, latencyMs, roundTripMs, signal } = this.#restore;
     const limits = { signal, nodeTimeoutMs: unresponsiveMs + latencyMs };
+    // These routes need no token, and a session may be unable to get one now.
+    const nodes = this.#vault.withToken(undefined);
     const sentMs = systemClock.monotonicMs();
     const queryNode = async (node: VaultClient): Promise<LeaderView> => {
       const [view] = (await queryLeaderViews(node, limits)) as readonly [LeaderView];
@@ -94,8 +97,8 @@ export class ApplyWatcher {
       return view;
     };
     const [views, seals] = await Promise.all([
-      Promise.all(eachNode(this.#vault).map(queryNode)),
-      queryNodes(this.#vault, (node, call) => node.request('GET /sys/seal-status', call), limits),
+      Promise.all(eachNode(nodes).map(queryNode)),
+      queryNodes(nodes, (node, call) => node.request('GET /sys/seal-status', call), limits),
     ]);
     failed(mainFailure(views));
     // Only the current leader's data counts, because the node that received the upload may have died since.
@@ -104,8 +107,7 @@ export class ApplyWatcher {
     if (active !== undefined && data !== undefined && this.#restored?.leader !== active.address) {
       // The index is read again, because the first response may be from before the leader applied the
       // snapshot.
-      const [after] =
-        data === 'new' ? await queryLeaderViews(this.#vault.withNode(active.address), limits) : [];
+      const [after] = data === 'new' ? await queryLeaderViews(nodes.withNode(active.address), limits) : [];
       this.#restored = after?.leader && {
         leader: active.address,
         index: BigInt(after.leader.raft_committed_index ?? 0),
@@ -163,7 +165,8 @@ export class ApplyWatcher {
       await this.#vault.withNode(active).request('GET /cubbyhole/{+path}', call);
       return 'old';
     } catch (error) {
-      if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED')) return 'new';
+      if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED') || isLostLogin(error))
+        return 'new';
       if (isVaultError(error)) failed(error);
       return isLeaderUnavailable(error) ? undefined : undefinedIfRejected(error);
     }

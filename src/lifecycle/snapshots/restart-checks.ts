@@ -1,4 +1,5 @@
 /** What has to hold before a restore may restart a node. */
+import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { type NodeState, readNode } from '../../cluster/node-state.ts';
 import { graceMs, type NodeWaits } from '../../cluster/poll-nodes.ts';
@@ -12,6 +13,7 @@ import { formatShare } from '../../shamir/share-text.ts';
 import { type QuorumView, quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
+import { isLostLogin } from './lost-login.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 import { addressesOf } from './restore-steps.ts';
@@ -120,15 +122,29 @@ export function replicate(
     timeoutMs: Math.min(limitMs, call.timeoutMs),
     readNodes: () => readNodes(waits, addresses),
   };
-  return onActiveNode(
-    vault,
-    wait,
-    async leader =>
-      (await checkSpareIfAllowed(leader, wait)) ??
-      (await untilApplied(await latestIndex(leader.withToken(undefined), { signal: call.signal }), wait)),
+  return onLeader({ vault, call: wait }, async leader => {
+    const status = await checkSpareIfAllowed(leader, wait).catch((error: unknown): undefined => {
+      if (!isLostLogin(error)) throw error;
+    });
+    return (
+      status ??
+      (await untilApplied(await latestIndex(leader.withToken(undefined), { signal: call.signal }), wait))
+    );
+  });
+}
+
+/** Like `onActiveNode`, but finds the leader without a token, which a session may be unable to get after a restore. */
+export function onLeader<Result>(
+  { vault, call }: NodeWaits,
+  work: (leader: VaultClient) => Promise<Result>,
+): Promise<Result> {
+  return onActiveNode(vault.withToken(undefined), call, ({ nodes }) =>
+    work(vault.withNode(nodes[0] as string)),
   );
 }
 
 export function readNodes({ vault, call }: NodeWaits, addresses: readonly string[]): Promise<NodeState[]> {
-  return Promise.all(addresses.map(address => readNode(vault.withNode(address), call.signal)));
+  return Promise.all(
+    addresses.map(address => readNode(vault.withNode(address).withToken(undefined), call.signal)),
+  );
 }

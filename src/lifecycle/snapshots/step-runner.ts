@@ -1,15 +1,14 @@
-import { onActiveNode } from '../../cluster/active-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import type { MemberState } from '../../cluster/match-members.ts';
 import { mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode, readNode } from '../../cluster/node-state.ts';
-import { isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
+import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
 import { describeSteps } from './describe-steps.ts';
-import { quorumRisk, readNodes, replicate } from './restart-checks.ts';
+import { onLeader, quorumRisk, readNodes, replicate } from './restart-checks.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreProgress } from './restore-options.ts';
 import { addressesOf, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
@@ -65,7 +64,8 @@ export class StepRunner {
         await this.#following([step.node.address], rejoinMs);
         return this.#replace(step);
       case 'restart':
-        return await this.#restartAll(step);
+        await this.#restartAll(step);
+        return await this.#restartLateNodes(step);
       case 'verify':
         return await this.#verify();
       case 'check-data':
@@ -79,18 +79,18 @@ export class StepRunner {
 
   /** `promoteNode` and `demoteNode` would do nothing until autopilot has acted on the restored list of non-voters. */
   async #setRoles(step: Extract<RestoreStep, { do: 'set-role' }>): Promise<void> {
-    const { vault, call } = this.#context;
+    const { call } = this.#context;
     const { ids, voter } = step;
     const { signal } = call;
     try {
       for (const id of ids)
-        await onActiveNode(vault, call, ({ raft }) =>
-          raft[voter ? 'promote' : 'demote'](id, { signal }),
-        ).catch((error: unknown) => {
-          if (!isVaultError(error) || !/is (not|already) a non-voter/.test(error.message)) throw error;
-        });
+        await onLeader(this.#context, ({ raft }) => raft[voter ? 'promote' : 'demote'](id, { signal })).catch(
+          (error: unknown) => {
+            if (!isVaultError(error) || !/is (not|already) a non-voter/.test(error.message)) throw error;
+          },
+        );
       const readPending = async (): Promise<readonly object[]> => {
-        const { servers } = await onActiveNode(vault, call, ({ raft }) => raft.configuration({ signal }));
+        const { servers } = await onLeader(this.#context, ({ raft }) => raft.configuration({ signal }));
         return servers.filter(server => ids.includes(server.node_id) && server.voter !== voter);
       };
       const pending = await pollNodes(this.#context, readPending, ({ length }) => length === 0);
@@ -103,27 +103,54 @@ export class StepRunner {
   }
 
   async #restartAll(step: RestartStep): Promise<void> {
-    const total = step.nodes.length;
+    const nodes = [...this.#restarted, ...step.nodes];
     let current = step;
-    for (const [done, address] of step.nodes.entries()) {
-      this.#context.onRestart({ id: this.#memberAt(address).id, done, total });
+    for (const address of step.nodes) {
+      this.#context.onRestart({
+        id: this.#memberAt(address).id,
+        done: this.#restarted.length,
+        total: nodes.length,
+      });
       // A sealed cluster has no quorum to lose.
-      if (!this.#context.result.isSealed) await this.#expectSpare(address, step.nodes);
+      if (!this.#context.result.isSealed || step.hasBegun) await this.#expectSpare(address, nodes);
       const isProven = await this.#restartOne(address);
       this.#restarted.push(address);
-      const rest = { ...step, nodes: step.nodes.slice(done + 1), hasBegun: true };
+      const rest = { ...step, nodes: current.nodes.slice(1), hasBegun: true };
       const unproven: RestoreStep[] = isProven ? [] : [{ do: 'confirm-restart', nodes: [address] }];
       this.#replace(current, ...unproven, ...(rest.nodes.length > 0 ? [rest] : []));
       current = rest;
     }
   }
 
+  /** A node that an interrupted restore has left locked out receives the snapshot once the others have been restarted. */
+  async #restartLateNodes(restart: RestartStep): Promise<void> {
+    const missed = addressesOf(this.#context.members.identified).filter(
+      node => !this.#restarted.includes(node),
+    );
+    const unsealed = addressesOf((await readNodes(this.#context, missed)).filter(isUnsealed));
+    const nodes = unsealed.length > 0 ? await this.#following(unsealed, graceMs) : [];
+    if (nodes.length === 0) return;
+    const late = {
+      ...restart,
+      nodes,
+      lockedOut: restart.lockedOut.filter(node => !nodes.includes(node)),
+      hasBegun: true,
+    };
+    this.#remaining = this.#remaining
+      .filter(step => !('node' in step && nodes.includes(step.node.address)))
+      .flatMap(step => (step.do === 'verify' ? [late, step] : [step]));
+    await this.#restartAll(late);
+  }
+
   async #restartOne(address: string): Promise<boolean> {
-    const context = this.#context;
-    const { status } = await readNode(context.vault.withNode(address), context.call.signal);
+    const { vault, call, restart, shares } = this.#context;
+    const waits = { vault: vault.withToken(undefined), call };
+    const { status } = await readNode(waits.vault.withNode(address), call.signal);
     const member = { ...this.#memberAt(address), status };
-    const isProven = await restartNode(context, member, context);
-    await unsealRestarted(context, member, context);
+    const isProven = await restartNode(waits, member, {
+      restart: (node, options) => restart({ ...node, vault: vault.withNode(address) }, options),
+    });
+    await unsealRestarted(waits, member, { shares });
     return isProven;
   }
 
@@ -138,8 +165,10 @@ export class StepRunner {
     const servers = members.servers?.filter(({ node_id }) => !demoted.includes(node_id));
     const riskAfter = async (limitMs: number): Promise<VaultError | undefined> => {
       const following = await this.#following(others, limitMs);
-      // Nodes that are locked out form the next quorum, and only further restarts get them there.
-      const lockedOut = result.replaced.raftTls ? await readNodes(this.#context, this.#restarted) : [];
+      // Restarted nodes that are locked out form the next quorum, and only further restarts get them there. Halfway
+      // through an even number of voters, neither side has a leader.
+      const excused = following.length === 0 && this.#restarted.length > 0 ? others : this.#restarted;
+      const lockedOut = result.replaced.raftTls ? await readNodes(this.#context, excused) : [];
       const working = [address, ...following, ...addressesOf(lockedOut.filter(isUnsealed))];
       return quorumRisk({ ...members, servers }, working, address, 'It was not restarted');
     };

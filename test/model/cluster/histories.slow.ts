@@ -28,6 +28,7 @@ const situations = [
   'restore across a rotation',
   'restore backwards',
   'restore forwards',
+  'restore restarts the nodes',
   'rollback by restore',
   'rollback in place',
   'SIGTERM to a leader',

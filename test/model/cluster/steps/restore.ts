@@ -11,8 +11,9 @@ import { rebuild } from './newcomers.ts';
 
 export interface Restore {
   readonly force?: boolean;
-  /** Whether the script gets the shares, with which it reloads the standbys of OpenBao itself. */
-  readonly withShares?: boolean;
+  readonly allowDowntime?: boolean;
+  /** With the shares, the script reloads the standbys of OpenBao itself. With `restart`, it gets the backup's shares too. */
+  readonly given?: 'shares' | 'restart' | undefined;
   readonly kill?: Kill | undefined;
 }
 
@@ -37,20 +38,34 @@ export async function restoreBackup(model: Model, backup: Backup, how: Restore =
   await writeSecret(model, 'before the restore');
   // A new leader deletes the records of earlier ones a moment later. Until then they look like those of a restore.
   await model.site.pass(2000);
-  if (how.withShares) {
+  if (how.given === 'shares') {
     model.token = model.lastingToken;
     if ((await requestLeader(model, 'auth/token/lookup-self')).status !== 200) await logIn(model);
   }
   await restore(model, backup, how);
 }
 
-function runRestore(model: Model, { name }: Backup, { force = false, withShares, kill }: Restore) {
-  const options = { force, shares: withShares ? model.valid.shares : undefined };
+function runRestore(
+  model: Model,
+  { name, set }: Backup,
+  { force = false, allowDowntime, given, kill }: Restore,
+) {
+  const restart = async ({ id }: { readonly id: string }): Promise<void> => {
+    await model.site.terminate(id);
+    await model.site.start(id, model.seal);
+  };
+  const options = {
+    force,
+    ...(given === 'shares' && { shares: model.valid.shares }),
+    ...(given === 'restart' && { shares: set.shares, restart, allowDowntime }),
+  };
+  // The restarts take several times as many requests as the restore.
+  const later = kill && given === 'restart' ? { ...kill, atRequest: kill.atRequest * 6 } : kill;
   return runScript(
     model,
     ({ vault, store }) => model.product.restoreSnapshot(vault, () => store.read(name), options),
     // The shares are rehearsed first, and a restore cannot take over the rekey that a killed rehearsal leaves open.
-    withShares ? undefined : kill,
+    given === 'shares' ? undefined : later,
   );
 }
 
@@ -68,7 +83,25 @@ async function restore(model: Model, backup: Backup, how: Restore): Promise<void
     return await restore(model, backup, how);
   }
   if (!force && /"force"/.test(error)) return await restore(model, backup, { ...how, force: true });
+  if (backup.seal !== model.seal && /without "restart"/.test(error))
+    return await restore(model, backup, { ...how, given: undefined });
+  if (!how.allowDowntime && /"allowDowntime"/.test(error)) {
+    invariant(
+      4,
+      running(model).length < 3 || model.stopped !== undefined,
+      'a restore is rejected although the cluster can spare a node',
+    );
+    return await restore(model, backup, { ...how, allowDowntime: true });
+  }
   const report = reportOf(ending);
+  if (how.given === 'restart') {
+    model.met('restore restarts the nodes');
+    invariant(
+      4,
+      report.state === 'applied' && !/restart every node/.test(report.nextSteps.join()),
+      'a restore leaves restarts to the operator',
+    );
+  }
   noteReport(model, backup, report);
   await followReport(model, report);
 }
@@ -136,7 +169,7 @@ async function followReport(model: Model, report: RestoreReport): Promise<void> 
   );
 }
 
-/** There is no report, so this follows "A restore was interrupted" in docs/recovery.md. */
+/** There is no report, so this follows "A restore was interrupted" in docs/restore.md. */
 async function afterInterruption(model: Model, backup: Backup, force: boolean): Promise<void> {
   await model.site.pass(10_000);
   const statuses = await Promise.all(running(model).map(id => request(model, id, 'sys/seal-status')));

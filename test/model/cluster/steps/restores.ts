@@ -11,6 +11,10 @@ import { runsNewest } from './newcomers.ts';
 import { stopMember } from './nodes.ts';
 import { type Restore, restoreBackup } from './restore.ts';
 
+const given = fc.noBias(
+  fc.constantFrom<Restore['given']>(undefined, 'shares', undefined, 'shares', 'restart', 'restart'),
+);
+
 /** The backups of data that a restore has replaced. */
 function undone({ backups, lineage }: Model): readonly Backup[] {
   return backups.filter(({ name }) => !lineage.includes(name));
@@ -60,7 +64,7 @@ export const restoreSteps: readonly Step[] = [
   step('restore', {
     weight: 3,
     isProcedure: true,
-    choices: { which: anyOne, backUpFirst: fc.boolean(), withShares: fc.boolean(), kill: kills(30) },
+    choices: { which: anyOne, backUpFirst: fc.boolean(), given, kill: kills(30) },
     when: model => model.backups.length > 0,
     async run(model, { which, backUpFirst, ...how }) {
       const backup = pick(model.backups, which);
@@ -71,20 +75,20 @@ export const restoreSteps: readonly Step[] = [
 
   step('undo a restore', {
     isProcedure: true,
-    choices: { withShares: fc.boolean(), kill: kills(30) },
+    choices: { given, kill: kills(30) },
     when: model => undone(model).length > 0,
     run: (model, how) => restoreBackup(model, undone(model).at(-1) as Backup, how),
   }),
 
   step('restore into another cluster', {
     isProcedure: true,
-    choices: { withShares: fc.boolean() },
+    choices: { given },
     run: restoreIntoAnotherCluster,
   }),
 
   step('restore while a node is down', {
     isProcedure: true,
-    choices: { which: anyOne, down: anyOne, withShares: fc.boolean() },
+    choices: { which: anyOne, down: anyOne, given },
     when: model => model.backups.length > 0,
     async run(model, { which, down, ...how }) {
       if (model.stopped === undefined) await stopMember(model, down);
@@ -94,13 +98,13 @@ export const restoreSteps: readonly Step[] = [
 
   step('restore across a raft TLS rotation', {
     isProcedure: true,
-    choices: { down: fc.option(anyOne, { nil: undefined, freq: 2 }), withShares: fc.boolean() },
+    choices: { down: fc.option(anyOne, { nil: undefined, freq: 2 }), given },
     run: (model, { down, ...how }) => restoreAcrossTlsRotation(model, down, how),
   }),
 
   step('restore a namespace with its own seal', {
     isProcedure: true,
-    choices: { force: fc.boolean(), withShares: fc.boolean() },
+    choices: { force: fc.boolean(), given },
     when: model => model.site.isOpenBao && runsNewest(model),
     run: restoreNamespace,
   }),

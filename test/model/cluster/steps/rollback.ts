@@ -74,7 +74,7 @@ async function rollBackInPlace(model: Model, touched: readonly string[]): Promis
   return true;
 }
 
-/** This is "Every disk is lost" of docs/recovery.md, on the old version. */
+/** This is "Every disk is lost" of docs/restore.md, on the old version. */
 async function rollBackByRestore(model: Model, backup: Backup): Promise<void> {
   model.met('rollback by restore');
   const { site, product } = model;

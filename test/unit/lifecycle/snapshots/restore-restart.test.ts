@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
+import type { Clock } from '../../../../src/core/clock.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { findLeader, type RestoreSnapshotOptions, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
+import { openSession, tokenMethod } from '../../../../src/session/index.ts';
+import { userpass } from '../../../../src/session/methods/index.ts';
 import {
   createFakeCluster,
   type FakeClusterOptions,
@@ -19,7 +22,12 @@ async function setup(options: FakeClusterOptions<FakeFlavor> = {}) {
   const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 3, timing, ...options });
   const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 3, threshold: 2 });
   fake.elect('node1');
-  const clock = movingClock(fake);
+  const moving = movingClock(fake);
+  // The long timers of a session must not move the time.
+  const clock: Clock = {
+    ...moving,
+    schedule: (ms, callback) => (ms > 2000 ? () => {} : moving.schedule(ms, callback)),
+  };
   const uploads: string[] = [];
   const hooks: { respond?: (path: string) => ReturnType<typeof responseOf> | undefined } = {};
   const transport: Transport = async request => {
@@ -182,6 +190,51 @@ describe('restoreSnapshot with "restart"', () => {
     const { restore, uploads } = await setup(transit);
     await restore({ force: true, shares: undefined });
     expect(uploads).toEqual([expect.stringMatching(/snapshot$/)]);
+  });
+
+  it.each([4, 5])(
+    'goes on while restarted and running nodes lock each other out (%i voters)',
+    async nodes => {
+      const { snapshot, probe } = await setup({ ...transit, seed: 4 });
+      const { restore, restarted } = await setup({ ...transit, nodes });
+      await restore({ probe }, snapshot);
+      expect(restarted).toHaveLength(nodes);
+    },
+  );
+
+  it.each(['mount', 'user', 'token'])(
+    'finishes with a session whose %s is not in the snapshot',
+    async missing => {
+      const { vault, save, snapshot, shares, restartAnd, restarted } = await setup();
+      await vault.write('sys/auth/userpass', { type: 'userpass' });
+      const source = missing === 'mount' ? snapshot : await save();
+      await vault.write('sys/policies/acl/admin', {
+        policy: 'path "*" { capabilities = ["read", "update", "sudo"] }',
+      });
+      await vault.write('auth/userpass/users/ann', {
+        password: 'right',
+        token_policies: ['admin'],
+        token_ttl: '1h',
+      });
+      const { auth } = Object(await vault.write('auth/userpass/login/ann', { password: 'right' }));
+      const method =
+        missing === 'token'
+          ? tokenMethod(auth.client_token)
+          : userpass({ username: 'ann', password: 'right' });
+      await using session = await openSession(vault, method);
+      const report = await restoreSnapshot(session, source, { shares, restart: restartAnd('', () => {}) });
+      expect([report.nextSteps, restarted]).toEqual([[], all]);
+    },
+  );
+
+  it('restarts a node last that receives the snapshot only after the restarts of the others', async () => {
+    const { fake, restore, restarted, restartAnd } = await setup();
+    fake.partition(['node1', 'node3'], ['node2']);
+    const { nextSteps } = await restore({
+      allowDowntime: true,
+      restart: restartAnd('node1', () => fake.heal()),
+    });
+    expect([nextSteps, restarted]).toEqual([[], ['node3', 'node1', 'node2']]);
   });
 
   it('is not blocked by a slow standby', async () => {

@@ -1,0 +1,314 @@
+/** After a restore with `restart`, and any step that it leaves to the operator, every voter can restart and lead. */
+import { mkdirSync, rmSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import {
+  addNode,
+  demoteNode,
+  findLeader,
+  promoteNode,
+  type RestoreSnapshotOptions,
+  rekeyCluster,
+  removeNode,
+  restoreSnapshot,
+} from '../../../src/lifecycle/index.ts';
+import {
+  type Flavor,
+  initAndUnseal,
+  type ServerNode,
+  startCluster,
+  unsealWith,
+} from '../../servers/index.ts';
+import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { failure } from '../../support/failure.ts';
+import { memoryStore } from '../../unit/seal/memory-store.ts';
+import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
+import { fillDisk } from './full-disk.ts';
+
+const tlsRecord = 'sys/raw/core/raft/tls';
+const polling = { timeout: 60_000, interval: 250 };
+
+async function startKms(flavor: Flavor): Promise<TransitSeal> {
+  const kms = await startTransitSeal(flavor);
+  onTestFinished(() => kms.stop());
+  return kms;
+}
+
+function sealStanza({ seal: { type, ...fields } }: TransitSeal): string {
+  return [
+    `seal "${type}" {`,
+    ...Object.entries(fields).map(([key, value]) => `${key} = "${value}"`),
+    '}',
+  ].join('\n');
+}
+
+async function start(flavor: Flavor, kms: TransitSeal | undefined, count = 3) {
+  const extra = `raw_storage_endpoint = true\n${kms ? sealStanza(kms) : ''}`;
+  const servers = await startCluster({
+    flavor: flavor.id,
+    nodes: count,
+    tls: true,
+    timing: 'restore',
+    extra,
+    env: kms?.env,
+  });
+  onTestFinished(() => servers.stop());
+  showLogsIfThisTestFails(servers);
+  const { nodes, caPem: ca = '' } = servers;
+  const { keys, rootToken } = await initAndUnseal(servers, {
+    shares: 3,
+    threshold: 2,
+    autoUnseal: kms !== undefined,
+  });
+  const vault = new VaultClient({
+    address: servers.first.address,
+    nodes: nodes.map(({ address }) => address),
+    token: rootToken,
+    tls: { ca },
+  });
+  const own = { token: rootToken, shares: kms ? [] : keys.slice(0, 2) };
+  let valid = own;
+  const leader = () => findLeader(vault.withToken(valid.token), { timeoutMs: 60_000 });
+  const leaderNode = async () => {
+    const [address] = (await leader()).nodes;
+    return nodes.find(node => node.address === address) as ServerNode;
+  };
+  const standby = async () => {
+    const active = await leaderNode();
+    return nodes.findLast(node => node !== active) as ServerNode;
+  };
+  const probe = async (node: VaultClient) =>
+    (await node.withToken(valid.token).read('secret/app'))?.data !== undefined;
+
+  /** Returns a backup with an engine that the cluster then loses. */
+  async function backUp() {
+    await vault.sys.mounts.enable('secret', { type: 'kv' });
+    await vault.write('secret/app', { a: 1 });
+    const snapshot = new Uint8Array(await new Response(await (await leader()).raft.snapshot()).arrayBuffer());
+    await vault.sys.mounts.disable('secret');
+    return { ...own, snapshot };
+  }
+
+  function restore(backup: Awaited<ReturnType<typeof backUp>>, more: RestoreSnapshotOptions = {}) {
+    valid = backup;
+    return restoreSnapshot(vault, backup.snapshot, {
+      restart: ({ id }) => servers.node(id).restart(),
+      shares: backup.shares,
+      probe,
+      ...more,
+    });
+  }
+
+  async function restart(node: ServerNode) {
+    await node.restart();
+    await unsealWith(node, valid.shares);
+  }
+
+  async function replace(node: ServerNode) {
+    await node.kill();
+    await expect.poll(() => removeNode(vault, node.id), polling).toBeDefined();
+    rmSync(node.dataDir, { recursive: true });
+    mkdirSync(node.dataDir);
+    await node.start();
+    await addNode(
+      vault,
+      { id: node.id, vault: vault.withNode(node.address) },
+      { ...(!kms && { shares: valid.shares }), tls: { leader_ca_cert: ca } },
+    );
+  }
+
+  async function expectAllFollow() {
+    const write = async () => {
+      const active = await leader();
+      await active.write('secret/later', { a: 1 });
+      return Number((await active.sys.leader()).raft_committed_index);
+    };
+    await expect.poll(write, polling).toBeGreaterThan(0);
+    const index = await write();
+    for (const node of nodes.map(({ address }) => vault.withNode(address))) {
+      await expect
+        .poll(async () => Number((await node.sys.leader()).raft_applied_index), polling)
+        .toBeGreaterThanOrEqual(index);
+      await expect.poll(() => probe(node), polling).toBe(true);
+    }
+  }
+
+  /** Restarts the leader until each node has led. A standby that has led misses a write, so that it cannot win again. */
+  async function expectEachRestartsAndLeads() {
+    await expectAllFollow();
+    for (const led = new Set<ServerNode>(); led.size < nodes.length; await expectAllFollow()) {
+      const active = await leaderNode();
+      led.add(active);
+      const rivals = led.size === 2 ? [...led].filter(node => node !== active) : [];
+      for (const rival of rivals) await rival.stop();
+      await (await leader()).write('secret/later', { a: 2 });
+      await (rivals.length > 0 ? active.kill() : active.stop());
+      for (const rival of rivals) await restart(rival);
+      await leader();
+      await restart(active);
+    }
+  }
+
+  return {
+    flavor,
+    kms,
+    servers,
+    vault,
+    keys,
+    standby,
+    backUp,
+    restore,
+    restart,
+    replace,
+    expectAllFollow,
+    expectEachRestartsAndLeads,
+  };
+}
+
+type Cluster = Awaited<ReturnType<typeof start>>;
+
+async function backUpAnother(flavor: Flavor, kms: TransitSeal | undefined) {
+  const other = await start(flavor, kms, 1);
+  const backup = { ...(await other.backUp()), tlsKey: await tlsKeyOf(other) };
+  await other.servers.first.kill();
+  return backup;
+}
+
+async function tlsKeyOf({ vault }: Cluster): Promise<string> {
+  return Object((await vault.read(tlsRecord))?.data).value;
+}
+
+/**
+ * Servers rotate their raft TLS key once a day, so the backup gets another cluster's key instead. With the counter 0,
+ * which is their own, running nodes never load it, and lock out every node that restarts.
+ */
+async function backUpWithOtherTlsKey(cluster: Cluster, counter: number) {
+  const { tlsKey } = await backUpAnother(cluster.flavor, undefined);
+  const current = await tlsKeyOf(cluster);
+  await cluster.vault.write(tlsRecord, { value: tlsKey.replace('"term":0', `"term":${counter}`) });
+  const backup = await cluster.backUp();
+  await cluster.vault.write(tlsRecord, { value: current });
+  // Standbys load the record every ten seconds.
+  if (counter !== 0) await setTimeout(11_000);
+  return backup;
+}
+
+const finished = { state: 'applied', nextSteps: [] };
+const starting = (...words: string[]) => words.map(first => expect.stringMatching(new RegExp(`^${first}`)));
+const shareNotes = starting('the key shares of', 'keep the shares', 'if a holder has left');
+
+async function withBrokenVoter(cluster: Cluster, damage: (node: ServerNode) => unknown) {
+  const backup = await backUpWithOtherTlsKey(cluster, 0);
+  const broken = await cluster.standby();
+  await damage(broken);
+  expect(await failure(cluster.restore(backup))).toMatchObject({ code: 'QUORUM_AT_RISK' });
+  await cluster.vault.write('cubbyhole/app', { a: 1 });
+  expect((await cluster.restore(backup, { allowDowntime: true })).nextSteps).toEqual(
+    starting(`${broken.address} .* replace it`),
+  );
+  await cluster.replace(broken);
+}
+
+/** Ends a restore while its `at`th node is stopped, or with 0 right after the upload. */
+async function interrupt(cluster: Cluster, at: number) {
+  const backup = await backUpWithOtherTlsKey(cluster, 0);
+  const abort = new AbortController();
+  let count = 0;
+  const { code, message } = await failure(
+    cluster.restore(backup, {
+      signal: abort.signal,
+      onProgress: ({ phase }) => at === 0 && phase === 'apply' && abort.abort(),
+      async restart({ id }) {
+        await cluster.servers.node(id).stop();
+        await (++count === at ? abort.abort() : cluster.servers.node(id).start());
+      },
+    }),
+  );
+  expect(code).toBe('ABORTED');
+  // No operator is quicker than the servers are to apply the snapshot.
+  if (at === 0) await setTimeout(10_000);
+  return { backup, message };
+}
+
+const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
+  async 'a backup from before a rotation of the raft TLS key'(cluster) {
+    expect(await cluster.restore(await backUpWithOtherTlsKey(cluster, 2))).toMatchObject(finished);
+  },
+  async 'a backup from before a rekey'({ vault, keys, backUp, restore }) {
+    const backup = await backUp();
+    await rekeyCluster(vault, {
+      shares: keys,
+      secret_shares: 5,
+      secret_threshold: 3,
+      keyStore: memoryStore(),
+    });
+    expect(await restore(backup, { force: true })).toMatchObject({ ...finished, nextSteps: shareNotes });
+  },
+  async "another cluster's backup, at first with wrong shares or a wrong KMS key"({
+    flavor,
+    kms,
+    keys,
+    restore,
+  }) {
+    const backup = await backUpAnother(flavor, kms);
+    const wrong = kms
+      ? await backUpAnother(flavor, await startKms(flavor))
+      : { ...backup, shares: [...keys] };
+    expect((await failure(restore(wrong, { force: true }))).code).toBe(
+      kms ? 'RESTORE_NOT_APPLIED' : 'SHARES_REJECTED',
+    );
+    const nextSteps = [...starting('if .* nothing but its KMS'), ...shareNotes];
+    expect(await restore(backup, { force: true })).toMatchObject({ ...finished, nextSteps });
+  },
+  'a node that is down': cluster => withBrokenVoter(cluster, node => node.kill()),
+  'a voter with a full disk': cluster => withBrokenVoter(cluster, fillDisk),
+  async "an abort at each step, and the error's steps"(cluster) {
+    for (const at of [0, 1, 2, 3]) {
+      if (at > 0) await cluster.vault.sys.mounts.disable('secret');
+      const { message } = await interrupt(cluster, at);
+      for (const address of /in this order \((.*?)\)/.exec(message)?.[1]?.split(', ') ?? [])
+        await cluster.restart(cluster.servers.nodes.find(node => node.address === address) as ServerNode);
+      await cluster.expectAllFollow();
+    }
+  },
+  async 'a kill at each step, and a second run'(cluster) {
+    for (const at of [0, 1, 2, 3]) {
+      if (at > 0) await cluster.vault.sys.mounts.disable('secret');
+      const { backup } = await interrupt(cluster, at);
+      for (const node of cluster.servers.nodes) if (node.pid === undefined) await cluster.restart(node);
+      await expect
+        .poll(() => cluster.vault.write('cubbyhole/app', { a: 1 }).then(() => true), polling)
+        .toBe(true);
+      expect(await cluster.restore(backup, { allowDowntime: true })).toMatchObject(finished);
+      await cluster.expectAllFollow();
+    }
+  },
+};
+
+async function changedRoles({ vault, standby, backUp, restore }: Cluster) {
+  const { id } = await standby();
+  const roleOf = async () => (await vault.raft.autopilot.state()).servers[id]?.node_type;
+  const asVoter = await backUp();
+  await demoteNode(vault, id);
+  const asNonVoter = await backUp();
+  expect(await restore(asVoter, { allowDowntime: true })).toMatchObject(finished);
+  await expect.poll(roleOf, polling).toBe('non-voter');
+  await expect.poll(() => promoteNode(vault, id), polling).toBeDefined();
+  expect(await restore(asNonVoter)).toMatchObject(finished);
+  await expect.poll(roleOf, polling).toBe('voter');
+}
+
+describeOnServers('restoreSnapshot with "restart"', flavor => {
+  const table = Object.entries({
+    ...rows,
+    ...(flavor.product === 'openbao' && { 'changed roles': changedRoles }),
+  });
+  describe.each(['shamir', 'transit'])('and a %s seal', seal => {
+    it.for(table)('leaves the cluster ready after %s', { timeout: 600_000, retry: 0 }, async ([, run]) => {
+      const cluster = await start(flavor, seal === 'shamir' ? undefined : await startKms(flavor));
+      await run(cluster);
+      await cluster.expectEachRestartsAndLeads();
+    });
+  });
+});
