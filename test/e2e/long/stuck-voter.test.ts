@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { demoteNode, removeNode, replaceNode } from '../../../src/lifecycle/index.ts';
 import { type FlavorId, initAndUnseal, startCluster } from '../../servers/index.ts';
-import { describeOnServer, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
 import { needsProgram } from '../../support/needs-program.ts';
 import { fillDisk } from './full-disk.ts';
@@ -67,48 +67,43 @@ const rows: readonly Row[] = [
   },
 ];
 
-for (const server of ['openbao-2.7.2', 'vault-2.0.1'] as const)
-  describeOnServer(server, 'a voter with a full disk', flavor => {
-    const limit = { timeout: 240_000 };
-    const supported = rows.filter(({ name }) => name !== 'demoteNode' || server !== 'vault-2.0.1');
+describeOnServers('a voter with a full disk', flavor => {
+  const limit = { timeout: 240_000 };
+  const supported = rows.filter(({ name }) => name !== 'demoteNode' || flavor.product !== 'vault');
 
-    it.for(supported)(
-      'stops $name until it is $remedy',
-      limit,
-      async ({ change, remedy, voters }, context) => {
-        needsProgram(context, 'prlimit');
-        await using cluster = await start(flavor);
-        const free = cluster.fill();
-        expect(await failure(change(cluster, { timeoutMs: 20_000 }))).toMatchObject({
-          code: 'QUORUM_AT_RISK',
-          message: expect.stringMatching(
-            /node2 has not applied .* check its disk.* remove the unhealthy one first/,
-          ),
-        });
-        await cluster.write();
-        expect(await cluster.voters()).toEqual(['node1', 'node2', 'node3']);
-
-        if (remedy === 'freed') free();
-        else await removeNode(cluster.vault, 'node2');
-        await change(cluster, {});
-        await cluster.write();
-        expect(await cluster.voters()).toEqual(voters);
-      },
-    );
-
-    it('fails a removal that cannot commit because the disk fills after the check', limit, async context => {
-      needsProgram(context, 'prlimit');
-      await using cluster = await start(flavor);
-      let free: (() => void) | undefined;
-      const removal = removeNode(cluster.vault, 'node3', {
-        timeoutMs: 10_000,
-        onProgress: ({ step }) => {
-          if (step === 'change') free ??= cluster.fill();
-        },
-      });
-      expect((await failure(removal)).message).toContain('was accepted, but is not confirmed');
-      free?.();
-      await cluster.write();
-      expect(await cluster.voters()).toEqual(['node1', 'node2']);
+  it.for(supported)('stops $name until it is $remedy', limit, async ({ change, remedy, voters }, context) => {
+    needsProgram(context, 'prlimit');
+    await using cluster = await start(flavor.id);
+    const free = cluster.fill();
+    expect(await failure(change(cluster, { timeoutMs: 20_000 }))).toMatchObject({
+      code: 'QUORUM_AT_RISK',
+      message: expect.stringMatching(
+        /node2 has not applied .* check its disk.* remove the unhealthy one first/,
+      ),
     });
+    await cluster.write();
+    expect(await cluster.voters()).toEqual(['node1', 'node2', 'node3']);
+
+    if (remedy === 'freed') free();
+    else await removeNode(cluster.vault, 'node2');
+    await change(cluster, {});
+    await cluster.write();
+    expect(await cluster.voters()).toEqual(voters);
   });
+
+  it('fails a removal that cannot commit because the disk fills after the check', limit, async context => {
+    needsProgram(context, 'prlimit');
+    await using cluster = await start(flavor.id);
+    let free: (() => void) | undefined;
+    const removal = removeNode(cluster.vault, 'node3', {
+      timeoutMs: 10_000,
+      onProgress: ({ step }) => {
+        if (step === 'change') free ??= cluster.fill();
+      },
+    });
+    expect((await failure(removal)).message).toContain('was accepted, but is not confirmed');
+    free?.();
+    await cluster.write();
+    expect(await cluster.voters()).toEqual(['node1', 'node2']);
+  });
+});
