@@ -7,6 +7,7 @@ const checkedPaths: ReadonlySet<string> = new Set([
   'sys/capabilities-self',
   'sys/ha-status',
   'sys/internal/ui/mounts',
+  'sys/step-down',
   'sys/storage/raft/autopilot/state',
   'sys/storage/raft/bootstrap/challenge',
   'sys/storage/raft/configuration',
@@ -18,7 +19,7 @@ const streams = new WeakMap<ServerCore, Random>();
 
 /**
  * Returns a separate random stream for a check that the client adds by itself, so that it does not shift the seeded IDs.
- * Those are the checks of a node_id, of key shares, of an overdue leader and of replication.
+ * Those are the checks of a node_id, of key shares, of an overdue leader, of a takeover and of replication.
  */
 export function addedRequestRandom(
   core: ServerCore,
