@@ -20,7 +20,11 @@ async function start(flavor: FlavorId) {
     vault,
     only,
     replacement: { oldId: 'node3', node: { id: 'node4', vault: only('node4') }, join: { shares } },
-    fill: () => fillDisk(cluster.node('node2')),
+    fill() {
+      // The pause lets the cluster become idle. It blocks, because a procedure does not await `onProgress`.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);
+      return fillDisk(cluster.node('node2'));
+    },
     write: () => only('node1').write('cubbyhole/test', { at: Date.now() }),
     voters: async () =>
       (await vault.raft.configuration()).servers
