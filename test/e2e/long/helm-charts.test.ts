@@ -46,6 +46,7 @@ async function install(context: TestContext, values: Values) {
     init: { secret_shares: 3, secret_threshold: 2 },
     mounts: { secret: { type: 'kv-v2' } },
     policies: { admin: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }' },
+    appRoles: { approle: { admin: { token_policies: ['admin'] }, app: {} } },
     async configure(root) {
       if ('kubernetes/' in (await root.sys.auth.list())) return;
       await root.sys.auth.enable('kubernetes', { type: 'kubernetes' });
@@ -138,6 +139,33 @@ describeOnServers("the code in the manual's Kubernetes guide", flavor => {
     },
   );
 
+  it('keeps every login beyond the pod of a bootstrap, also if the Job is retried', {
+    timeout,
+  }, async context => {
+    const { release, run } = await install(context, { image: flavor.id, setNodeId: true });
+    const bootstrap = (change = ''): Promise<string> =>
+      run([withClient, `plan.emergencyLogin = true; ${change}`, page('keyStore: kubernetesKeyStore(')]);
+    await expect(bootstrap('plan.configure = () => process.exit(1);')).rejects.toThrow();
+    await bootstrap();
+    const asRoot = `await vault.withToken((await kubernetesKeyStore('vault-keys-1').load()).root_token).sys.mounts.list();`;
+    await expect(run([withClient, asRoot])).rejects.toThrow('PERMISSION_DENIED');
+    await bootstrap();
+
+    const { address, caPem: ca, servername } = release.server('vault-0');
+    const { auth } = new VaultClient({ address, tls: { ca, servername } });
+    for (const [mount, role] of [
+      ['approle', 'admin'],
+      ['approle', 'app'],
+      ['emergency', 'emergency'],
+    ] as const) {
+      const { data } = JSON.parse(release.appliedSecrets.get(`vault-${mount}-${role}`) ?? '{}');
+      const login = await auth
+        .approle(mount)
+        .login({ role_id: atob(data.role_id), secret_id: atob(data.secret_id) });
+      expect(login.metadata).toMatchObject({ role_name: role });
+    }
+  });
+
   it('bootstraps, backs up, replaces and restarts pods through forwarded ports', {
     timeout,
   }, async context => {
@@ -206,11 +234,17 @@ describeOnServers("the code in the manual's Kubernetes guide", flavor => {
   if (from !== undefined)
     it(`upgrades pods that have generated node IDs, starting from ${from}`, { timeout }, async context => {
       if (!serverAvailable(from).ok) notRun(context, from);
-      const { run, statusOf, expectThreeVoters } = await install(context, { image: from, setNodeId: false });
+      const { release, run, statusOf, expectThreeVoters } = await install(context, {
+        image: from,
+        setNodeId: false,
+      });
       await run([withClient, page('keyStore: kubernetesKeyStore(')]);
+      const upgrade = (...flags: string[]): Promise<string> =>
+        run([withSession, withShares, page('upgradeCluster(')], { args: [flavor.version, ...flags] });
+      await upgrade();
       expect((await statusOf('vault-0')).version).toBe(flavors[from].version);
-      const args = [`${flavor.product}=images.example/server:${flavor.version}`];
-      await run([withSession, withShares, page('upgradeCluster(')], { args });
+      release.values.image = flavor.id;
+      await upgrade('--apply');
       for (const pod of podNames) expect((await statusOf(pod)).version).toBe(flavor.version);
       await expectThreeVoters();
     });

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
@@ -97,6 +97,32 @@ it('kubernetesKeyStore creates an immutable Secret without an owner, which an ad
   expect(await (await keyFile(mounted)).load()).toEqual(keysOf(1));
   await kubernetes.admin('DELETE', `${core}/secrets/keys`);
   expect(await store.load()).toBeUndefined();
+});
+
+it("the Job of the Kubernetes guide is valid, and its account may do what the guide's programs do", async () => {
+  const namespace = randomUUID();
+  const { core, roles } = await newNamespace(namespace);
+  const page = readFileSync(new URL('../../../docs/kubernetes.md', import.meta.url), 'utf8');
+  const documents = /^```yaml\n(apiVersion.*?)^```$/ms.exec(page)?.[1]?.split('---\n') ?? [];
+  const create = (path: string) => post(`${path}?fieldValidation=Strict`, documents.shift() ?? '');
+  for (const path of [`${core}/serviceaccounts`, `${roles}/roles`, `${roles}/rolebindings`])
+    await create(path);
+  const job = await create(`/apis/batch/v1/namespaces/${namespace}/jobs`);
+  const user = `system:serviceaccount:${namespace}:${job.spec.template.spec.serviceAccountName}`;
+  await untilAllowed(user, namespace);
+  for (const [group, resource, verbs] of [
+    ['', 'secrets', ['get', 'patch']],
+    // `kubectl delete` watches a pod until it is gone.
+    ['', 'pods', ['delete', 'get', 'list', 'watch']],
+    ['', 'persistentvolumeclaims', ['delete']],
+    ['apps', 'statefulsets', ['get']],
+  ] as const) {
+    for (const verb of verbs) {
+      const spec = { user, resourceAttributes: { namespace, group, resource, verb } };
+      const { status } = await post('/apis/authorization.k8s.io/v1/subjectaccessreviews', { spec });
+      expect(status.allowed, `${verb} ${resource}`).toBe(true);
+    }
+  }
 });
 
 describeOnServers('a cluster whose unseal keys are in a Kubernetes Secret', flavor => {

@@ -1,7 +1,14 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { addNode, bootstrapCluster, joinNode, replaceNode } from '../../../src/lifecycle/index.ts';
+import {
+  addNode,
+  bootstrapCluster,
+  joinNode,
+  replaceNode,
+  type ShareSource,
+} from '../../../src/lifecycle/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
 import { type Flavor, initAndUnseal, startCluster } from '../../servers/index.ts';
@@ -54,6 +61,11 @@ async function site(flavor: Flavor, transport?: Transport) {
   };
 }
 
+/** A wrong share hangs a node only once its `retry_join` has replaced the requested join, which takes two seconds. */
+async function* typed(shares: readonly string[]): AsyncGenerator<string> {
+  for (const share of shares) yield await setTimeout(2000, share);
+}
+
 const direct = nodeTransport();
 const gateway: Transport = async request =>
   request.path.includes('/raft/bootstrap/') ? responseOf(403, '<html></html>') : await direct(request);
@@ -67,7 +79,7 @@ describeOnServers('a node that joins with retry_join', flavor => {
       flavor,
       isBlocked ? gateway : undefined,
     );
-    const joins: Record<string, (shares: readonly string[], options?: object) => Promise<unknown>> = {
+    const joins: Record<string, (shares: ShareSource, options?: object) => Promise<unknown>> = {
       node2: (shares, options) => joinNode(node('node2'), { member: vault, shares }, options),
       node3: (shares, options) => addNode(vault, node('node3'), { shares }, options),
       node4: (shares, options) =>
@@ -75,7 +87,7 @@ describeOnServers('a node that joins with retry_join', flavor => {
     };
     for (const [id, join] of Object.entries(joins)) {
       const before = await members();
-      const { message } = await failure(join(withTypo.slice(0, 2), { timeoutMs: 12_000 }));
+      const { message } = await failure(join(typed(withTypo.slice(0, 2)), { timeoutMs: 12_000 }));
       expect(message).toContain(isBlocked ? '(SIGKILL), restart it' : 'pass 3 or more shares');
       await write();
       expect(await members()).toEqual(before);
@@ -83,7 +95,7 @@ describeOnServers('a node that joins with retry_join', flavor => {
         await cluster.node(id).kill();
         await cluster.node(id).start();
       }
-      await join(isBlocked ? keys : withTypo);
+      await join(typed(isBlocked ? keys : withTypo));
       await write();
     }
     expect(await members()).toEqual(['node1', 'node3', 'node4']);

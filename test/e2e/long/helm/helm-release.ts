@@ -44,6 +44,8 @@ export class HelmRelease implements AsyncDisposable {
   /** The host table of a laptop, where `localhost` has the forwarded ports 8200 to 8202. */
   readonly laptopHosts: string = join(this.folder, 'laptop-hosts');
   readonly authority: CertificateAuthority = createCertificateAuthority();
+  /** The JSON of each Secret that `kubectl` has applied, by name. */
+  readonly appliedSecrets: Map<string, string> = new Map();
   readonly #network: LoopbackNetwork;
   readonly #pods = new Map<string, Pod>();
   readonly #services: string[] = [];

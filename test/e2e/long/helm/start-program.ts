@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { onTestFinished } from 'vitest';
-import { knownFlavorIds } from '../../../servers/flavors.ts';
 import { startHttpStandIn } from '../../../support/logins/http-stand-in.ts';
 import { containerScript } from './container.ts';
 import type { HelmRelease } from './helm-release.ts';
@@ -37,9 +36,10 @@ export async function startProgram(
   { jwt, onLaptop = false, args = [] }: ProgramOptions = {},
 ): Promise<RunningProgram> {
   const folder = mkdtempSync(join(release.folder, 'program-'));
-  const cwd = join(release.folder, 'home');
-  mkdirSync(cwd, { recursive: true });
-  writeFileSync(join(cwd, 'ca.crt'), release.authority.caPem);
+  // A pod's files do not outlast it.
+  const cwd = join(onLaptop ? release.folder : folder, 'home');
+  mkdirSync(join(cwd, 'tls'), { recursive: true });
+  writeFileSync(join(cwd, 'tls/ca.crt'), release.authority.caPem);
   const imports = modules.map((code, index) => {
     writeFileSync(join(folder, `${index}.ts`), `${code}\nexport {};`);
     return `await import('./${index}.ts');`;
@@ -48,8 +48,13 @@ export async function startProgram(
   const stdin = { contents: imports.join('\n'), resolveDir: folder };
   buildSync({ stdin, outfile, alias, bundle: true, format: 'esm', platform: 'node', target: 'node20' });
 
-  const commands = await startHttpStandIn(async ({ body }) => [200, await kubectl(release, body)]);
-  const forward = `fetch('${commands.address}', { method: 'POST', body: process.argv.slice(2).join(' ') })
+  const commands = await startHttpStandIn(async ({ body }) => [
+    200,
+    await kubectl(release, JSON.parse(body)),
+  ]);
+  const forward = `const line = process.argv.slice(2).join(' ');
+    const input = line.endsWith('-f -') ? require('node:fs').readFileSync(0, 'utf8') : '';
+    fetch('${commands.address}', { method: 'POST', body: JSON.stringify({ line, input }) })
     .then(response => response.json())
     .then(({ stdout, code }) => process.stdout.write(stdout, () => process.exit(code)));`;
   writeFileSync(join(folder, 'kubectl'), `#!${process.execPath}\n${forward}\n`, { mode: 0o755 });
@@ -79,18 +84,19 @@ export async function startProgram(
 /** Stands in for the commands that the manual uses. Any other command fails. */
 async function kubectl(
   release: HelmRelease,
-  line: string,
+  { line, input }: { readonly line: string; readonly input: string },
 ): Promise<{ readonly stdout: string; readonly code: number }> {
   // Without a namespace, kubectl would act on the pods and volumes of the same name in the caller's own.
   const [, command] = /^-n vault (.+)$/.exec(line) ?? [];
   if (command === undefined) return { stdout: `no namespace: ${line}`, code: 1 };
   if (command === 'get statefulset/vault -o jsonpath={.spec.updateStrategy.type}')
     return { stdout: 'OnDelete', code: 0 };
-  const [, product, version] = /^set image statefulset\/vault (\w+)=\S+:(\S+)$/.exec(command) ?? [];
-  const image = knownFlavorIds.find(id => id === `${product}-${version}`);
+  const secret = release.appliedSecrets.get(/^get secret (\S+) -o json$/.exec(command)?.[1] ?? '');
+  if (secret !== undefined) return { stdout: secret, code: 0 };
   const [, volume] = /^delete pvc data-(\S+) --wait=false$/.exec(command) ?? [];
   const [, pod] = /^delete pod (\S+)$/.exec(command) ?? [];
-  if (image !== undefined) release.values.image = image;
+  if (command === 'apply --server-side -f -')
+    release.appliedSecrets.set(JSON.parse(input).metadata.name, input);
   else if (volume !== undefined) release.deleteVolume(volume);
   else if (pod !== undefined) await release.deletePod(pod);
   else return { stdout: `unknown command: ${command}`, code: 1 };
