@@ -42,10 +42,10 @@ type Procedure = (
   shares: lifecycle.ShareSource,
 ) => Promise<unknown>;
 
-/** A store that only holders can read, with shares that are not valid. */
-function filledStore(): lifecycle.KeyStore {
+/** A store that only holders can read, which an earlier run has filled. */
+function filledStore(keys: readonly string[]): lifecycle.KeyStore {
   const store = envelopeStore();
-  store.keys = { keys: [wrongShare()] };
+  store.keys = { keys };
   return store;
 }
 
@@ -103,14 +103,18 @@ const procedures: readonly (readonly [string, readonly (keyof typeof obstacles)[
   [
     'a resumed rekeyCluster',
     ofRekeys,
-    async ({ vault }, shares) =>
-      lifecycle.rekeyCluster(vault, { ...scheme, shares, keyStore: filledStore() }, call),
+    ({ vault }, shares) =>
+      lifecycle.rekeyCluster(vault, { ...scheme, shares, keyStore: filledStore([wrongShare()]) }, call),
   ],
   [
     'a resumed rekeyCluster with "newShares"',
     ofRekeys,
-    async ({ vault }, shares) =>
-      lifecycle.rekeyCluster(vault, { ...scheme, shares, newShares: [], keyStore: filledStore() }, call),
+    ({ vault, join }, newShares) =>
+      lifecycle.rekeyCluster(
+        vault,
+        { ...scheme, shares: [wrongShare()], newShares, keyStore: filledStore(join.shares) },
+        call,
+      ),
   ],
   [
     'generateRootToken',

@@ -31,7 +31,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
     return {
       ...cluster,
       keys,
-      withTypo: keys.map((share, at) => (at === 0 ? mistyped(share) : share)),
+      withTypo: keys.slice(0, 4).map((share, at) => (at === 0 ? mistyped(share) : share)),
       sharesSent: () => cluster.writes().filter(path => path === 'unseal').length,
       join: (shares: ShareSource, joining = node) =>
         joinNode(joining, { member: vault, shares }, { timeoutMs: 5000 }),
@@ -165,7 +165,9 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
     const { vault, join, keys } = site();
     await join(keys);
     // What 0.5.0 gave for the same calls.
-    expect((await vault.auth.token.create()).accessor.slice(-6)).toBe(flavor === 'vault-2.0' ? 'wizHL4' : '95X00Q');
+    expect((await vault.auth.token.create()).accessor.slice(-6)).toBe(
+      flavor === 'vault-2.0' ? 'wizHL4' : '95X00Q',
+    );
   });
 
   it('can hang it, and then the error says to restart it', async () => {
