@@ -5,11 +5,12 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { hostAndPort } from '../../cluster/host-and-port.ts';
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
+import { discardChallenge } from './join-challenge.ts';
 
 /** A standby sends the leader a heartbeat at least every five seconds. */
 const heartbeatMs = 6000;
@@ -89,24 +90,4 @@ export async function expectOwnChallenge(
         'Stop it, correct its node_id, and start it with an empty data directory. The cluster was not changed',
     );
   }
-}
-
-/**
- * Submits a challenge answer that is too short to be correct, which makes the leader discard the challenge
- * for this id. Returns whether it had one, or `undefined` if the response does not say.
- */
-async function discardChallenge(
-  leader: VaultClient,
-  id: string,
-  signal: AbortSignal | undefined,
-): Promise<boolean | undefined> {
-  const body = { server_id: id, answer: 'AA==', cluster_addr: 'unused' };
-  try {
-    await leader.send({ route: 'POST /sys/storage/raft/bootstrap/answer', body, signal, repeat: 'never' });
-  } catch (error) {
-    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
-    if (error.message.includes('invalid answer given')) return true;
-    if (error.message.includes('no expected answer')) return false;
-  }
-  return undefined;
 }
