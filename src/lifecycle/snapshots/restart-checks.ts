@@ -61,23 +61,23 @@ export async function proveShares(
   return proven;
 }
 
-/** Returns the members that apply a new entry. Throws if they cannot spare a voter, unless downtime is allowed. */
-export async function workingMembers(
+/** Returns the nodes that apply a new entry in time. */
+export async function workingNodes(
   waits: NodeWaits,
-  members: Members,
-  available: readonly string[],
-  { allowDowntime }: RestoreSnapshotOptions,
+  nodes: readonly string[],
+  limitMs: number = graceMs,
 ): Promise<readonly string[]> {
-  const up = addressesOf(members.identified).filter(address => available.includes(address));
-  const { behind } = await replicate(waits, up, graceMs);
-  const working = up.filter(address => !addressesOf(behind).includes(address));
-  if (allowDowntime === true) return working;
+  const { behind } = await replicate(waits, nodes, limitMs);
+  return nodes.filter(node => !addressesOf(behind).includes(node));
+}
+
+/** Throws unless each working voter can be restarted without losing the quorum. */
+export function expectNoDowntime(members: Members, working: readonly string[]): void {
   for (const address of working) {
     const outcome = 'Nothing was changed. Repair or add voters, or set "allowDowntime" to accept the outage';
     const risk = quorumRisk(members, working, address, outcome);
     if (risk !== undefined) throw risk;
   }
-  return working;
 }
 
 /** Returns an error if the restart of the node at `address` would leave too few working voters. */

@@ -18,6 +18,12 @@ export interface Members {
   readonly others: readonly NodeState[];
 }
 
+interface Nodes {
+  readonly leader: VaultClient;
+  readonly statuses: readonly NodeStatus[];
+  readonly available: readonly string[];
+}
+
 /**
  * Finds out which member each of the client's nodes is.
  *
@@ -25,15 +31,15 @@ export interface Members {
  */
 export async function findMembers(
   waits: NodeWaits,
-  leader: VaultClient,
-  statuses: readonly NodeStatus[],
+  { leader, statuses, available }: Nodes,
   { restart, addresses, signal }: RestoreSnapshotOptions,
 ): Promise<Members> {
   const [active] = leader.nodes as readonly [string];
   const nodes = statuses.map(
     ({ address, status }): NodeState => ({
       address,
-      status,
+      // The leader may not list a node that is locked out, which is therefore matched like one that is down.
+      status: available.includes(address) ? status : undefined,
       active: address === active,
       error: undefined,
       leaderAddress: undefined,

@@ -28,7 +28,7 @@ import {
   namespacesWithOtherKeys,
   restoreKeyRecords,
 } from './replaced-keys.ts';
-import { expectSameSeal, proveShares, workingMembers } from './restart-checks.ts';
+import { expectNoDowntime, expectSameSeal, proveShares, workingNodes } from './restart-checks.ts';
 import { findMembers } from './restore-members.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
@@ -199,10 +199,9 @@ async function checkTarget(
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
   const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
-  const members = await findMembers(waits, leader, target.statuses, options);
-  const available = restart
-    ? await workingMembers(waits, members, target.available, options)
-    : target.available;
+  const available = restart ? await workingNodes(waits, target.available) : target.available;
+  const members = await findMembers(waits, { ...target, available }, options);
+  if (restart && options.allowDowntime !== true) expectNoDowntime(members, available);
   const unlisted = isOpenBao ? unlistedStandbySteps(vault, members.servers, good.meta) : [];
   const roles = isOpenBao
     ? findRoleChanges(contents.keyRecords, clusterKeys?.records, members.servers)

@@ -34,7 +34,7 @@ export interface Uploaded {
   readonly vault: VaultClient;
   /** The address of the leader that received the snapshot. */
   readonly address: string;
-  /** The nodes that were up and unsealed. With `restart`, only the members that also applied a new entry. */
+  /** The nodes that were up and unsealed. With `restart`, only those that also applied a new entry. */
   readonly available: readonly string[];
   readonly members: Members;
   readonly good: GoodSnapshot;

@@ -8,7 +8,7 @@ import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-n
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
 import { describeSteps } from './describe-steps.ts';
-import { onLeader, quorumRisk, readNodes, replicate } from './restart-checks.ts';
+import { onLeader, quorumRisk, readNodes, replicate, workingNodes } from './restart-checks.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreProgress } from './restore-options.ts';
 import { addressesOf, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
@@ -180,8 +180,7 @@ export class StepRunner {
   /** Returns the nodes that apply a new entry in time. While some are locked out, there may be no leader to write one. */
   async #following(nodes: readonly string[], limitMs: number): Promise<readonly string[]> {
     try {
-      const { behind } = await replicate(this.#context, nodes, limitMs);
-      return nodes.filter(node => !addressesOf(behind).includes(node));
+      return await workingNodes(this.#context, nodes, limitMs);
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED') throw error;
       this.#context.call.onFailure?.(error);

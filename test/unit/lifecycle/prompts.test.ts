@@ -153,6 +153,16 @@ const procedures: readonly (readonly [string, readonly (keyof typeof obstacles)[
     async ({ vault }, shares) =>
       lifecycle.restoreSnapshot(vault, await snapshotOf(vault), { ...call, shares }),
   ],
+  [
+    'restoreSnapshot with "restart"',
+    ['a token that may not list the members'],
+    async ({ fake, vault }, shares) =>
+      lifecycle.restoreSnapshot(vault, await snapshotOf(vault), {
+        ...call,
+        shares,
+        restart: ({ id }) => fake.restart(id),
+      }),
+  ],
 ];
 
 /** Runs a procedure as an operator. The first holder mistypes, so a further one is prompted after a rejection. */

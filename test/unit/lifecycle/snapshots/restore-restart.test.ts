@@ -230,6 +230,10 @@ describe('restoreSnapshot with "restart"', () => {
   it('restarts a node last that receives the snapshot only after the restarts of the others', async () => {
     const { fake, restore, restarted, restartAnd } = await setup();
     fake.partition(['node1', 'node3'], ['node2']);
+    // A new leader does not list node2 in sys/ha-status.
+    fake.elect('node3');
+    fake.elect('node1');
+    fake.clock.advance('1m');
     const { nextSteps } = await restore({
       allowDowntime: true,
       restart: restartAnd('node1', () => fake.heal()),
