@@ -206,7 +206,10 @@ async function checkTarget(
   const roles = isOpenBao
     ? findRoleChanges(contents.keyRecords, clusterKeys?.records, members.servers)
     : { demoted: [], promoted: [] };
-  // The waits for the members can outlast a leader.
+  // The check of the nodes leaves a token that expires after a second, and OpenBao can deadlock if a restore begins
+  // while it revokes a lease.
+  if (restart) await sleep(vault.clock, 2000, { signal, where });
+  // These waits can outlast a leader.
   const current = restart ? await findTarget(vault, signal, onFailure) : target;
   return { ...current, available, members, good, shares, replaced, isOpenBao, unlisted, roles, difference };
 }

@@ -80,7 +80,7 @@ export async function untilApplied(
     const advice =
       isVaultError(error.cause) && !isOutage(error.cause)
         ? ''
-        : `. If ${wait.uploadedTo} runs Vault and stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
+        : `. If ${wait.uploadedTo} stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
     throw withUnfinished(error, `${accepted}; check the logs of these nodes${advice}`);
   }
 }

@@ -186,6 +186,18 @@ describe('restoreSnapshot with "restart"', () => {
     expect([uploadsAtPrompt, uploads]).toEqual([[0, 0], [`${urls[1]}/v1/sys/storage/raft/snapshot`]]);
   });
 
+  it('uploads only after the token of its replication check has expired', async () => {
+    const { fake, restore, hooks, uploads } = await setup();
+    let [wrappedMs, sentMs] = [Number.NaN, Number.NaN];
+    hooks.respond = (path): undefined => {
+      if (uploads.length > 0) return;
+      sentMs = fake.clock.now();
+      if (path.endsWith('wrapping/wrap')) wrappedMs = sentMs;
+    };
+    await restore();
+    expect(sentMs - wrappedMs).toBeGreaterThanOrEqual(2000);
+  });
+
   it('lets the server check the KMS key, even with "force"', async () => {
     const { restore, uploads } = await setup(transit);
     await restore({ force: true, shares: undefined });
@@ -228,12 +240,12 @@ describe('restoreSnapshot with "restart"', () => {
   );
 
   it('restarts a node last that receives the snapshot only after the restarts of the others', async () => {
-    const { fake, restore, restarted, restartAnd } = await setup();
+    const { fake, vault, urls, hooks, restore, restarted, restartAnd } = await setup();
+    // A leader does not list a node that it has never heard from.
+    const nodes = (await vault.sys.haStatus()).filter(({ api_address }) => api_address !== urls[1]);
+    hooks.respond = path =>
+      path.endsWith('ha-status') ? responseOf(200, JSON.stringify({ data: { nodes } })) : undefined;
     fake.partition(['node1', 'node3'], ['node2']);
-    // A new leader does not list node2 in sys/ha-status.
-    fake.elect('node3');
-    fake.elect('node1');
-    fake.clock.advance('1m');
     const { nextSteps } = await restore({
       allowDowntime: true,
       restart: restartAnd('node1', () => fake.heal()),
