@@ -21,6 +21,8 @@ export interface ReplicationWait<Node extends Replica> {
   readonly onFailure?: OnFailure | undefined;
   /** Reads the nodes once. It must limit the time of its own requests. */
   readonly readNodes: () => Promise<readonly Node[]>;
+  /** Explains a wait in which no request fails, for `onFailure`. */
+  readonly explain?: (behind: readonly Node[]) => VaultError | undefined;
   /** By default, the wait ends when no node is behind. */
   readonly isDone?: (behind: readonly Node[], nodes: readonly Node[]) => boolean;
 }
@@ -50,8 +52,8 @@ export async function untilApplied<Node extends Replica>(
 ): Promise<ReplicationStatus<Node>> {
   const poll = async (failed: RecordFailure): Promise<ReplicationStatus<Node>> => {
     const nodes = await wait.readNodes();
-    failed(mainFailure(nodes));
     const behind = nodes.filter(node => !hasApplied(node, index));
+    failed(mainFailure(nodes) ?? wait.explain?.(behind));
     return { index, nodes, behind, done: wait.isDone?.(behind, nodes) ?? behind.length === 0 };
   };
   const schedule = { ...wait, intervalMs: wait.intervalMs ?? 100, maxIntervalMs: wait.intervalMs ?? 1000 };

@@ -2,6 +2,7 @@ import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { queryNode } from '../../cluster/query-nodes.ts';
 import { latestIndex, type Replica, untilApplied } from '../../cluster/until-applied.ts';
+import { withFailure } from '../../core/amend-error.ts';
 import { VaultError } from '../../core/errors.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
@@ -54,5 +55,5 @@ async function expectApplied(run: BootstrapRun, node: ClusterNode, index: bigint
   if (behind === undefined) return;
   const message = `${wait.where}: ${addressOf(node)} does not have the latest writes of the leader yet`;
   const { error: cause } = behind;
-  throw new VaultError('NOT_CONVERGED', cause ? `${message} (${cause.message})` : message, { cause });
+  throw new VaultError('NOT_CONVERGED', withFailure(message, cause), { cause });
 }

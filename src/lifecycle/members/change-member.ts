@@ -154,7 +154,9 @@ async function applyChange(
   const report = stepReporter(changeSteps, requested.id, options.onProgress);
   report('plan');
   let leader = await raftLeader(vault, `${requested.kind}Node`, options, failure => report('plan', failure));
-  let { plan, unverified } = await verifiedPlan(vault, leader, requested, options);
+  let { plan, unverified } = await verifiedPlan(vault, leader, requested, options, failure =>
+    report('plan', failure),
+  );
   if (planOnly) {
     await expectSupported(leader, requested, options);
     plan = { ...plan, refusals: [...plan.refusals, ...leaderRefusals(vault, plan, options)] };
@@ -168,7 +170,9 @@ async function applyChange(
     expectAllNodes(vault, requested.id);
     report('step-down');
     leader = await stepDownAndWait(vault, leader, options, failure => report('step-down', failure));
-    ({ plan, unverified } = await verifiedPlan(vault, leader, requested, options));
+    ({ plan, unverified } = await verifiedPlan(vault, leader, requested, options, failure =>
+      report('step-down', failure),
+    ));
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');

@@ -77,7 +77,8 @@ export async function replaceNode(
   const all = withNewNode(client, node);
   const { old, version, plan } = await resumable(`replaceNode ${oldId}`, async () => {
     const report = stepReporter(addSteps, node.id, partOfReplacement('add', onProgress));
-    const leader = await raftLeader(all, 'replaceNode', options, failure => report('plan', failure));
+    const onFailure = (failure: Error): void => report('plan', failure);
+    const leader = await raftLeader(all, 'replaceNode', options, onFailure);
     const { old, newId, isVoter } = await expectOldMember(leader, change, options);
     // A node that has joined already is checked too, because it would take the place of one that can lead.
     const version = await previewVersion(node, leader, signal);
@@ -89,7 +90,7 @@ export async function replaceNode(
     // The removal is planned before the new node is added, so that an unsafe replacement changes nothing.
     const added = { id: newId, voter: isVoter || join.nonVoter !== true, leader: false, healthy: true };
     const removal = { kind: 'remove', id: oldId } as const;
-    const verified = await verifiedPlan(all, leader, removal, { ...options, stepDown }, [added]);
+    const verified = await verifiedPlan(all, leader, removal, { ...options, stepDown }, onFailure, [added]);
     return { old, version, plan: verified.plan };
   });
   if (plan.leader && stepDown !== true)

@@ -2,12 +2,17 @@ import type { VaultClient } from '../../client.ts';
 import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { readNode } from '../../cluster/node-state.ts';
 import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
+import { VaultError } from '../../core/errors.ts';
+import type { OnFailure } from '../../core/poll.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { leaderRefusals } from './leader-refusals.ts';
 import type { MembershipOptions } from './membership-options.ts';
 import { type Member, type MembershipChange, type MembershipPlan, planMembership } from './quorum.ts';
 import { type ListedMember, readMembers } from './read-members.ts';
 import { settledPlan, settleMs, withOthers } from './settled-plan.ts';
+
+/** Autopilot learns an index from a heartbeat, so even a healthy voter seems to be behind for some seconds. */
+const usualDelayMs = 10_000;
 
 interface VerifiedPlan {
   readonly plan: MembershipPlan;
@@ -26,6 +31,7 @@ export async function verifiedPlan(
   leader: VaultClient,
   change: MembershipChange,
   options: MembershipOptions,
+  onFailure: OnFailure,
   others: readonly Member[] = [],
 ): Promise<VerifiedPlan> {
   const { signal, timeoutMs = 120_000 } = options;
@@ -40,6 +46,7 @@ export async function verifiedPlan(
     const judged = members.map(member => (stuck.includes(member) ? { ...member, healthy: false } : member));
     return planMembership(withOthers(judged, others), change);
   };
+  const overdueMs = vault.clock.monotonicMs() + usualDelayMs;
   const status = await checkSpareIfAllowed(leader, {
     clock: vault.clock,
     where: `${change.kind} ${change.id}`,
@@ -47,6 +54,12 @@ export async function verifiedPlan(
     timeoutMs: Math.max(timeoutMs, settleMs),
     earlierIndex,
     readNodes: () => readReplicas(vault, leader, signal),
+    onFailure,
+    explain(behind) {
+      if (vault.clock.monotonicMs() < overdueMs) return undefined;
+      const ids = behind.filter(isCheckable).map(({ id }) => id);
+      return new VaultError('NOT_CONVERGED', `waiting for ${ids.join(', ')} to apply a new raft entry`);
+    },
     isDone(behind, members) {
       const stuck = behind.filter(isCheckable);
       const isSafe = (unhealthy: readonly Member[]): boolean =>

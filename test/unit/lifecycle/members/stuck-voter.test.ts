@@ -6,6 +6,7 @@ import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts
 
 const probe = { path: '/v1/sys/wrapping/wrap' };
 const autopilotState = { path: '/v1/sys/storage/raft/autopilot/state' };
+const waiting = 'waiting for node2 to apply a new raft entry';
 const isStuck = /node2 has not applied raft index \d+, so check its disk/;
 
 /** Keeps these nodes at the leader's current index, while they go on sending heartbeats. */
@@ -92,13 +93,19 @@ it('promoteNode rejects a stuck non-voter that every write would need', async ()
 });
 
 it.each([
-  [60_000, undefined],
-  [15_000, 1000],
-])('removeNode waits %i ms for a slow voter with a timeoutMs of %s', async (delayMs, timeoutMs) => {
+  [60_000, undefined, [waiting]],
+  [15_000, 1000, [waiting]],
+  [7000, undefined, []],
+])('removeNode waits %i ms for a slow voter with a timeoutMs of %s', async (delayMs, timeoutMs, reported) => {
   const cluster = clusterWithSpare();
   const untilMs = cluster.fake.clock.now() + delayMs;
   await stall(cluster, ['node2'], () => cluster.fake.clock.now() < untilMs);
-  const { plan } = await removeNode(cluster.vault, 'node3', { timeoutMs });
+  const problems: string[] = [];
+  const { plan } = await removeNode(cluster.vault, 'node3', {
+    timeoutMs,
+    onProgress: ({ problem }) => problem && problems.push(problem),
+  });
+  expect(problems).toEqual(reported);
   expect(plan.after).toMatchObject({ voters: ['node1', 'node2'], deadVoters: [] });
 });
 
