@@ -16,7 +16,10 @@ const base64 = /^(?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$
 
 /**
  * Returns a challenge that is encrypted with the current unseal key, or `undefined` if the leader provides none.
- * It replaces the challenge that the node with this id may hold.
+ *
+ * It uses the node's own id, because Vault would otherwise keep giving that node a challenge from before a rekey,
+ * which the verified shares cannot decrypt. The node must then fetch the new one, as a background join does by
+ * itself. OpenBao stores no challenge, so nothing is replaced there.
  */
 export async function currentChallenge(
   leader: VaultClient,

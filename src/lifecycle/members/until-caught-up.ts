@@ -3,6 +3,7 @@ import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type Replica, untilApplied } from '../../cluster/until-applied.ts';
+import { withFailure } from '../../core/amend-error.ts';
 import { VaultError } from '../../core/errors.ts';
 import { runAtMost } from '../../core/wait.ts';
 import type { Leader } from '../../sys/routes.ts';
@@ -69,7 +70,6 @@ export async function untilCaughtUp(
   if (done) return last as NewMember;
   const state = last.lacksVote ? 'does not vote yet' : `is at index ${last.appliedIndex} of ${index}`;
   const missing = last.own === undefined ? `the state of ${node.id} cannot be read` : `${node.id} ${state}`;
-  const failure = last.error === undefined ? '' : `; the last failure was: ${last.error.message}`;
-  const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}${failure}`;
-  throw new VaultError('NOT_CONVERGED', message, { cause: last.error });
+  const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}`;
+  throw new VaultError('NOT_CONVERGED', withFailure(message, last.error), { cause: last.error });
 }
