@@ -7,6 +7,7 @@ export function forwardsReads(
   vault: VaultClient,
   address: string,
   signal: AbortSignal | undefined,
+  options: { readonly headers?: Readonly<Record<string, string>> } = {},
 ): Promise<boolean | undefined> {
   // This client does not follow a redirect to another node. It has no token, because every standby redirects
   // a request whose token it does not know.
@@ -14,7 +15,7 @@ export function forwardsReads(
   return optionalRequest(
     standby,
     async (node, call) => {
-      const headers = { 'X-Vault-No-Request-Forwarding': 'true' };
+      const headers = { ...options.headers, 'X-Vault-No-Request-Forwarding': 'true' };
       try {
         await node.send({ ...call, route: 'GET /sys/internal/ui/mounts', headers });
         return false;

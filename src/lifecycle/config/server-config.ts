@@ -45,7 +45,8 @@ export interface ServerConfig {
    * Files for the audit log, or `stdout`. Two files on different disks are recommended. Required for OpenBao,
    * where `[]` means no audit log. Vault enables audit devices only through its API: use `audit` of
    * `bootstrapCluster`. The devices are named `file-1`, `file-2` and so on, and must be the same on every
-   * node: a node with another path logs `post-unseal setup failed` and cannot become active.
+   * node: a node with another path logs `post-unseal setup failed` and cannot become active. So never change
+   * the path at a position: remove it in one rolling restart, and add the new path in another.
    */
   readonly auditFiles?: readonly string[] | undefined;
   /** Whether an uninitialized node joins the others by itself. Default `true`. */

@@ -12,7 +12,7 @@ import type { SealStatus } from '../../sys/routes.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
-import { isEnterprise, isNewer, matchesVersion } from './versions.ts';
+import { isDowngrade, isEnterprise, matchesVersion } from './versions.ts';
 
 /** Runs the checks that need neither a token nor a leader. */
 export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
@@ -102,7 +102,7 @@ async function checkVersions(run: UpgradeRun, versions: readonly string[]): Prom
       'UNSUPPORTED_BY_SERVER',
       `${where}: a node hides its version; use a listener without "redact_version"`,
     );
-  const newer = distinct.find(version => isNewer(version, to));
+  const newer = distinct.find(version => isDowngrade(version, to));
   if (newer !== undefined)
     throw new InvalidInputError(
       'to',

@@ -1,5 +1,6 @@
 import type { NodeState } from '../../cluster/node-state.ts';
-import { isUnsealed } from '../../cluster/poll-nodes.ts';
+import { graceMs, isUnsealed } from '../../cluster/poll-nodes.ts';
+import { hasFailedSetup } from '../../cluster/standby-setup.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -10,6 +11,7 @@ import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
+import { standbysRunSetup } from './check-successors.ts';
 import { identifyMembers, type MemberState } from './identify-members.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
@@ -27,7 +29,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   run.progress('check');
   const checked = await checkNodes(run);
   const { nodes, changes } = checked;
-  for (const node of nodes) if (isUpgraded(run, node) && isUnsealed(node)) run.finished.add(node.address);
+  for (const node of nodes) if (await isFinished(run, node, checked)) run.finished.add(node.address);
   if (run.finished.size < nodes.length && !checked.oldest.recovery_seal && run.plan.shares === undefined)
     throw new InvalidInputError(
       'shares',
@@ -49,6 +51,12 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   const wrongShares = pending.length > 0 ? await verifyShares(run) : [];
   const backup = await ensureBackup(run, checked, leader, pending);
   return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
+}
+
+/** An earlier run may have stopped at a node that has the new version, but cannot become active. */
+async function isFinished(run: UpgradeRun, node: NodeState, checked: CheckedNodes): Promise<boolean> {
+  if (!isUpgraded(run, node) || !isUnsealed(node)) return false;
+  return !standbysRunSetup(checked) || !(await hasFailedSetup(run, node.address, graceMs));
 }
 
 /** A cluster of one or two nodes has no leader until the node that an earlier run restarted is unsealed. */

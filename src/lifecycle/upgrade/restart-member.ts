@@ -3,31 +3,30 @@ import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import { restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
-import { awaitsUnseal } from './check-nodes.ts';
+import { isUpgraded } from './check-nodes.ts';
 import type { MemberState } from './identify-members.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';
 
-/** Restarts a member, checks the new process before it receives a key share, and returns when it is unsealed. */
-export async function restartMember(
+export async function restartMember(run: UpgradeRun, member: MemberState): Promise<void> {
+  const { plan } = run;
+  const changesVersion = plan.to !== undefined && !isUpgraded(run, member);
+  run.progress('restart', member.id);
+  const isProven = await restartNode(run, member, { restart: plan.restart.bind(plan), changesVersion });
+  // In an upgrade, the version will show whether the node has restarted.
+  if (!isProven && !changesVersion)
+    run.unchecked.add(`whether ${member.id} restarted: it was never seen down`);
+}
+
+/** Checks the new process before it receives a key share, and returns when it is unsealed. */
+export async function unsealMember(
   run: UpgradeRun,
   member: MemberState,
   checked: CheckedNodes,
 ): Promise<void> {
   const { id } = member;
   const { to, shares } = run.plan;
-  const changesVersion = to !== undefined;
-  // A rolling restart cannot know that a sealed node has the new configuration.
-  if (!changesVersion || !awaitsUnseal(run, member)) {
-    run.progress('restart', id);
-    const isProven = await restartNode(run, member, {
-      restart: run.plan.restart.bind(run.plan),
-      changesVersion,
-    });
-    // In an upgrade, the version will show whether the node has restarted.
-    if (!isProven && !changesVersion) run.unchecked.add(`whether ${id} restarted: it was never seen down`);
-  }
   await unsealRestarted(run, member, {
     shares,
     isExpectedVersion: version => matchesVersion(version, to ?? checked.oldest.version),

@@ -1,7 +1,9 @@
 import { readNode } from '../../cluster/node-state.ts';
 import { queryNode } from '../../cluster/query-nodes.ts';
+import { setupAdvice } from '../../cluster/standby-setup.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import type { MemberState } from './identify-members.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 import { isNewer, matchesVersion } from './versions.ts';
@@ -78,33 +80,49 @@ async function readLeaderHistory(run: UpgradeRun): Promise<LeaderHistory | undef
 export async function rollbackOf(
   run: UpgradeRun,
   { backup, oldest }: PreparedUpgrade,
-  restarting?: string,
+  restarted: readonly MemberState[] = [],
 ): Promise<string> {
   const { to } = run.plan;
-  if (to === undefined) return 'start the node with its old configuration, and unseal it';
+  if (to === undefined)
+    return 'start each restarted node with its old configuration and unseal it, one at a time and the last one first';
+  const restarting = restarted.at(-1)?.address;
   const old = backup?.version ?? (matchesVersion(oldest.version, to) ? undefined : oldest.version);
   return await rollbackAdvice(run, { newer: to, old, snapshot: backup?.snapshot, restarting });
 }
 
 /**
- * Extends an error from after the first restart with the finished nodes, how to continue, and how to roll
+ * Extends an error from after the first restart with the restarted nodes, how to continue, and how to roll
  * back.
  */
 export async function withRollback(
   cause: unknown,
   run: UpgradeRun,
   prepared: PreparedUpgrade,
-  restarting: string | undefined,
+  restarted: readonly MemberState[],
 ): Promise<unknown> {
   if (!isVaultError(cause)) return cause;
   const done = prepared.members.filter(({ address }) => run.finished.has(address)).map(({ id }) => id);
   const sentences = [
     `${where}: ${cause.message.replace(`${where}: `, '')}`,
     `Stopped here; finished nodes: ${done.join(', ') || 'none'}`,
+    `Restarted nodes: ${restarted.map(({ id }) => id).join(', ') || 'none'}`,
+    ...((await lacksLeader(run))
+      ? [`A run needs an active node: ${setupAdvice}, and unseal it yourself`]
+      : []),
     'To continue, fix the cause and run this again with "takeOver"',
-    `Rollback: ${await rollbackOf(run, prepared, restarting)}`,
+    `Rollback: ${await rollbackOf(run, prepared, restarted)}`,
   ];
   return new VaultError(cause.code === 'ABORTED' ? 'ABORTED' : 'NOT_CONVERGED', sentences.join('. '), {
     cause,
   });
+}
+
+/** Returns whether every node is an unsealed standby. */
+async function lacksLeader(run: UpgradeRun): Promise<boolean> {
+  try {
+    return (await readNodes(run)).every(({ active, appliedIndex }) => !active && appliedIndex !== undefined);
+  } catch (error) {
+    if (!isVaultError(error, 'ABORTED')) throw error;
+    return false;
+  }
 }

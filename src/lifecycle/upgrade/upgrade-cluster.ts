@@ -1,19 +1,21 @@
 import type { VaultClient } from '../../client.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
+import { expectStandbySetup } from '../../cluster/standby-setup.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { checkAdmin } from './check-admin.ts';
-import { isUpgraded } from './check-nodes.ts';
+import { awaitsUnseal, isUpgraded } from './check-nodes.ts';
+import { standbysRunSetup, stepDownBeforeRestart } from './check-successors.ts';
 import type { MemberState } from './identify-members.ts';
 import { nextSteps } from './next-steps.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
 import { isPluginMissing, readMounts } from './read-mounts.ts';
-import { restartMember } from './restart-member.ts';
+import { restartMember, unsealMember } from './restart-member.ts';
 import { rollbackOf, withRollback } from './rollback.ts';
 import {
   checkUpgradeOptions,
@@ -35,6 +37,10 @@ import { verifyMembers } from './verify-members.ts';
  * just applied a new raft entry. If the upgrade is interrupted, run it again with `takeOver`. It skips the
  * nodes that have the new version.
  *
+ * It stops at an OpenBao standby whose post-unseal setup fails. In a rolling restart, the leader also steps down
+ * before its restart, and keeps running if no other node can take over. If the others then keep electing each other,
+ * one of them is restarted a second time, so that the old leader is elected.
+ *
  * A rolling restart does not resume, but restarts every node again. A node gets the key shares only after it
  * has reported the expected version, edition and seal; `keepUnsealed` may keep running, but checks none of
  * these. At the end, every mount that worked before must have a running plugin.
@@ -44,12 +50,12 @@ import { verifyMembers } from './verify-members.ts';
  * `file` storage. While 2.6 leads, one write to an LDAP mount would crash every 2.7 standby. OpenBao 2.3 and
  * older do not report the type of an auto-unseal, so check it yourself.
  *
- * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`, and the paths that
- * follow.
+ * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`,
+ * `sys/internal/ui/mounts`, `sys/host-info`, and the paths that follow.
  * Token: the policy `default`; read on `sys/storage/raft/configuration`, `sys/storage/raft/snapshot` and
  * `sys/ha-status`; in each namespace, read on `sys/mounts` and `sys/auth` and list on `sys/namespaces`; and
- * what {@link rehearseShares} needs. Optional: list on `sys/version-history`; for Enterprise, read on
- * `sys/storage/raft/autopilot/configuration`.
+ * what {@link rehearseShares} needs. Optional: list on `sys/version-history`; update and sudo on
+ * `sys/step-down`; for Enterprise, read on `sys/storage/raft/autopilot/configuration`.
  * Retried: requests, after an election; `restart` never.
  *
  * @param vault - A client with the address of every member, and of no load balancer.
@@ -129,29 +135,31 @@ async function restartMembers(
   pauseMs: number,
 ): Promise<MemberState[]> {
   const { members, pending } = prepared;
-  const done: MemberState[] = [];
-  let restarting: string | undefined;
+  const restarted: MemberState[] = [];
   try {
-    while (done.length < pending.length) {
-      if (done.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
+    while (restarted.length < pending.length) {
+      if (restarted.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
       // A node may have died, or the leader changed, during the pause or the backup.
       const leader = await verifyMembers(
         run,
-        members.filter(member => isUnsealed(member) || done.includes(member)),
+        members.filter(member => isUnsealed(member) || restarted.includes(member)),
       );
-      const next = restartOrder(pending, leader).find(member => !done.includes(member)) as MemberState;
-      restarting = next.address;
-      await restartMember(run, next, prepared);
+      const next = restartOrder(pending, leader).find(member => !restarted.includes(member)) as MemberState;
+      if (next.address === leader) await stepDownBeforeRestart(run, next, prepared);
+      restarted.push(next);
+      // A rolling restart cannot know that a sealed node has the new configuration.
+      if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartMember(run, next);
+      await unsealMember(run, next, prepared);
       run.progress('catch-up', next.id);
       await verifyMembers(run, members);
+      if (next.voter && standbysRunSetup(prepared)) await expectStandbySetup(run, next);
       run.finished.add(next.address);
-      done.push(next);
     }
     await checkPluginsRunning(run, prepared);
     await checkAdmin(run, false);
-    return done;
+    return restarted;
   } catch (error) {
-    throw await withRollback(error, run, prepared, restarting);
+    throw await withRollback(error, run, prepared, restarted);
   }
 }
 

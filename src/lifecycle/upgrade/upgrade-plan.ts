@@ -12,6 +12,9 @@ export interface UpgradePlan {
   /**
    * The target version, such as `2.7.2`. Add `+ent` to move to Vault Enterprise. If it is omitted, every node
    * restarts with its current version.
+   *
+   * An image tag or a package version, such as `2.0.1-ubi` or `2.7.2-1`, stands for the version that its server
+   * reports. So a change of only that suffix needs a rolling restart.
    */
   readonly to?: string | undefined;
   /**
@@ -123,7 +126,7 @@ export function checkUpgradeOptions(
   };
 }
 
-/** Validates the plan, and returns it with `to` in the format that servers report. */
+/** Validates the plan, and returns it with `to` without a leading "v". */
 export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
   checkOptions(plan, {
     argument: 'plan',

@@ -4,9 +4,23 @@ export function isVersion(text: string): boolean {
   return /^\d+\.\d+\.\d+(?:-[a-z\d.-]+)?(?:\+[a-z\d.-]+)?$/i.test(text);
 }
 
-/** A build such as `+ent` counts only if `wanted` names one. */
+/**
+ * Returns the version that a server reports if it comes from this image tag or package version: `2.0.1` for `2.0.1-ubi`
+ * and `2.0.1-1`, and `2.0.1-rc1+ent` for `2.0.1-rc1-ent`.
+ */
+function withoutPackaging(tag: string): string {
+  const version = /^[\d.]+(?:-(?:alpha|beta|rc|dev|nightly|pre)[^+-]*)?(?:\+[^-]+)?/i;
+  return version.exec(tag.replace(/-(?=ent\b)/, '+'))?.[0] ?? tag;
+}
+
+/** A build such as `+ent` counts only if `wanted` names one. A custom build may report any suffix itself. */
 export function matchesVersion(version: string | undefined, wanted: string): boolean {
-  return version === wanted || version?.startsWith(`${wanted}+`) === true;
+  return [wanted, withoutPackaging(wanted)].some(one => version === one || version?.startsWith(`${one}+`));
+}
+
+export function isDowngrade(version: string, wanted: string): boolean {
+  const isCustomBuild = withoutPackaging(version) !== version;
+  return isNewer(version, isCustomBuild ? wanted : withoutPackaging(wanted));
 }
 
 /** A release is newer than its betas and candidates. */
@@ -20,7 +34,7 @@ export function isNewer(one: string, other: string): boolean {
 }
 
 export function isEnterprise(version: string): boolean {
-  return /\+(?:ent|prem|pro)\b/.test(version);
+  return /[+-](?:ent|prem|pro)\b/.test(version);
 }
 
 /**

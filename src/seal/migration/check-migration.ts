@@ -42,13 +42,13 @@ export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMi
 
 /**
  * Rejects a migration that would leave a member behind, or stop half-way because a permission is missing.
- * Returns the number of voters.
+ * Returns the voters.
  */
 export async function checkMembers(
   leader: ClusterNode,
   nodes: readonly ClusterNode[],
   { allowDowntime, signal }: { readonly allowDowntime: boolean; readonly signal: AbortSignal | undefined },
-): Promise<number> {
+): Promise<readonly ClusterNode[]> {
   const { servers } = await leader.vault.raft.configuration({ signal });
   const members = servers.map(server => server.node_id).sort();
   if (members.length !== nodes.length || nodes.some(({ id }) => !members.includes(id))) {
@@ -57,14 +57,14 @@ export async function checkMembers(
       `migrateSeal: the members are ${members.join(', ')}; pass exactly these nodes, because one that keeps the old seal cannot start again`,
     );
   }
-  const voters = servers.filter(server => server.voter).length;
-  if (voters < 3 && !allowDowntime) {
+  const voters = nodes.filter(({ id }) => servers.some(server => server.node_id === id && server.voter));
+  if (voters.length < 3 && !allowDowntime) {
     throw new VaultError(
       'QUORUM_AT_RISK',
       'migrateSeal: a cluster of fewer than three voters is unavailable during each restart; set "allowDowntime" to accept that',
     );
   }
-  if (voters === 1) return voters;
+  if (voters.length === 1) return voters;
   const path = 'sys/step-down';
   const capabilities = (await leader.vault.sys.capabilities.self([path], { signal }))[path] ?? [];
   if (!capabilities.includes('root') && !(capabilities.includes('update') && capabilities.includes('sudo')))

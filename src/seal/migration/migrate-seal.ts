@@ -18,7 +18,8 @@ import { MigrationRun } from './migration-run.ts';
  *
  * It verifies the shares before the first restart. Then it does two rolling restarts, with the leader last:
  * one with both seals configured, and one with only the new seal. A healthy node is restarted only while all
- * others are unsealed and caught up. Clients notice one election in each round.
+ * others apply new raft entries, and the leader only after another node has taken over. Clients notice one
+ * election in each round.
  *
  * If it is interrupted, run it again with the same plan. On a cluster that has already migrated, it runs only
  * the second round.
@@ -26,7 +27,8 @@ import { MigrationRun } from './migration-run.ts';
  * For a rollback, swap `from` and `to`. That also works while the migration is unfinished, as long as the
  * cluster has an active node. If the keys have not been migrated yet, the abandoned seal is not configured again.
  *
- * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, and those of {@link rehearseShares}.
+ * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, `sys/wrapping/wrap`, `sys/health`,
+ * `sys/internal/ui/mounts`, `sys/host-info`, and those of {@link rehearseShares}.
  * Token: read on `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what {@link rehearseShares}
  * needs. Retried: reads only; run it again to continue.
  *

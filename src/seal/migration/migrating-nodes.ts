@@ -1,3 +1,4 @@
+import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isActive } from '../../cluster/leader-search.ts';
 import { describeFailure } from '../../cluster/node-failure.ts';
@@ -39,7 +40,7 @@ export async function readNodeState(
     seal: known,
     error: known === undefined ? seal.error : undefined,
     active: leader !== undefined && isActive(leader),
-    appliedIndex: leader?.leader_address ? BigInt(leader.raft_applied_index ?? 0) : undefined,
+    appliedIndex: leader?.leader_address ? appliedIndexOf(leader) : undefined,
   };
 }
 

@@ -1,12 +1,17 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
+import type { NodeWaits } from '../../cluster/poll-nodes.ts';
+import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
+import { expectStandbySetup } from '../../cluster/standby-setup.ts';
+import { transferLeadership } from '../../cluster/transfer-leadership.ts';
+import { type ReplicationWait, untilApplied } from '../../cluster/until-applied.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import { pollUntil, type RecordFailure } from '../../core/poll.ts';
-import { waitFor } from '../../core/wait.ts';
+import { pollUntil } from '../../core/poll.ts';
+import { sleep, waitFor } from '../../core/wait.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { rehearseShares } from '../shares/rehearse-shares.ts';
 import { unsealEach } from '../unseal-each.ts';
@@ -33,11 +38,7 @@ type NodeStates = readonly MigratingNode[];
 type RunOptions = MigrateSealOptions & { readonly timeoutMs: number };
 
 const where = 'migrateSeal';
-/**
- * A node that steps down stays out of elections for 10 s. If it still leads after this time, it was
- * re-elected and must step down again.
- */
-const stepDownAgainMs = 15_000;
+const intervalMs = 250;
 
 /**
  * One run of `migrateSeal`. It keeps no state between runs, because the nodes show how far an earlier run
@@ -47,34 +48,52 @@ export class MigrationRun {
   readonly #nodes: readonly ClusterNode[];
   readonly #plan: SealMigrationPlan;
   readonly #options: RunOptions;
+  readonly #call: NodeWaits['call'];
+  /** The nodes that this run has restarted, each with its last `keepPreviousSeal`. */
+  readonly #restarted = new Map<ClusterNode, boolean>();
   /** The nodes that this run has seen start and unseal with only the new seal configured. */
   readonly #verified = new Set<ClusterNode>();
   #steps = 0;
   #progress: SealMigrationProgress | undefined;
   #hasBegun = false;
+  #isProbeBlocked = false;
 
   constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
     this.#nodes = nodes;
     this.#plan = plan;
     this.#options = options;
+    const { signal, timeoutMs, onProgress } = options;
+    const onFailure = (error: VaultError): void => {
+      if (this.#progress !== undefined && !isOutage(error))
+        notify(onProgress, { ...this.#progress, problem: error.message });
+    };
+    this.#call = { where, signal, timeoutMs, onFailure };
   }
 
   /** Says what is left to do, if the migration has begun. */
   get unfinished(): string | undefined {
     if (!this.#hasBegun) return undefined;
     const left = this.#nodes.filter(node => !this.#verified.has(node)).map(({ id }) => id);
-    return `The migration is unfinished (not yet verified: ${left.join(', ') || 'none'}): keep both seals and the shares until a run with the same plan succeeds`;
+    const ids = [...this.#restarted.keys()].map(({ id }) => id).join(', ');
+    const restarted = ids && `Restarted nodes: ${ids}. `;
+    return `${restarted}The migration is unfinished (not yet verified: ${left.join(', ') || 'none'}): keep both seals and the shares until a run with the same plan succeeds`;
   }
 
   async run(): Promise<SealMigrationReport> {
     const { to, shares } = this.#plan;
     const { signal, timeoutMs, takeOver } = this.#options;
     await this.#unsealRestarted();
-    const { node: leader } = await this.#until('an active node', leaderAmong);
-    const voters = await checkMembers(leader, this.#nodes, {
+    const active = await this.#until('an active node', leaderAmong);
+    const voters = await checkMembers(active.node, this.#nodes, {
       allowDowntime: this.#plan.allowDowntime === true,
       signal,
     });
+    // Nobody should type a share for a cluster that cannot spare its first node.
+    const first = nextToRestart(await this.#readStates(signal));
+    if (first?.seal?.sealed !== true) await this.#untilCaughtUp(first?.node);
+    // A successor migrates the keys even if it then fails. The old leader returns, but cannot verify shares any more.
+    const isOutdated = active.seal?.storedType !== undefined && voters.length > 1;
+    const leader = isOutdated ? await this.#stepDown(active.node, voters) : active.node;
     const { proven: verified, wrong } = await rehearseShares(leader.vault, shares, {
       signal,
       timeoutMs,
@@ -98,7 +117,7 @@ export class MigrationRun {
     return {
       shares: to === 'shamir' ? 'unseal' : 'recovery',
       wrongShares: wrong,
-      nextSteps: stepsAfter(this.#plan),
+      nextSteps: [...stepsAfter(this.#plan), ...(this.#isProbeBlocked ? [uncheckedStep] : [])],
     };
   }
 
@@ -117,7 +136,7 @@ export class MigrationRun {
   }
 
   /** The first rolling restart, after which every node has the new seal. */
-  async #configureNewSeal(voters: number): Promise<void> {
+  async #configureNewSeal(voters: readonly ClusterNode[]): Promise<void> {
     const { from, to } = this.#plan;
     const { signal } = this.#options;
     const restarted: ClusterNode[] = [];
@@ -151,7 +170,7 @@ export class MigrationRun {
   }
 
   /** The second rolling restart, of the nodes that may still have the previous seal in their configuration. */
-  async #removePreviousSeal(voters: number): Promise<void> {
+  async #removePreviousSeal(voters: readonly ClusterNode[]): Promise<void> {
     for (;;) {
       const states = await this.#readStates(this.#options.signal);
       const next = nextToRestart(states.filter(({ node }) => !this.#verified.has(node)));
@@ -162,33 +181,30 @@ export class MigrationRun {
   }
 
   /** Waits until all other nodes are healthy, and one of them is the leader. */
-  async #takeOutOfService({ node, seal }: MigratingNode, voters: number): Promise<void> {
+  async #takeOutOfService({ node, seal }: MigratingNode, voters: readonly ClusterNode[]): Promise<void> {
     // A sealed node does not vote, so restarting it cannot affect the quorum.
     if (seal?.sealed === true) return;
     const leader = await this.#untilCaughtUp(node);
-    if (leader === node && voters > 1) await this.#stepDown(node);
+    if (leader === node && voters.length > 1) await this.#stepDown(node, voters);
   }
 
-  async #stepDown(node: ClusterNode): Promise<void> {
-    const { clock, sys } = node.vault;
+  /** Returns the new leader. */
+  async #stepDown(node: ClusterNode, voters: readonly ClusterNode[]): Promise<ClusterNode> {
+    const others = this.#nodes.filter(other => other !== node);
+    const successors = voters.filter(other => other !== node);
+    for (const other of successors)
+      await expectStandbySetup(
+        { vault: other.vault, call: this.#call },
+        { id: other.id, address: addressOf(other) },
+      );
     this.#report('stepping-down', node);
-    let failure: VaultError | undefined;
-    let requestedAtMs = Number.NEGATIVE_INFINITY;
-    await this.#until(`another node to take over from ${node.id}`, async (states, signal, failed) => {
-      const leader = leaderAmong(states);
-      if (leader?.node !== node) return leader;
-      if (failure !== undefined) failed(failure);
-      if (clock.monotonicMs() - requestedAtMs < stepDownAgainMs) return undefined;
-      requestedAtMs = clock.monotonicMs();
-      failure = undefined;
-      await sys.stepDown({ signal }).catch(error => {
-        if (!isLeaderUnavailable(error)) throw error;
-        failure = error;
-      });
-      return undefined;
-    });
+    const endLoop = async (): Promise<void> => {
+      const earlier = [...this.#restarted].find(([other]) => successors.includes(other));
+      if (earlier !== undefined) await this.#restart(...earlier);
+    };
+    await transferLeadership(node, others, this.#call, { endLoop });
     // The new leader migrates the keys in several writes. A node that stops between them may not start again.
-    await this.#untilCaughtUp(node);
+    return await this.#untilCaughtUp(node);
   }
 
   /**
@@ -202,6 +218,7 @@ export class MigrationRun {
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
     this.#hasBegun = true;
+    this.#restarted.set(node, keepPreviousSeal);
     let seal: NodeSeal;
     try {
       const restarted = this.#plan.restart(node, { keepPreviousSeal, signal });
@@ -258,53 +275,55 @@ export class MigrationRun {
   }
 
   /**
-   * Waits until there is a leader and all nodes have caught up with its applied index. Returns the leader.
+   * Waits until there is a leader and all nodes have applied a new entry. Returns the leader.
    *
    * @param leaving - The node that is restarted next. It may be sealed or down.
    */
-  #untilCaughtUp(leaving?: ClusterNode): Promise<ClusterNode> {
-    let goal: bigint | undefined;
-    return this.#until('all nodes to be unsealed and up to date', states => {
-      const leader = leaderAmong(states);
-      if (leader === undefined) return undefined;
-      goal ??= leader.appliedIndex ?? 0n;
-      const reached = goal;
-      const isCaughtUp = ({ node, appliedIndex }: MigratingNode): boolean =>
-        appliedIndex === undefined ? node === leaving : appliedIndex >= reached;
-      return states.every(isCaughtUp) ? leader.node : undefined;
-    });
+  async #untilCaughtUp(leaving?: ClusterNode): Promise<ClusterNode> {
+    const what = 'all nodes to be unsealed and up to date';
+    const { clock } = (this.#nodes[0] as ClusterNode).vault;
+    const isExcused = ({ node, appliedIndex }: MigratingNode): boolean =>
+      node === leaving && appliedIndex === undefined;
+    const wait: ReplicationWait<MigratingNode> = {
+      ...this.#call,
+      clock,
+      intervalMs,
+      readNodes: () => this.#readStates(this.#call.signal),
+      isDone: (behind, states) => leaderAmong(states) !== undefined && behind.every(isExcused),
+    };
+    const deadlineMs = clock.monotonicMs() + wait.timeoutMs;
+    for (;;) {
+      const { node, appliedIndex = 0n } = await this.#until(what, leaderAmong);
+      try {
+        const probed = await checkSpareIfAllowed(node.vault, wait);
+        this.#isProbeBlocked ||= probed === undefined;
+        const { done, nodes } = probed ?? (await untilApplied(appliedIndex, wait));
+        if (done) return (leaderAmong(nodes) as MigratingNode).node;
+        throw new VaultError('NOT_CONVERGED', `${where}: timed out ${waitingFor(what, nodes)}`, {
+          cause: mainFailure(nodes),
+        });
+      } catch (error) {
+        if (!isLeaderUnavailable(error) || clock.monotonicMs() >= deadlineMs) throw error;
+        await sleep(clock, intervalMs, wait);
+      }
+    }
   }
 
   /** Polls all nodes until `find` returns a value. */
-  async #until<Found>(
-    what: string,
-    find: (
-      states: NodeStates,
-      signal: AbortSignal,
-      failed: RecordFailure,
-    ) => Found | undefined | Promise<Found | undefined>,
-  ): Promise<Found> {
-    const { signal, timeoutMs } = this.#options;
+  async #until<Found>(what: string, find: (states: NodeStates) => Found | undefined): Promise<Found> {
     let states: NodeStates = [];
     const found = await pollUntil(
       async (pollSignal, failed) => {
         states = await this.#readStates(pollSignal);
         failed(mainFailure(states));
-        return await find(states, pollSignal, failed);
+        return find(states);
       },
       result => result !== undefined,
       {
+        ...this.#call,
         clock: (this.#nodes[0] as ClusterNode).vault.clock,
-        where,
-        timeoutMs,
-        intervalMs: 250,
-        signal,
-        onFailure: error => {
-          if (this.#progress !== undefined && !isOutage(error))
-            notify(this.#options.onProgress, { ...this.#progress, problem: error.message });
-        },
-        missing: () =>
-          `waiting for ${what}. ${states.map(describeNode).join('; ')}. Fix the cause and run this again`,
+        intervalMs,
+        missing: () => waitingFor(what, states),
       },
     );
     return found as Found;
@@ -322,6 +341,10 @@ export class MigrationRun {
 
 const sealOf = (states: NodeStates, node: ClusterNode): NodeSeal | undefined =>
   states.find(one => one.node === node)?.seal;
+
+function waitingFor(what: string, states: NodeStates): string {
+  return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Fix the cause and run this again`;
+}
 
 function stepsAfter({ from, to }: SealMigrationPlan): string[] {
   const needs = from === 'shamir' ? 'these shares' : 'its KMS key';

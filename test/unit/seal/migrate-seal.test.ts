@@ -88,6 +88,18 @@ describe('migrateSeal restarts no node', () => {
     expect(steps).toEqual([]);
   });
 
+  it('and asks for no share if a voter is up to date but applies no new entry', async () => {
+    const { migrate, nodes, steps, edits, shares } = site();
+    const raft_applied_index = (await nodes[0]?.vault.sys.leader())?.raft_applied_index;
+    edits['leader'] = node => node === 'node3' && { raft_applied_index };
+    async function* prompt(): AsyncGenerator<string> {
+      steps.push('prompt');
+      yield* shares;
+    }
+    await expect(migrate({ shares: prompt() }, briefly)).rejects.toThrow('to be unsealed and up to date');
+    expect(steps).toEqual([]);
+  });
+
   it.each(['plan', 'options'])('if its %s argument has the unsupported flag "planOnly"', async where => {
     const { migrate, steps } = site();
     const dryRun = { planOnly: true } as never;
@@ -222,6 +234,22 @@ describe('migrateSeal', () => {
     fake.seal('node3');
     const restart: SealMigrationPlan['restart'] = ({ id }) => Promise.reject(new Error(`restarts ${id}`));
     await expect(migrate({ restart }, briefly)).rejects.toThrow('restarts node3');
+  });
+
+  it('says in its next steps that the token may not check replication', async () => {
+    const { migrate, errors } = site();
+    errors['wrapping/wrap'] = () => [403, 'permission denied'];
+    expect((await migrate()).nextSteps?.at(-1)).toContain('sys/wrapping/wrap');
+  });
+
+  it('resumes with a step-down if a successor has migrated the keys and failed', async () => {
+    const { migrate, steps, errors } = site();
+    errors['step-down'] = () => steps.length === 3 && [403, 'permission denied'];
+    await failure(migrate());
+    const mismatch = 'barrier seal type of "transit" does not match expected type of "shamir"';
+    errors['seal-status'] = node => node === 'node1' && steps.length < 5 && [500, mismatch];
+    await migrate();
+    expect(steps.slice(3, 5)).toEqual(['node1 steps down', 'node1+']);
   });
 
   it('retries a step-down that failed during an election', async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { appRole, openSession, tokenMethod } from '../../../../src/index.ts';
 import { pruneBackups, takeBackup, unsealNode, verifyBackup } from '../../../../src/lifecycle/index.ts';
 import { upgradeCluster } from '../../../../src/lifecycle/upgrade/upgrade-cluster.ts';
-import { isNewer, matchesVersion } from '../../../../src/lifecycle/upgrade/versions.ts';
+import { isDowngrade, isNewer, matchesVersion } from '../../../../src/lifecycle/upgrade/versions.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { type OldFake, oldFake, rewriting, type Shape } from './old-fake.ts';
@@ -228,4 +228,32 @@ it('isNewer orders versions numerically, and matchesVersion ignores build metada
     '2.0.1',
     '2.0.1+ent',
   ]);
+});
+
+it.each([
+  ['2.0.1-ubi', '2.0.1', 'matches'],
+  ['2.7.2-1', '2.7.2+hsm', 'matches'],
+  ['2.0.1-ent', '2.0.1+ent', 'matches'],
+  ['2.0.1+ent-1', '2.0.1+ent', 'matches'],
+  ['2.0.1-rc1-ent.hsm-ubi', '2.0.1-rc1+ent.hsm', 'matches'],
+  ['2.7.0-beta20260101', '2.7.0-beta20260101', 'matches'],
+  ['2.7.2-acme2', '2.7.2-acme2', 'matches'],
+  ['2.0.1-ent', '2.0.1', 'upgrades'],
+  ['2.0.1-1', '2.0.1-rc1', 'upgrades'],
+  ['2.7.2-acme2', '2.7.2-acme1', 'upgrades'],
+  ['2.7.2-acme1', '2.7.2-acme2', 'downgrades'],
+  ['2.0.1-rc1', '2.0.1', 'downgrades'],
+  ['2.0.0-ubi', '2.0.1', 'downgrades'],
+])('the target %s, for a server of %s, %s it', (to, version, relation) => {
+  expect([matchesVersion(version, to), isDowngrade(version, to)]).toEqual([
+    relation === 'matches',
+    relation === 'downgrades',
+  ]);
+});
+
+it('upgrades to an image tag, and a second run changes nothing', async () => {
+  const { upgrade, states } = await oldFake({ product: 'vault' });
+  await upgrade({ to: '2.0.1-ubi' });
+  expect(await states()).toEqual(['2.0.1', '2.0.1', '2.0.1']);
+  expect((await upgrade({ to: '2.0.1-ubi' })).changed).toBe(false);
 });

@@ -1,0 +1,54 @@
+/**
+ * An OpenBao standby runs most of the post-unseal setup, so that it can serve reads. If that fails, it still replicates
+ * and reports itself as healthy, but can never become active. The reverse does not hold: only a node that becomes active
+ * opens a new audit device, and a Vault standby runs no setup at all.
+ */
+import type { VaultClient } from '../client.ts';
+import { VaultError } from '../core/errors.ts';
+import { productOf } from '../core/product.ts';
+import { uncached } from '../http/request/uncached.ts';
+import { noForwarding } from '../http/routing/target.ts';
+import { forwardsReads } from './forwards-reads.ts';
+import { optionalRequest } from './optional-request.ts';
+import { type NodeWaits, pollNodes } from './poll-nodes.ts';
+import { queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
+
+export const setupAdvice: string = 'fix and restart each node that logs "post-unseal setup failed"';
+
+/** Throws if a standby shows that it cannot become active. It needs no token. */
+export async function expectStandbySetup(
+  waits: NodeWaits,
+  { id, address }: { readonly id: string; readonly address: string },
+): Promise<void> {
+  if (!(await hasFailedSetup(waits, address))) return;
+  throw new VaultError(
+    'NOT_CONVERGED',
+    `${waits.call.where}: ${id} is unsealed but does not finish its setup, so it cannot become active; ${setupAdvice}`,
+  );
+}
+
+/** A slow setup looks like a failed one, so this waits for it until `limitMs` or the procedure's time limit. */
+export async function hasFailedSetup(waits: NodeWaits, address: string, limitMs?: number): Promise<boolean> {
+  const { vault, call } = waits;
+  const read = async () => ({ forwards: await forwardsReads(vault, address, call.signal, uncached({})) });
+  if ((await read()).forwards !== true || !(await hasStandbyReads(vault, address, call.signal))) return false;
+  return (await pollNodes(waits, read, ({ forwards }) => forwards === false, limitMs)).forwards !== false;
+}
+
+/** A standby that is configured to serve reads rejects this request itself. Any other standby redirects it. */
+async function hasStandbyReads(
+  vault: VaultClient,
+  address: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const standby = vault.withNodes([address]).withToken(undefined).withReads('any');
+  const health = await optionalRequest(standby, (node, call) => node.sys.health(call), signal);
+  // The health check fails while a seal migration is pending.
+  if (health !== undefined && productOf(health) !== 'openbao') return false;
+  const { error } = await queryNode(
+    standby,
+    (node, call) => node.send({ ...call, route: 'GET /sys/host-info', headers: { [noForwarding]: 'true' } }),
+    { signal, nodeTimeoutMs: slowNodeTimeoutMs },
+  );
+  return error?.message.includes('cannot forward local-only request') === true;
+}

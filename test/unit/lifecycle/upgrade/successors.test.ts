@@ -1,0 +1,172 @@
+import { describe, expect, it } from 'vitest';
+import type { Transport } from '../../../../src/http/transport.ts';
+import { migrateSeal, type UpgradePlan } from '../../../../src/lifecycle/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { responseOf } from '../../../support/response-of.ts';
+import { oldFake, type Shape } from './old-fake.ts';
+
+type Response = ReturnType<typeof responseOf>;
+
+/** A cluster in which `responses` replace those of the fake, by the path below `sys/`. */
+async function site(shape?: Shape) {
+  const old = await oldFake(shape);
+  const { fake, restarted: steps, rootToken, keys: shares } = old;
+  const responses: Record<string, (id: string) => Response | false> = {};
+  const transport: Transport = async request => {
+    const path = request.path.replace('/v1/sys/', '');
+    if (path === 'step-down') steps.push(path);
+    const id = fake.nodes.find(({ url }) => url === request.origin)?.id ?? '';
+    return responses[path]?.(id) || (await fake.transport(request));
+  };
+  const vault = old.connect(transport);
+  const restart =
+    (changes?: Parameters<typeof fake.restart>[1]) =>
+    ({ id }: { readonly id: string }): void => {
+      steps.push(id);
+      fake.restart(id, changes);
+    };
+  const redirect: Response = {
+    ...responseOf(307, ''),
+    header: name => (name.toLowerCase() === 'location' ? `${fake.node('node1').url}/v1/sys` : undefined),
+  };
+  const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url).withToken(rootToken) }));
+  return {
+    fake,
+    root: old.root,
+    steps,
+    responses,
+    redirect,
+    upgrade: () => old.upgrade({}, {}, vault),
+    roll: (plan?: Partial<UpgradePlan>) =>
+      old.upgrade({ to: undefined, backup: undefined, restart: restart(), ...plan }, {}, vault),
+    migrate: () =>
+      migrateSeal(
+        nodes,
+        { from: 'shamir', to: 'transit', shares, restart: restart({ seal: { type: 'transit' } }) },
+        { timeoutMs: 40_000 },
+      ),
+    /** After a step-down, no node is active for as long as `elected` names one. */
+    whileElected(elected: (sinceMs: number) => string | false): void {
+      let beganMs: number | undefined;
+      responses['leader'] = () => {
+        if (!steps.includes('step-down')) return false;
+        beganMs ??= fake.clock.now();
+        const id = elected(fake.clock.now() - beganMs);
+        return (
+          id !== false &&
+          responseOf(
+            200,
+            JSON.stringify({ ha_enabled: true, is_self: false, leader_address: fake.node(id).url }),
+          )
+        );
+      };
+    },
+  };
+}
+
+const healthy = ['node2', 'node3', 'step-down', 'node1'];
+
+describe('an OpenBao standby that forwards reads after its restart', () => {
+  it.each(['roll', 'upgrade'] as const)('stops "%s", and the next run restarts it again', async procedure => {
+    const { steps, responses, redirect, [procedure]: run } = await site();
+    responses['internal/ui/mounts'] = id => id === 'node3' && steps.length === 2 && redirect;
+    await expect(run()).rejects.toThrow(
+      /node3 is unsealed but does not finish its setup.*Restarted nodes: node2, node3\./,
+    );
+    await run();
+    expect(steps.slice(2)).toEqual(procedure === 'roll' ? healthy : ['node3', 'node1']);
+  });
+
+  it('stops a seal migration before the step-down', async () => {
+    const { steps, responses, redirect, migrate } = await site();
+    responses['internal/ui/mounts'] = () => redirect;
+    responses['health'] = id => steps.includes(id) && responseOf(500, '{"errors":[]}');
+    await expect(migrate()).rejects.toThrow('node2 is unsealed but does not finish its setup');
+    expect(steps).toEqual(['node2', 'node3']);
+  });
+
+  it('passes if it is a non-voter', async () => {
+    const { fake, root, steps, responses, redirect, roll } = await site({ nodes: 4 });
+    await root.write('sys/storage/raft/demote', { server_id: 'node4' });
+    fake.clock.advance('30s');
+    responses['internal/ui/mounts'] = id => id === 'node4' && redirect;
+    await roll();
+    expect(steps.at(-1)).toBe('node1');
+  });
+
+  it('passes if it has "disable_standby_reads"', async () => {
+    const { steps, responses, redirect, roll } = await site();
+    responses['internal/ui/mounts'] = responses['host-info'] = () => redirect;
+    expect([(await roll()).unchecked, steps]).toEqual([[], healthy]);
+  });
+
+  it('passes if its setup is only slow', async () => {
+    const { steps, responses, redirect, roll } = await site();
+    let polls = 0;
+    responses['internal/ui/mounts'] = () => ++polls < 15 && redirect;
+    await roll();
+    expect(steps).toEqual(healthy);
+  });
+});
+
+describe('the step-down before the restart of the leader', () => {
+  it.each(['roll', 'migrate'] as const)(
+    'stops "%s" if the elected node fails, and is not repeated',
+    async procedure => {
+      const { steps, responses, whileElected, [procedure]: run } = await site({ product: 'vault' });
+      responses['step-down'] = () => responseOf(204, '');
+      whileElected(sinceMs => sinceMs < 10_000 && 'node2');
+      await expect(run()).rejects.toThrow(
+        /from node1, which is active again.*Restarted nodes: node2, node3\./,
+      );
+      expect(steps).toEqual(['node2', 'node3', 'step-down']);
+    },
+  );
+
+  it('waits for a successor that is slow', async () => {
+    const { steps, whileElected, roll } = await site();
+    whileElected(sinceMs => sinceMs < 30_000 && 'node2');
+    await roll();
+    expect(steps).toEqual(healthy);
+  });
+
+  it.each(['roll', 'migrate'] as const)(
+    'lets "%s" restart one of two nodes that keep electing each other',
+    async procedure => {
+      const { steps, responses, whileElected, [procedure]: run } = await site();
+      let polls = 0;
+      responses['step-down'] = () => responseOf(204, '');
+      whileElected(() => steps.length === 3 && `node${2 + (polls++ % 2)}`);
+      await expect(run()).rejects.toThrow('from node1, which is active again');
+      expect(steps).toEqual(['node2', 'node3', 'step-down', 'node2']);
+    },
+  );
+
+  it('says how to get an active node if none is left', async () => {
+    const { whileElected, roll } = await site();
+    whileElected(() => 'node2');
+    await expect(roll()).rejects.toThrow('A run needs an active node');
+  });
+
+  it('leaves the old leader running if another node crashes in the election', async () => {
+    const { fake, steps, responses, roll } = await site();
+    responses['step-down'] = () => {
+      fake.kill('node2');
+      return false;
+    };
+    expect([(await failure(roll())).code, steps.at(-1)]).toEqual(['NOT_CONVERGED', 'step-down']);
+  });
+
+  it('is reported as unchecked if it is denied', async () => {
+    const { steps, responses, roll } = await site();
+    responses['step-down'] = () => responseOf(403, '{"errors":["permission denied"]}');
+    expect([(await roll()).unchecked, steps]).toEqual([[expect.stringContaining('sys/step-down')], healthy]);
+  });
+
+  it('is left out in an upgrade, and in a cluster that accepts downtime', async () => {
+    const [three, two] = [await site(), await site({ nodes: 2 })];
+    await three.upgrade();
+    await two.roll({ allowDowntime: true });
+    expect([three.steps.join(), two.steps.join()]).toEqual(['node2,node3,node1', 'node2,node1']);
+  });
+});
