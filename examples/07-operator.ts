@@ -117,6 +117,7 @@ try {
   else if (code === 'ABORTED') console.error(`\n${plain(message)}`);
   else console.error(`Error: ${plain(message)}`);
   if (code === 'PERMISSION_DENIED') console.error(tokenHint);
-  if (text.includes('give the client all nodes')) console.error('Name every node with --node.');
+  if (/give the client all nodes|one address for each member/.test(text))
+    console.error('Name every node with --node.');
   process.exitCode = code === 'ABORTED' ? exit.interrupted : exit.unknown;
 }

@@ -99,9 +99,18 @@ async function run(context: Context): Promise<Outcome> {
       lines: ['', summary, ...table(['ADDRESS', 'STATE'], rows), ...undoLines],
     };
   } catch (error) {
-    const mayBeApplied = bar.hasStarted() && (error as VaultError).code !== 'RESTORE_NOT_APPLIED';
-    console.error(mayBeApplied ? `${undoLines.join('\n')}\n` : 'Nothing was restored.');
-    throw error;
+    const { code, message } = error as VaultError;
+    if (!bar.hasStarted() || code === 'RESTORE_NOT_APPLIED') {
+      console.error('Nothing was restored.');
+      throw error;
+    }
+    const [cause, remaining] = message.split(', and these steps remain: ');
+    return {
+      code: signal.aborted ? exit.interrupted : exit.unknown,
+      data: { error: { code, message }, undo },
+      lines: ['', 'The restore is NOT finished. Finish it, also before an undo.', plain(cause), ...undoLines],
+      nextSteps: remaining?.split('; ').map((step, at) => `${at + 1}. ${step}`) ?? [],
+    };
   }
 }
 

@@ -122,7 +122,7 @@ it('the restore command prints the undo and the remaining steps if a restart fai
   const { snapshot, input, run } = await damagedCluster();
   expect(await run(`restore backups ${snapshot} --restart=false --yes`, { input })).toMatchObject({
     code: 3,
-    err: expect.stringMatching(/To undo.*before-restore.*Error: .*restart/s),
+    out: expect.stringMatching(/NOT finished.*To undo.*before-restore.*Next steps:\s+1\. restart/s),
   });
 });
 
