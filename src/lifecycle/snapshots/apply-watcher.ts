@@ -10,7 +10,8 @@ import { hasApplied } from '../../cluster/until-applied.ts';
 import { systemClock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { RecordFailure } from '../../core/poll.ts';
-import { isLostLogin } from './lost-login.ts';
+import { withoutSession } from '../../seal/watch/poll-node.ts';
+import { isRejectedLogin } from './rejected-login.ts';
 
 /** The state of the nodes in one poll. */
 export interface ApplyStatus {
@@ -88,7 +89,7 @@ export class ApplyWatcher {
     const { leader: uploadedTo, latencyMs, roundTripMs, signal } = this.#restore;
     const limits = { signal, nodeTimeoutMs: unresponsiveMs + latencyMs };
     // These routes need no token, and a session may be unable to get one now.
-    const nodes = this.#vault.withToken(undefined);
+    const nodes = withoutSession(this.#vault);
     const sentMs = systemClock.monotonicMs();
     const queryNode = async (node: VaultClient): Promise<LeaderView> => {
       const [view] = (await queryLeaderViews(node, limits)) as readonly [LeaderView];
@@ -165,7 +166,11 @@ export class ApplyWatcher {
       await this.#vault.withNode(active).request('GET /cubbyhole/{+path}', call);
       return 'old';
     } catch (error) {
-      if (isVaultError(error, 'NOT_FOUND') || isVaultError(error, 'PERMISSION_DENIED') || isLostLogin(error))
+      if (
+        isVaultError(error, 'NOT_FOUND') ||
+        isVaultError(error, 'PERMISSION_DENIED') ||
+        isRejectedLogin(error)
+      )
         return 'new';
       if (isVaultError(error)) failed(error);
       return isLeaderUnavailable(error) ? undefined : undefinedIfRejected(error);

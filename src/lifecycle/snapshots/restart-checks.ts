@@ -1,4 +1,5 @@
 /** What has to hold before a restore may restart a node. */
+
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { type NodeState, readNode } from '../../cluster/node-state.ts';
@@ -9,11 +10,12 @@ import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { trySnapshotShares } from '../../seal/shares/try-snapshot-shares.ts';
+import { withoutSession } from '../../seal/watch/poll-node.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import { type QuorumView, quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
-import { isLostLogin } from './lost-login.ts';
+import { isRejectedLogin } from './rejected-login.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 import { addressesOf } from './restore-steps.ts';
@@ -124,11 +126,10 @@ export function replicate(
   };
   return onLeader({ vault, call: wait }, async leader => {
     const status = await checkSpareIfAllowed(leader, wait).catch((error: unknown): undefined => {
-      if (!isLostLogin(error)) throw error;
+      if (!isRejectedLogin(error)) throw error;
     });
     return (
-      status ??
-      (await untilApplied(await latestIndex(leader.withToken(undefined), { signal: call.signal }), wait))
+      status ?? (await untilApplied(await latestIndex(withoutSession(leader), { signal: call.signal }), wait))
     );
   });
 }
@@ -138,13 +139,11 @@ export function onLeader<Result>(
   { vault, call }: NodeWaits,
   work: (leader: VaultClient) => Promise<Result>,
 ): Promise<Result> {
-  return onActiveNode(vault.withToken(undefined), call, ({ nodes }) =>
-    work(vault.withNode(nodes[0] as string)),
-  );
+  return onActiveNode(withoutSession(vault), call, ({ nodes }) => work(vault.withNode(nodes[0] as string)));
 }
 
 export function readNodes({ vault, call }: NodeWaits, addresses: readonly string[]): Promise<NodeState[]> {
   return Promise.all(
-    addresses.map(address => readNode(vault.withNode(address).withToken(undefined), call.signal)),
+    addresses.map(address => readNode(withoutSession(vault.withNode(address)), call.signal)),
   );
 }

@@ -2,7 +2,7 @@ import { VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ApplyStatus } from './apply-watcher.ts';
 import type { RestoredShares } from './key-change.ts';
-import type { ApplyOutcome } from './until-applied.ts';
+import type { ApplyOutcome } from './until-restored.ts';
 
 const where = 'restoreSnapshot';
 

@@ -24,8 +24,8 @@ import {
 import type { RoleChanges } from './role-changes.ts';
 import { staleStandbys } from './stale-standbys.ts';
 import { StepRunner } from './step-runner.ts';
-import { type ApplyOutcome, untilApplied } from './until-applied.ts';
 import { untilProbed } from './until-probed.ts';
+import { type ApplyOutcome, untilRestored } from './until-restored.ts';
 
 const where = 'restoreSnapshot';
 
@@ -88,7 +88,7 @@ async function observe(
 ): Promise<Observed> {
   const { vault, address: leader, available, good, shares, replaced, isOpenBao } = uploaded;
   const { signal, timeoutMs = 120_000, probe, restart } = options;
-  const { outcome, view } = await untilApplied(watcher, {
+  const { outcome, view } = await untilRestored(watcher, {
     vault,
     where,
     available,

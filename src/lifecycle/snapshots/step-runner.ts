@@ -6,6 +6,7 @@ import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/po
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
+import { withoutSession } from '../../seal/watch/poll-node.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
 import { describeSteps } from './describe-steps.ts';
 import { onLeader, quorumRisk, readNodes, replicate, workingNodes } from './restart-checks.ts';
@@ -144,7 +145,7 @@ export class StepRunner {
 
   async #restartOne(address: string): Promise<boolean> {
     const { vault, call, restart, shares } = this.#context;
-    const waits = { vault: vault.withToken(undefined), call };
+    const waits = { vault: withoutSession(vault), call };
     const { status } = await readNode(waits.vault.withNode(address), call.signal);
     const member = { ...this.#memberAt(address), status };
     const isProven = await restartNode(waits, member, {

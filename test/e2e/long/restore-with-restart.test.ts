@@ -201,6 +201,8 @@ const shareNotes = starting('the key shares of', 'keep the shares', 'if a holder
 async function withBrokenVoter(cluster: Cluster, damage: (node: ServerNode) => unknown) {
   const backup = await backUpWithOtherTlsKey(cluster, 0);
   const broken = await cluster.standby();
+  // A server whose disk fills up right after a write tends to exit, and not to get stuck.
+  await setTimeout(3000);
   await damage(broken);
   expect(await failure(cluster.restore(backup))).toMatchObject({ code: 'QUORUM_AT_RISK' });
   await cluster.vault.write('cubbyhole/app', { a: 1 });

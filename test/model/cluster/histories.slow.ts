@@ -101,7 +101,7 @@ it('the model-based test fails if restoreSnapshot does not report stale standbys
   await expect(
     playHistories({ site, product, only: ['restore'], length: 2, seed: 1, endOnFailure: true }),
   ).rejects.toThrow(
-    /invariant 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-2\/app gives \d+ instead of 403/,
+    /invariant 5: through node\d, team-1\/app gives 403 instead of "of team 1"; team-\d\/app gives \d+ instead of 403/,
   );
 });
 

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Clock } from '../../../../src/core/clock.ts';
+import { VaultError } from '../../../../src/core/errors.ts';
+import { linkSession } from '../../../../src/core/session-link.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { findLeader, type RestoreSnapshotOptions, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
 import { openSession, tokenMethod } from '../../../../src/session/index.ts';
@@ -196,6 +198,25 @@ describe('restoreSnapshot with "restart"', () => {
     };
     await restore();
     expect(sentMs - wrappedMs).toBeGreaterThanOrEqual(2000);
+  });
+
+  it('does not take a login that merely fails for proof of the restore', async () => {
+    const { vault, restore, uploads, restarted } = await setup();
+    const { client_token } = await vault.auth.token.create();
+    const current = () => {
+      if (uploads.length === 0) return client_token;
+      throw new VaultError('LOGIN_FAILED', 'no token yet', {
+        cause: new VaultError('TIMEOUT', 'no response'),
+      });
+    };
+    await failure(
+      restore(
+        {},
+        undefined,
+        linkSession(vault.withAuthority(linkSession({ current }, {} as never)), {} as never),
+      ),
+    );
+    expect([uploads.length, restarted]).toEqual([1, []]);
   });
 
   it('lets the server check the KMS key, even with "force"', async () => {

@@ -36,7 +36,7 @@ export interface ApplyWaitOptions {
  * @throws {@link VaultError} `NOT_CONVERGED` if no leader was seen to have the snapshot within the time
  *   limit.
  */
-export async function untilApplied(
+export async function untilRestored(
   watcher: ApplyWatcher,
   wait: ApplyWaitOptions,
 ): Promise<{ readonly outcome: ApplyOutcome; readonly view: ApplyStatus }> {

@@ -1,0 +1,173 @@
+import type { VaultClient } from '../../client.ts';
+import { expectOneCluster, type NodeStatus } from '../../cluster/expect-one-cluster.ts';
+import { expectRaftStorage } from '../../cluster/expect-raft.ts';
+import { leaderFor } from '../../cluster/find-leader.ts';
+import { undefinedIfRejected } from '../../cluster/optional-request.ts';
+import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import type { OnFailure } from '../../core/poll.ts';
+import { sleep } from '../../core/wait.ts';
+import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
+import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
+import { type ClusterKeyRecords, readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
+import { checkKeyring } from './check-keyring.ts';
+import { expectSealedNamespaces } from './check-namespaces.ts';
+import { checkVersion } from './check-version.ts';
+import { checkKeyChange } from './key-change.ts';
+import { verifyShares } from './reload-standbys.ts';
+import {
+  findReplacedKeys,
+  isRestoredSinceElection,
+  namespacesWithOtherKeys,
+  restoreKeyRecords,
+} from './replaced-keys.ts';
+import { expectNoDowntime, expectSameSeal, proveShares, workingNodes } from './restart-checks.ts';
+import { findMembers } from './restore-members.ts';
+import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
+import { findRoleChanges } from './role-changes.ts';
+import type { Uploaded } from './settle-restore.ts';
+import type { SnapshotContents } from './snapshot-contents.ts';
+import type { SnapshotTime } from './snapshot-time.ts';
+import { unlistedStandbySteps } from './stale-standbys.ts';
+
+const where = 'restoreSnapshot';
+
+interface Verified {
+  readonly good: GoodSnapshot;
+  readonly contents: SnapshotContents;
+  readonly time: SnapshotTime;
+}
+
+interface Checked extends Target, Omit<Uploaded, 'provenShares'> {
+  readonly difference: 'version' | 'product' | undefined;
+}
+
+/** Does everything that precedes the upload: the checks that need no people, and then the key shares. */
+export async function prepareRestore(
+  vault: VaultClient,
+  snapshot: Verified,
+  options: RestoreSnapshotOptions,
+): Promise<Checked & Uploaded> {
+  const checked = await checkTarget(vault, snapshot, options);
+  const provenShares = await takeProvenShares(checked, snapshot.contents, options);
+  if (provenShares === undefined || Array.isArray(options.shares)) return { ...checked, provenShares };
+  // Holders can take minutes, in which a voter may fail or another node may become the leader.
+  const current = await (options.restart
+    ? checkTarget(vault, snapshot, options)
+    : findTarget(vault, options.signal));
+  return { ...checked, ...current, provenShares };
+}
+
+/** Compares the snapshot with the cluster, and runs every check that needs no key shares. */
+async function checkTarget(
+  vault: VaultClient,
+  { good, contents, time }: Verified,
+  options: RestoreSnapshotOptions,
+): Promise<Checked> {
+  const { force = false, signal, timeoutMs = 120_000, restart } = options;
+  const onFailure: OnFailure = failure =>
+    reportProgress(options, 'verify', good.archiveBytes, undefined, [], failure);
+  const target = await findTarget(vault, signal, onFailure);
+  const { leader } = target;
+  const { product, difference } = await checkVersion(leader, contents.origin, options);
+  const clusterKeys = await readKeys(leader, signal);
+  const shares = checkKeyChange(contents.mark(), clusterKeys?.mark, force);
+  if (restart) expectSameSeal(shares);
+  if (!force && shares.mark?.seal === 'shamir') {
+    const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
+    await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
+  }
+  const namespaces = namespacesWithOtherKeys(contents.keyRecords, clusterKeys?.records);
+  await expectSealedNamespaces(leader, namespaces, force, signal);
+  const replaced = findReplacedKeys(contents.keyRecords, clusterKeys?.records);
+  // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
+  const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
+  const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
+  const available = restart ? await workingNodes(waits, target.available) : target.available;
+  const members = await findMembers(waits, { ...target, available, isOpenBao }, options);
+  if (restart && options.allowDowntime !== true) expectNoDowntime(members, available);
+  const unlisted = isOpenBao ? unlistedStandbySteps(vault, members.servers, good.meta) : [];
+  const roles = isOpenBao
+    ? findRoleChanges(contents.keyRecords, clusterKeys?.records, members.servers)
+    : { demoted: [], promoted: [] };
+  // The check of the nodes leaves a token that expires after a second, and OpenBao can deadlock if a restore begins
+  // while it revokes a lease.
+  if (restart) await sleep(vault.clock, 2000, { signal, where });
+  // These waits can outlast a leader.
+  const current = restart ? await findTarget(vault, signal, onFailure) : target;
+  return { ...current, available, members, good, shares, replaced, isOpenBao, unlisted, roles, difference };
+}
+
+/** Reads the caller's shares if a node will need them, and proves that they unseal it. */
+async function takeProvenShares(
+  checked: Checked,
+  contents: SnapshotContents,
+  options: RestoreSnapshotOptions,
+): Promise<ShareSource | undefined> {
+  const { restart, shares, signal } = options;
+  const { mark } = checked.shares;
+  if (restart) return mark?.seal === 'shamir' ? await proveShares(contents, mark, options) : undefined;
+  if (shares === undefined || !mayReload(checked)) return undefined;
+  await verifyShares(checked.vault, shares, signal);
+  return shares;
+}
+
+function mayReload({ vault, isOpenBao, shares, replaced, roles }: Checked): boolean {
+  return (
+    isOpenBao &&
+    vault.nodes.length > 1 &&
+    // Shares that the cluster verifies can unseal a node after the restore only if the snapshot has the same ones.
+    compareKeyGenerations(shares.mark, shares.previousMark) === 'same' &&
+    // A reload of the standbys cannot replace a namespace's keyring in the leader.
+    !replaced.namespaces &&
+    // A demotion while a standby is sealed could lose the quorum.
+    roles.demoted.length === 0
+  );
+}
+
+/** The cluster as it is before the upload. */
+export interface Target {
+  readonly vault: VaultClient;
+  readonly leader: VaultClient;
+  /** The address of the leader. */
+  readonly address: string;
+  readonly statuses: readonly NodeStatus[];
+  /** The nodes that are up and unsealed. */
+  readonly available: readonly string[];
+  /** How long the network may take for a request to any node. */
+  readonly latencyMs: number;
+}
+
+async function findTarget(
+  vault: VaultClient,
+  signal: AbortSignal | undefined,
+  onFailure?: OnFailure,
+): Promise<Target> {
+  const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
+  expectRaftStorage(statuses, where);
+  // A request that times out loses its connection, and a new one takes three round trips.
+  const latencyMs = Math.min(
+    Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
+    slowNodeTimeoutMs,
+  );
+  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * latencyMs, signal, onFailure });
+  const address = leader.nodes[0] as string;
+  const available = statuses
+    .filter(node => node.address === address || node.status?.sealed === false)
+    .map(node => node.address);
+  return { vault, leader, address, statuses, available, latencyMs };
+}
+
+/** Reads the cluster's keys, or returns `undefined` if it rejects the request. */
+async function readKeys(
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<ClusterKeyRecords | undefined> {
+  const read = (): Promise<ClusterKeyRecords | undefined> =>
+    readClusterKeys(leader, signal, restoreKeyRecords()).catch(undefinedIfRejected);
+  const keys = await read();
+  if (keys?.records === undefined || !isRestoredSinceElection(keys.records)) return keys;
+  // A new leader deletes the record of its predecessor only a moment after the election.
+  await sleep(leader.clock, 2000, { signal, where });
+  return await read();
+}
