@@ -185,7 +185,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       const { cluster, root, run, expectWrite } = await startSite(flavor, 'a rolling restart');
       const expectLoggedIn = async (file: string): Promise<void> => {
         await expectWrite();
-        expect(Object.values((await (await findLeader(root)).read('sys/audit')).data)).toMatchObject([
+        expect(Object.values((await (await findLeader(root)).read<object>('sys/audit')).data)).toMatchObject([
           { options: { file_path: file } },
         ]);
         const paths = cluster.nodes.map(({ folder }) => join(folder, file)).filter(path => existsSync(path));
