@@ -113,7 +113,10 @@ function describeReturn({ state }: RestoredNode, result: RestoreResult): string 
     return "may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time";
   // A node that missed the restore loads its old keyring and mounts when it is unsealed, before it receives the snapshot.
   const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
+  // An interrupted restore can leave a node with the previous raft TLS key in memory.
+  if (canRestart && state === 'away')
+    return `was sealed, unreachable or behind: restart and unseal it, and check that it catches up with the others${restart}`;
   return state === 'sealed'
     ? `was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
-    : `was sealed or unreachable${canRestart ? ', or applied no writes' : ''}: when it is up and unsealed, check that it catches up with the others${restart}`;
+    : `was sealed or unreachable: when it is up and unsealed, check that it catches up with the others${restart}`;
 }

@@ -3,6 +3,7 @@ import type { MemberState } from '../../cluster/match-members.ts';
 import { mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode, readNode } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
+import { expectStandbySetup } from '../../cluster/standby-setup.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -114,6 +115,7 @@ export class StepRunner {
       });
       // A sealed cluster has no quorum to lose.
       if (!this.#context.result.isSealed || step.hasBegun) await this.#expectSpare(address, nodes);
+      await this.#expectSetup(this.#restarted.slice(-1));
       const isProven = await this.#restartOne(address);
       this.#restarted.push(address);
       const rest = { ...step, nodes: current.nodes.slice(1), hasBegun: true };
@@ -153,6 +155,12 @@ export class StepRunner {
     });
     await unsealRestarted(waits, member, { shares });
     return isProven;
+  }
+
+  /** Throws if one of these voters shows that it cannot become active. */
+  async #expectSetup(nodes: readonly string[]): Promise<void> {
+    for (const member of nodes.map(node => this.#memberAt(node)))
+      if (member.voter) await expectStandbySetup(this.#context, member);
   }
 
   #memberAt(address: string): MemberState {
@@ -197,6 +205,7 @@ export class StepRunner {
         `${this.#context.call.where}: every restarted node must reach raft index ${index}, but ${behind.map(describeNode).join(', ')}`,
         { cause: mainFailure(behind) },
       );
+    await this.#expectSetup(this.#restarted);
     // These steps only lead up to a cluster whose nodes have been restarted and follow one leader.
     this.#remaining = this.#remaining.filter(step =>
       step.do === 'bring-back'

@@ -282,7 +282,16 @@ const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
       await expect
         .poll(() => cluster.vault.write('cubbyhole/app', { a: 1 }).then(() => true), polling)
         .toBe(true);
-      expect(await cluster.restore(backup, { allowDowntime: true })).toMatchObject(finished);
+      const { nextSteps } = await cluster.restore(backup, { allowDowntime: true });
+      // After two restarts, the old leader is locked out, and looks like any other voter that applies no writes.
+      expect(nextSteps).toEqual(
+        at === 2 ? starting('.* behind: restart and unseal it, .* then restart it') : [],
+      );
+      for (const node of cluster.servers.nodes.filter(({ address }) => nextSteps[0]?.startsWith(address))) {
+        await cluster.restart(node);
+        await cluster.expectAllFollow();
+        await cluster.restart(node);
+      }
       await cluster.expectAllFollow();
     }
   },

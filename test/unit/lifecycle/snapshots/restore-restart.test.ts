@@ -219,6 +219,17 @@ describe('restoreSnapshot with "restart"', () => {
     expect([uploads.length, restarted]).toEqual([1, []]);
   });
 
+  it('stops while the leader still runs if a restarted standby fails its setup', async () => {
+    const { restore, hooks, restarted, urls } = await setup();
+    const redirect = {
+      ...responseOf(307, ''),
+      header: (name: string) => (/^location$/i.test(name) ? `${urls[0]}/v1/sys` : undefined),
+    };
+    hooks.respond = path => (restarted.length > 0 && path.endsWith('ui/mounts') ? redirect : undefined);
+    expect((await failure(restore())).message).toMatch(/node2 .* does not finish its setup.* steps remain/);
+    expect(restarted).toEqual(['node2']);
+  });
+
   it('lets the server check the KMS key, even with "force"', async () => {
     const { restore, uploads } = await setup(transit);
     await restore({ force: true, shares: undefined });
