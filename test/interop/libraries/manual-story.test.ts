@@ -104,9 +104,26 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       await waitUntil('the schedule has saved a backup', () => events.includes('saved'));
       await backups.close();
       await vault.kv('secret').write('app', { greeting: 'a mistake' });
-      const restore = () =>
-        runProgram('backup', 'findGoodBackup', { given: { vault, store }, keep: '{ report, manifest }' });
-      const { report, manifest } = await restore();
+      const { manifest } = await runProgram('backup', 'findGoodBackup', {
+        given: { store },
+        keep: '{ manifest }',
+      });
+      const restore = (options = '') =>
+        runProgram('restore', 'listBackups', {
+          given: {
+            vault,
+            process: { argv: ['', '', manifest.snapshot] },
+            restart: node => cluster.node(node.id).restart(),
+            report: undefined,
+          },
+          edits: [
+            [/const report/, 'report'],
+            [/restart,/, `$& ${options}`],
+          ],
+          typed: [first.open],
+          keep: 'report',
+        });
+      const report = await restore();
       expect([report.shares.valid, await greeting()]).toEqual(['same', 'hello']);
 
       // Eve leaves. The old backup would make her share valid again, so restoring it needs force.
@@ -119,10 +136,7 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       expect(await runProgram('keys', 'rekeyCluster', rekey)).toBe('new');
       await runProgram('bootstrap', 'withRootToken', { given: { vault: anybody }, typed: [second.open] });
       await expect(restore()).rejects.toMatchObject({ code: 'RESTORE_NOT_APPLIED' });
-      renameSync(join('backups', manifest.snapshot), 'raft.snap');
-      expect(
-        await runProgram('recovery', 'force: true', { given: { vault }, keep: 'report.shares' }),
-      ).toMatchObject({
+      expect((await restore('force: true,')).shares).toMatchObject({
         valid: 'snapshot',
         mark: { generation: JSON.parse(readFileSync('envelopes/holders.json', 'utf8')).mark.generation },
       });

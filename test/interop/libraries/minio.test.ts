@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { findGoodBackup, pruneBackups, takeBackup } from '../../../src/lifecycle/index.ts';
+import { findGoodBackup, pruneBackups, restoreSnapshot, takeBackup } from '../../../src/lifecycle/index.ts';
 import { openSnapshot } from '../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { backupBucket } from '../../../src/node/bucket/backup-bucket.ts';
 import { textOf } from '../../../src/node/bucket/xml.ts';
@@ -106,7 +106,11 @@ describeOnServer('openbao-2.7.2', 'the programs of the manual', ({ id: flavor })
     const store = await run('buckets', 'COMPLIANCE', 'store');
     for (const name of await store.list()) await byHand(options, { method: 'DELETE', name });
     await vault.kv1('kv').delete('app-0');
-    const source = await runProgram('backup', 'findGoodBackup', { given: { vault, store }, keep: 'source' });
+    const source = await runProgram('backup', 'findGoodBackup', {
+      given: { store },
+      keep: '() => store.read(manifest.snapshot)',
+    });
+    await restoreSnapshot(vault, source);
     await using opened = await openSnapshot(source, { shares });
     expect((await opened.secrets('kv').get('app-0')).data).toEqual(secret);
     expect(await vault.kv1('kv').read('app-0')).toEqual(secret);
