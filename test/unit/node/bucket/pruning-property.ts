@@ -125,14 +125,21 @@ export async function checkPruning(emptyPlace: () => Promise<Place>): Promise<vo
         ([key, value]) => source[key as keyof typeof scope] === value,
       );
       if (!selected || keep === undefined) continue;
-      const own = files.filter(
-        file => file.source === source && ['good', 'damaged snapshot'].includes(file.kind),
+      const series = files.filter(
+        file =>
+          file.source.clusterId === source.clusterId &&
+          file.source.prefix === source.prefix &&
+          ['good', 'damaged snapshot'].includes(file.kind),
       );
+      const own = series.filter(file => file.source === source);
+      // The last backup before a copy's newest shows that both wrote side by side.
+      const newestOfCopy = series.findLast(file => file.source !== source);
+      const evidence = newestOfCopy && own.findLast(({ at }) => at < newestOfCopy.at);
       const newestGood = own.findLast(({ kind }) => kind === 'good');
       deletable.push(
         ...own.filter(file => file !== newestGood).flatMap(({ name }) => [name, `${name}.json`]),
       );
-      const left = own.filter(file => file !== newestGood && after.includes(file.name));
+      const left = own.filter(file => file !== newestGood && file !== evidence && after.includes(file.name));
       // The last old backup may stay as the link to an older one that a rule keeps.
       const links = source === upgraded && keep.daily !== undefined ? 1 : 0;
       expect(left.length).toBeLessThanOrEqual((keep.last ?? keep.daily) + links);
