@@ -59,7 +59,8 @@ import { upload } from './upload-snapshot.ts';
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
  * invalidate the token. With `restart`, it needs read on `sys/ha-status` and `sys/storage/raft/configuration`, and
- * corrects roles only if it is still valid for `sys/storage/raft/promote` and `demote`. With `shares` alone it must stay
+ * corrects roles only if it is still valid for `sys/storage/raft/promote` and `demote`. With update and sudo on
+ * `sys/step-down`, a restarted node must take over before the leader stops. With `shares` alone it must stay
  * valid, and needs those two reads, what `rehearseShares` needs, and update and sudo on `sys/seal`. Retried: the upload
  * never.
  *

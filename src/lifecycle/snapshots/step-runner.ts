@@ -1,10 +1,13 @@
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import type { MemberState } from '../../cluster/match-members.ts';
 import { mainFailure } from '../../cluster/node-failure.ts';
-import { describeNode, readNode } from '../../cluster/node-state.ts';
+import { describeNode, type NodeState, readNode } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
+import { transferLeadership } from '../../cluster/transfer-leadership.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
+import { isBlocked, mayBeFromMock } from '../../http/errors/intermediary.ts';
 import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { withoutSession } from '../../seal/watch/poll-node.ts';
@@ -116,6 +119,8 @@ export class StepRunner {
       // A sealed cluster has no quorum to lose.
       if (!this.#context.result.isSealed || step.hasBegun) await this.#expectSpare(address, nodes);
       await this.#expectSetup(this.#restarted.slice(-1));
+      // A node may have crashed in its attempt to take over.
+      if (await this.#stepDown(address)) await this.#expectSpare(address, nodes);
       const isProven = await this.#restartOne(address);
       this.#restarted.push(address);
       const rest = { ...step, nodes: current.nodes.slice(1), hasBegun: true };
@@ -145,7 +150,7 @@ export class StepRunner {
     await this.#restartAll(late);
   }
 
-  async #restartOne(address: string): Promise<boolean> {
+  async #restartOne(address: string, whileSealed?: () => Promise<unknown>): Promise<boolean> {
     const { vault, call, restart, shares } = this.#context;
     const waits = { vault: withoutSession(vault), call };
     const { status } = await readNode(waits.vault.withNode(address), call.signal);
@@ -153,8 +158,39 @@ export class StepRunner {
     const isProven = await restartNode(waits, member, {
       restart: (node, options) => restart({ ...node, vault: vault.withNode(address) }, options),
     });
+    await whileSealed?.();
     await unsealRestarted(waits, member, { shares });
     return isProven;
+  }
+
+  /** Lets a restarted node take over while the leader still runs, if a quorum of them follows it and the token may. */
+  async #stepDown(address: string): Promise<boolean> {
+    const { vault, call, members } = this.#context;
+    const nodeOf = (node: string): ClusterNode => ({
+      id: this.#memberAt(node).id,
+      vault: vault.withNode(node),
+    });
+    // This read also fails for a session that cannot log in.
+    if (!(await readNode(vault.withNode(address), call.signal)).active) return false;
+    const following = await this.#following(this.#restarted, rejoinMs);
+    const voter = following.find(node => this.#memberAt(node).voter);
+    if (voter === undefined || quorumRisk(members, following, address, '') !== undefined) return false;
+    const all = addressesOf(members.identified);
+    const endLoop = async (): Promise<void> => {
+      const read = (): Promise<NodeState[]> => readNodes(this.#context, all);
+      await this.#restartOne(voter, () =>
+        pollNodes(this.#context, read, seen => seen.some(({ active }) => active), graceMs),
+      );
+    };
+    try {
+      await transferLeadership(nodeOf(address), all.filter(node => node !== address).map(nodeOf), call, {
+        endLoop,
+      });
+      return true;
+    } catch (error) {
+      if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
+      return false;
+    }
   }
 
   /** Throws if one of these voters shows that it cannot become active. */

@@ -299,7 +299,7 @@ const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
 
 async function changedRoles({ vault, standby, backUp, restore }: Cluster) {
   const { id } = await standby();
-  const roleOf = async () => (await vault.raft.autopilot.state()).servers[id]?.node_type;
+  const roleOf = async () => (await vault.raft.autopilot.state())?.servers[id]?.node_type;
   const asVoter = await backUp();
   await demoteNode(vault, id);
   const asNonVoter = await backUp();

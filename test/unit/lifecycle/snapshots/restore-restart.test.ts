@@ -230,6 +230,21 @@ describe('restoreSnapshot with "restart"', () => {
     expect(restarted).toEqual(['node2']);
   });
 
+  it('does not restart the leader if no restarted node takes over', async () => {
+    const { restore, hooks, restarted, urls } = await setup({ flavor: 'vault-2.0' });
+    hooks.respond = path => (path.endsWith('step-down') ? responseOf(204, '') : undefined);
+    expect((await failure(restore())).message).toMatch(
+      new RegExp(`take over from node1.* order \\(${urls[0]}\\)`),
+    );
+    expect(restarted).toEqual(['node2', 'node3']);
+  });
+
+  it('finishes with a token that may not step down', async () => {
+    const { restore, hooks, restarted } = await setup();
+    hooks.respond = path => (path.endsWith('step-down') ? denied() : undefined);
+    expect([(await restore()).nextSteps, restarted]).toEqual([[], all]);
+  });
+
   it('lets the server check the KMS key, even with "force"', async () => {
     const { restore, uploads } = await setup(transit);
     await restore({ force: true, shares: undefined });
