@@ -16,7 +16,7 @@ it.each([
     if (id !== undefined) fake.restart(id, { flavor: 'openbao-2.7' });
     return { stdout: 'OnDelete' };
   };
-  const argv = ['node', 'upgrade.js', 'openbao=quay.io/openbao/openbao:2.7.2', '--apply'];
+  const argv = ['node', 'upgrade.js', '2.7.2', '--apply'];
   await runProgram(page, words, {
     given: { session, shares: keys, store, run, process: { argv } },
     edits: [
