@@ -16,7 +16,7 @@ import { identifyMembers, type MemberState } from './identify-members.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';
-import { findRollbackBackup, takeRollbackBackup } from './rollback-backup.ts';
+import { checkStore, findRollbackBackup, takeRollbackBackup } from './rollback-backup.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { verifyMembers } from './verify-members.ts';
 import { changesEdition } from './versions.ts';
@@ -141,6 +141,8 @@ function checkMounts(
 async function verifyShares(run: UpgradeRun): Promise<readonly string[]> {
   const { vault, plan, call, takeOver } = run;
   if (plan.shares === undefined) return [];
+  // The backup follows the prompts, so that it is recent. A resumed run may only have to read one.
+  if (!Array.isArray(plan.shares) && run.finished.size === 0) await checkStore(run);
   run.progress('shares');
   const { proven, wrong } = await rehearseShares(vault, plan.shares, { ...call, takeOver });
   if (proven.length > 0) return wrong;

@@ -1,9 +1,22 @@
 import { isVaultError } from '../../core/errors.ts';
+import { waitAtMost } from '../../core/wait.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
 import type { BackupStore } from '../backups/backup-store.ts';
 import { findGoodBackup } from '../backups/find-good-backup.ts';
 import { takeBackup } from '../backups/take-backup.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
+
+/** Throws if the store cannot be listed or opened for writing. It stores nothing. */
+export async function checkStore({ vault, plan: { backup: store }, call }: UpgradeRun): Promise<void> {
+  if (store === undefined) return;
+  const check = async (): Promise<void> => {
+    await store.list();
+    const writing = await store.put(`write-check.${Math.round(vault.clock.nowMs())}`).open();
+    await writing.discard(undefined);
+  };
+  // A store that hangs is left to the backup, which has time limits of its own.
+  await waitAtMost(call.timeoutMs, check(), call);
+}
 
 /** Takes and verifies a backup that no schedule prunes. */
 export function takeRollbackBackup(run: UpgradeRun): Promise<BackupManifest | undefined> {

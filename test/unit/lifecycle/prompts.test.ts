@@ -205,3 +205,19 @@ describe.each(procedures)('%s', (_, stoppedBy, procedure) => {
     expect(prompt.mock.calls.length).toBe(0);
   });
 });
+
+it.each(['list', 'open'])(
+  'upgradeCluster reports a backup store that fails to %s before it prompts anyone',
+  async step => {
+    const fail = () => Promise.reject(new Error('the store is unusable'));
+    const backup = {
+      list: step === 'list' ? fail : async () => [],
+      put: () => ({ open: step === 'open' ? fail : async () => ({ discard() {} }) }),
+    } as never;
+    const prompt = vi.fn();
+    const upgrade: Procedure = ({ vault }, shares) =>
+      lifecycle.upgradeCluster(vault, { shares, backup, restart() {} }, call);
+    await expect(run(upgrade, prompt)).rejects.toThrow('the store is unusable');
+    expect(prompt.mock.calls.length).toBe(0);
+  },
+);
