@@ -66,7 +66,7 @@ export async function unsealMember(
   if (isShamir(status)) {
     const shares = await keys.shares();
     if (shares === undefined) throw noShares(run, node, codeWithoutShares);
-    await unsealOnce(node.vault, shares, run.unsealOptions(), guardPendingJoin(run, node, keys));
+    await unsealOnce(node.vault, shares, run.unsealOptions(), guardPendingJoin(run, node));
   } else await untilAutoUnsealed(run, node);
   run.report('unseal', 'done', node);
 }

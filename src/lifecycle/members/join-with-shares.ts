@@ -6,6 +6,7 @@ import { explainRejection, missedRekeyAdvice } from '../../seal/rejection.ts';
 import { findWorkingShares } from '../../seal/shares/find-working-shares.ts';
 import { sendingProgress, takeWhileSealed, unsealIntake } from '../../seal/unseal-node.ts';
 import { formatShare } from '../../shamir/share-text.ts';
+import { hasNoData } from './has-no-data.ts';
 import { currentChallenge, decryptsChallenge } from './join-challenge.ts';
 import type { JoinPlan } from './join-plan.ts';
 import type { JoinRun, JoinState } from './join-run.ts';
@@ -16,7 +17,7 @@ export async function joinWithShares(
   { member, shares: source }: Pick<JoinPlan, 'member' | 'shares'>,
   threshold: number,
 ): Promise<JoinState> {
-  const { node, options, isEmpty } = run;
+  const { node, options } = run;
   const address = addressOf(node);
   if (source === undefined) {
     throw new VaultError(
@@ -29,6 +30,7 @@ export async function joinWithShares(
     const unsealed = await takeWhileSealed(node.vault, intake, threshold, options);
     if (unsealed !== undefined) return await run.advance({ shares: [], needsChallenge: false });
     // A member checks shares against its own data, and needs the previous ones if it has missed a rekey.
+    const isEmpty = run.isEmpty || (await hasNoData(node, options.signal));
     const challenge = isEmpty
       ? await currentChallenge(await leaderAmong(member, options), node.id, options.signal)
       : undefined;

@@ -1,3 +1,4 @@
+import { mkdirSync, rmSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
@@ -115,6 +116,22 @@ describeOnServers('a node that joins with retry_join', flavor => {
     await addNode(vault, node('node4'), { shares: result.keys });
     await write();
     expect(await members()).toHaveLength(4);
+  });
+
+  it('gets no mistyped share if it is still listed, but has lost its data', { timeout }, async () => {
+    const { cluster, keys, withTypo, vault, node, write } = await site(flavor);
+    for (const id of ['node2', 'node3']) await addNode(vault, node(id), { shares: keys });
+    const lost = cluster.node('node3');
+    await lost.kill();
+    rmSync(lost.dataDir, { recursive: true });
+    mkdirSync(lost.dataDir);
+    await lost.start();
+    await expect
+      .poll(() => node('node3').vault.sys.sealStatus(), { timeout: 30_000 })
+      .toMatchObject({ initialized: true });
+    const shares = typed(withTypo.slice(0, 2));
+    await expect(joinNode(node('node3'), { member: vault, shares })).rejects.toThrow('None was sent');
+    await write();
   });
 
   it('gets no mistyped share from a resumed bootstrap', { timeout }, async () => {

@@ -95,6 +95,22 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
   });
 
   it.each(['joinNode', 'bootstrapCluster'])(
+    'are verified by %s for a listed member that has lost its data',
+    async name => {
+      const { fake, nodeOf, withTypo, join, bootstrap, sharesSent } = site();
+      fake.kill('node3');
+      fake.wipe('node3');
+      fake.restart('node3');
+      await nodeOf('node3').vault.raft.join({ leader_api_addr: fake.node('node1').url });
+      const shares = withTypo.slice(0, 3);
+      const error = await failure(
+        name === 'joinNode' ? join(shares, nodeOf('node3')) : bootstrap(shares, ['node1', 'node2', 'node3']),
+      );
+      expect([error.code, sharesSent()]).toEqual(['SHARES_REJECTED', 0]);
+    },
+  );
+
+  it.each(['joinNode', 'bootstrapCluster'])(
     'may be the previous ones if %s finds a member that missed a rekey',
     async name => {
       const { fake, nodeOf, keys, rekey, join, bootstrap } = site();
