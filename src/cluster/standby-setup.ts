@@ -15,16 +15,17 @@ import { queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 
 export const setupAdvice: string = 'fix and restart each node that logs "post-unseal setup failed"';
 
+export function describeFailedSetup(id: string): string {
+  return `${id} is unsealed but does not finish its setup, so it cannot become active; ${setupAdvice}`;
+}
+
 /** Throws if a standby shows that it cannot become active. It needs no token. */
 export async function expectStandbySetup(
   waits: NodeWaits,
   { id, address }: { readonly id: string; readonly address: string },
 ): Promise<void> {
   if (!(await hasFailedSetup(waits, address))) return;
-  throw new VaultError(
-    'NOT_CONVERGED',
-    `${waits.call.where}: ${id} is unsealed but does not finish its setup, so it cannot become active; ${setupAdvice}`,
-  );
+  throw new VaultError('NOT_CONVERGED', `${waits.call.where}: ${describeFailedSetup(id)}`);
 }
 
 /** A slow setup looks like a failed one, so this waits for it until `limitMs` or the procedure's time limit. */

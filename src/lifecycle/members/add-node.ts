@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
-import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { graceMs } from '../../cluster/poll-nodes.ts';
+import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup.ts';
 import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
@@ -75,7 +77,8 @@ export async function addNode(
   const all = withNewNode(clientOf(vault), node);
   checkMisplacedOptions(node, join, options);
   if (options.planOnly) return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, options));
-  const { nextSteps } = await addMember(all, node, join, options);
+  const { nextSteps, cannotLead } = await addMember(all, node, join, options);
+  if (cannotLead) console.warn(`addNode: ${describeFailedSetup(node.id)}`);
   for (const step of nextSteps) console.warn(`addNode: ${step}`);
   return undefined;
 }
@@ -83,6 +86,8 @@ export async function addNode(
 interface Added {
   /** The ID under which the cluster lists the node. */
   readonly id: string;
+  /** True for a voter whose post-unseal setup has failed. */
+  readonly cannotLead: boolean;
   readonly nextSteps: readonly string[];
 }
 
@@ -180,9 +185,14 @@ async function joinAndCatchUp(
   }).catch((error: unknown) => {
     throw withUnfinished(error, `${node.id} has joined, but may not have caught up; run this again`);
   });
-  const mountSteps = await staleMountSteps(caughtUp.leader, node, caughtUp.own, signal);
+  // Only OpenBao, from 2.6, omits `performance_standby`.
+  const isOpenBaoStandby = caughtUp.own.is_self !== true && caughtUp.own.performance_standby === undefined;
+  const waits = { vault: node.vault, call: { where: 'addNode', signal, timeoutMs } };
+  const cannotLead =
+    isOpenBaoStandby && join.nonVoter !== true && (await hasFailedSetup(waits, addressOf(node), graceMs));
+  const mountSteps = isOpenBaoStandby ? await staleMountSteps(caughtUp.leader, node, signal) : [];
   report('finished');
-  return { id: joined.server.node_id, nextSteps: [...joined.nextSteps, ...mountSteps] };
+  return { id: joined.server.node_id, cannotLead, nextSteps: [...joined.nextSteps, ...mountSteps] };
 }
 
 /** Returns a client that also knows the new node, in case that node becomes the leader. */

@@ -1,8 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { describeFailedSetup } from '../../cluster/standby-setup.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { InvalidInputError } from '../../core/errors.ts';
+import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
@@ -27,7 +28,7 @@ import { verifiedPlan } from './verified-plan.ts';
  *
  * It also succeeds if the old member is removed by someone else during the call. The servers do that when the
  * new node has the old one's raft address. `nextSteps` names the new node if it is older than the leader.
- * No member is removed in favour of a node that is too old to become active, even if that node has joined already.
+ * No member is removed in favour of a node that is known to be unable to become active, even if it has joined already.
  * If `vault` has only the address of a standby, the version check misses a node that is as old as that standby, and
  * the rejection needs `read` on `sys/ha-status`. The same holds for `addNode` and `joinNode`.
  *
@@ -98,13 +99,12 @@ export async function replaceNode(
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   if (plan.leader) expectAllNodes(client, oldId);
   if (options.planOnly)
-    return {
-      plan,
-      table: describePlan(plan),
-      changed: false,
-      nextSteps: version.nextSteps,
-    };
-  const { id: joinedId, nextSteps } = await addMember(all, node, join, {
+    return { plan, table: describePlan(plan), changed: false, nextSteps: version.nextSteps };
+  const {
+    id: joinedId,
+    cannotLead,
+    nextSteps,
+  } = await addMember(all, node, join, {
     ...options,
     onProgress: partOfReplacement('add', onProgress),
   }).catch((error: unknown) => {
@@ -112,6 +112,11 @@ export async function replaceNode(
   });
   // A node that was sealed may have turned out to be the old member.
   expectTwoServers(change, joinedId);
+  if (cannotLead)
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `replaceNode: ${describeFailedSetup(node.id)}, and run this again. ${oldId} was not removed`,
+    );
   try {
     const removed = await removeOldMember(all, old, {
       ...options,

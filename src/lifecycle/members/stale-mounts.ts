@@ -2,7 +2,6 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { sleep } from '../../core/wait.ts';
-import type { Leader } from '../../sys/routes.ts';
 
 type List = 'mounts' | 'auth';
 
@@ -14,17 +13,12 @@ const intervalMs = 500;
  * Returns a next step if a node that has caught up serves different mounts than the leader. After a restore,
  * a new OpenBao node can load its mounts while it replays the log from before the restore, and it keeps them
  * when the snapshot arrives.
- *
- * @param status - The node's own response to `sys/leader`.
  */
 export async function staleMountSteps(
   leader: VaultClient,
   node: ClusterNode,
-  status: Leader,
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
-  // Only OpenBao, from 2.6, omits `performance_standby`.
-  if (status.is_self === true || status.performance_standby !== undefined) return [];
   const standby = leader.withNodes([addressOf(node)]);
   const differs = async (list: List): Promise<boolean> => {
     const expected = await ownMounts(leader, list, signal);

@@ -1,6 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { migrateSeal, type UpgradePlan } from '../../../../src/lifecycle/index.ts';
+import { addNode, migrateSeal, replaceNode, type UpgradePlan } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { oldFake, type Shape } from './old-fake.ts';
@@ -33,6 +33,8 @@ async function site(shape?: Shape) {
   return {
     fake,
     root: old.root,
+    admin: vault.withToken(rootToken),
+    shares,
     steps,
     responses,
     redirect,
@@ -107,6 +109,21 @@ describe('an OpenBao standby that forwards reads after its restart', () => {
     await roll();
     expect(steps).toEqual(healthy);
   });
+});
+
+it('replaceNode removes nobody for a new node whose setup fails, and addNode warns of it', async () => {
+  const { fake, admin, shares, responses, redirect } = await site();
+  const { id, url } = fake.add();
+  const change = { oldId: 'node3', node: { id, vault: admin.withNodes([url]) }, join: { shares } };
+  responses['internal/ui/mounts'] = queried => queried === id && redirect;
+  await expect(replaceNode(admin, change)).rejects.toThrow(/node4 is unsealed but.*node3 was not removed/);
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  await addNode(admin, change.node, change.join);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('cannot become active')]]);
+
+  // This is how a node with "disable_standby_reads" responds.
+  responses['host-info'] = () => redirect;
+  expect((await replaceNode(admin, change)).changed).toBe(true);
 });
 
 describe('the step-down before the restart of the leader', () => {
