@@ -1,5 +1,7 @@
+import { withFailure } from '../core/amend-error.ts';
 import { VaultError } from '../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../core/poll.ts';
+import { mayBeFromMock } from '../http/errors/intermediary.ts';
 import { addressOf, type ClusterNode } from './cluster-node.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
 import { isActive } from './leader-search.ts';
@@ -70,7 +72,7 @@ export async function transferLeadership(
       requestedAtMs = clock.monotonicMs();
       rejection = undefined;
       await sys.stepDown({ ...request, signal }).catch(error => {
-        if (!isLeaderUnavailable(error)) throw error;
+        if (!isLeaderUnavailable(error) || mayBeFromMock(error)) throw error;
         rejection = error;
       });
     }
@@ -86,10 +88,6 @@ export async function transferLeadership(
   }
   if (outcome === 'transferred') return;
   const state = outcome === 'returned' ? ', which is active again' : '';
-  const failure = cause === undefined ? '' : `; the last failure was: ${cause.message}`;
-  throw new VaultError(
-    'NOT_CONVERGED',
-    `${where}: could not get another node to take over from ${leader.id}${state}; ${setupAdvice}${failure}`,
-    { cause },
-  );
+  const message = `${where}: could not get another node to take over from ${leader.id}${state}; ${setupAdvice}`;
+  throw new VaultError('NOT_CONVERGED', withFailure(message, cause), { cause });
 }

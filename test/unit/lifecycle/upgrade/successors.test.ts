@@ -174,9 +174,12 @@ describe('the step-down before the restart of the leader', () => {
     expect([(await failure(roll())).code, steps.at(-1)]).toEqual(['NOT_CONVERGED', 'step-down']);
   });
 
-  it('is reported as unchecked if it is denied', async () => {
+  it.each([
+    ['is denied', 403, '{"errors":["permission denied"]}'],
+    ['is not mocked', 501, ''],
+  ])('is reported as unchecked if it %s', async (_, status, body) => {
     const { steps, responses, roll } = await site();
-    responses['step-down'] = () => responseOf(403, '{"errors":["permission denied"]}');
+    responses['step-down'] = () => responseOf(status, body);
     expect([(await roll()).unchecked, steps]).toEqual([[expect.stringContaining('sys/step-down')], healthy]);
   });
 
