@@ -10,7 +10,13 @@ import { uncached } from '../http/request/uncached.ts';
 import type { CallOptions } from '../routes.ts';
 import { mainFailure } from './node-failure.ts';
 import { describeNode, type NodeState } from './node-state.ts';
-import { type Replica, type ReplicationStatus, type ReplicationWait, untilApplied } from './until-applied.ts';
+import {
+  latestIndex,
+  type Replica,
+  type ReplicationStatus,
+  type ReplicationWait,
+  untilApplied,
+} from './until-applied.ts';
 
 interface SpareCheck<Node extends Replica> extends ReplicationWait<Node> {
   /** An index that the leader had before the check. Pass it if the leader may be reached through a standby. */
@@ -24,46 +30,33 @@ async function writeProbe(leader: VaultClient, where: string, call: CallOptions)
 
 /** Like {@link writeProbe}, for an address that may belong to a standby or a load balancer. */
 async function writeProbeAnywhere(vault: VaultClient, where: string, call: CallOptions): Promise<void> {
+  // Nobody needs the token, so a lost response can be retried.
+  const wrapped = uncached({ ...call, wrapTtl: '1s', needs: ['wrap_info'], repeat: 'safe' } as const);
   try {
-    await writeProbe(vault, where, uncached(call));
+    await vault.send({ ...wrapped, route: 'POST /sys/wrapping/wrap', body: { probe: where } });
   } catch (error) {
     if (!isVaultError(error, 'SERVER_ERROR')) throw error;
     // An OpenBao standby fails on `sys/wrapping/wrap`, but forwards other wrapped requests. The default policy allows both.
-    await vault.send(
-      uncached({
-        ...call,
-        route: 'POST /sys/tools/hash',
-        body: { input: 'AA==' },
-        wrapTtl: '1s',
-        needs: ['wrap_info'],
-      }),
-    );
+    await vault.send({ ...wrapped, route: 'POST /sys/tools/hash', body: { input: 'AA==' } });
   }
-}
-
-async function checkSpare<Node extends Replica>(
-  leader: VaultClient,
-  wait: SpareCheck<Node>,
-  write: typeof writeProbe,
-): Promise<ReplicationStatus<Node>> {
-  const call = { signal: wait.signal };
-  await write(leader, wait.where, call);
-  const { is_self, raft_committed_index = 0 } = await leader.sys.leader(call);
-  const reported = BigInt(raft_committed_index);
-  // A standby reports its own index, and it may be the very node that is stuck.
-  const { earlierIndex = -1n } = wait;
-  return await untilApplied(is_self || reported > earlierIndex ? reported : earlierIndex + 1n, wait);
 }
 
 /**
  * Writes a new entry, and waits until the nodes have applied it. Returns `undefined` if a policy, a gateway or a mock
- * blocks the check.
+ * keeps that wait from starting.
  */
 export async function checkSpareIfAllowed<Node extends Replica>(
   leader: VaultClient,
   wait: SpareCheck<Node>,
 ): Promise<ReplicationStatus<Node> | undefined> {
-  return await checkSpare(leader, wait, writeProbeAnywhere).catch(undefinedIfBlocked);
+  const call = { signal: wait.signal };
+  if (!(await confirmCommit(leader, wait.where, call))) return undefined;
+  const status = await leader.sys.leader(call).catch(undefinedIfBlocked);
+  if (status === undefined && wait.earlierIndex === undefined) return undefined;
+  const reported = BigInt(status?.raft_committed_index ?? 0);
+  // A standby reports its own index, and it may be the very node that is stuck.
+  const { earlierIndex = -1n } = wait;
+  return await untilApplied(status?.is_self || reported > earlierIndex ? reported : earlierIndex + 1n, wait);
 }
 
 /**
@@ -99,7 +92,9 @@ export async function expectSpare(
   const isDone = (behind: readonly NodeState[], all: readonly NodeState[]): boolean =>
     all.filter(node => node.active).length === 1 &&
     !behind.some(({ address }) => wait.addresses.includes(address));
-  const { done, index, nodes } = await checkSpare(leader, { ...wait, isDone }, writeProbe);
+  const call = { signal: wait.signal };
+  await writeProbe(leader, wait.where, call);
+  const { done, index, nodes } = await untilApplied(await latestIndex(leader, call), { ...wait, isDone });
   if (done) return (nodes.find(node => node.active) as NodeState).address;
   throw new VaultError(
     'NOT_CONVERGED',

@@ -46,7 +46,8 @@ export async function verifiedPlan(
     const judged = members.map(member => (stuck.includes(member) ? { ...member, healthy: false } : member));
     return planMembership(withOthers(judged, others), change);
   };
-  const overdueMs = vault.clock.monotonicMs() + usualDelayMs;
+  const startedMs = vault.clock.monotonicMs();
+  const waitedMs = (): number => vault.clock.monotonicMs() - startedMs;
   const status = await checkSpareIfAllowed(leader, {
     clock: vault.clock,
     where: `${change.kind} ${change.id}`,
@@ -56,16 +57,18 @@ export async function verifiedPlan(
     readNodes: () => readReplicas(vault, leader, signal),
     onFailure,
     explain(behind) {
-      if (vault.clock.monotonicMs() < overdueMs) return undefined;
       const ids = behind.filter(isCheckable).map(({ id }) => id);
+      if (ids.length === 0 || waitedMs() < usualDelayMs) return undefined;
       return new VaultError('NOT_CONVERGED', `waiting for ${ids.join(', ')} to apply a new raft entry`);
     },
     isDone(behind, members) {
       const stuck = behind.filter(isCheckable);
       const isSafe = (unhealthy: readonly Member[]): boolean =>
         planWith(members, unhealthy).refusals.length === 0;
+      // A leader that was elected meanwhile considers every node unhealthy until it reports.
+      if (!isSafe([])) return waitedMs() >= settleMs;
       // The node being changed may only be slow, and a healthy voter must not go while a stuck one stays.
-      return !isSafe([]) || (isSafe(stuck) && isSafe(stuck.filter(({ id }) => id !== change.id)));
+      return isSafe(stuck) && isSafe(stuck.filter(({ id }) => id !== change.id));
     },
   });
   if (status === undefined) return { plan: settled, unverified: [uncheckedStep] };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
 import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import { failure } from '../../../support/failure.ts';
@@ -38,6 +39,13 @@ describe('a voter that looks healthy but applies no writes', () => {
       ({ fake, vault }) => removeNode(vault.withNode(fake.node('node2').url), 'node3', options),
     ],
     [
+      'removeNode behind a gateway that blocks sys/leader',
+      ({ fake, vault }) => {
+        fake.faults.on({ path: '/v1/sys/leader' }).respond(403, 'blocked');
+        return removeNode(vault.withNode(fake.node('node1').url), 'node3', options);
+      },
+    ],
+    [
       'removeNode without autopilot',
       ({ fake, vault }) => {
         fake.faults.on(autopilotState).respond(404, { errors: [] });
@@ -53,6 +61,16 @@ describe('a voter that looks healthy but applies no writes', () => {
       plan: { after: { deadVoters: ['node2'] } },
     });
     expect(cluster.writes().join()).toMatch(/^wrap(,hash)?$/);
+  });
+
+  it('stops removeNode if a gateway blocks a read during the wait', async () => {
+    const cluster = clusterWithSpare();
+    await stall(cluster, ['node2']);
+    const removal = removeNode(cluster.vault, 'node3', {
+      onProgress: ({ problem }) =>
+        problem && cluster.fake.faults.on(autopilotState).respond(404, 'no route').times(1),
+    });
+    expect([(await failure(removal)).code, cluster.writes()]).toEqual(['PROTOCOL', ['wrap']]);
   });
 
   it('stops removeNode if it stalls during the step-down', async () => {
@@ -107,6 +125,30 @@ it.each([
   });
   expect(problems).toEqual(reported);
   expect(plan.after).toMatchObject({ voters: ['node1', 'node2'], deadVoters: [] });
+});
+
+it('removeNode waits for the voters to report to a leader that is elected during the check', async () => {
+  const { vault, edit, writes } = clusterWithSpare({ nodes: 5 });
+  let polls = 0;
+  edit('autopilot/state', ({ data }) => {
+    if (writes().includes('wrap') && polls++ < 8)
+      for (const server of Object.values(data.servers)) server.healthy = false;
+  });
+  expect((await removeNode(vault, 'node3')).changed).toBe(true);
+});
+
+it('removeNode retries its write after a lost response', async () => {
+  const { fake, vault } = clusterWithSpare();
+  const { id: token } = await vault.auth.token.lookupSelf();
+  const retrying = new VaultClient({
+    address: fake.node('node1').url,
+    transport: fake.transport,
+    clock: vault.clock,
+    token,
+  });
+  fake.faults.on(probe).respond(502, 'bad gateway').times(1);
+  fake.faults.on({ path: '/v1/sys/tools/hash' }).respond(403);
+  expect((await removeNode(retrying, 'node3')).nextSteps).toHaveLength(1);
 });
 
 it('removeNode fails if the cluster shows the removal but commits no write', async () => {
