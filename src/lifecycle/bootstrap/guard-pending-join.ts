@@ -15,14 +15,15 @@ export function guardPendingJoin(
   const member = run.nodes.find((_, index) => run.statuses[index]?.sealed === false);
   if (member === undefined || !run.hasRaft) return undefined;
   let fetched: Promise<Uint8Array | undefined> | undefined;
-  let isJoining: boolean | undefined;
+  const fetchIfJoining = async (): Promise<Uint8Array | undefined> =>
+    (await hasNoData(node, run.call.signal))
+      ? await currentChallenge(member.vault, run.pollOptions(member, 500))
+      : undefined;
   return {
     async unlessKnown(shares, submit) {
-      fetched ??= currentChallenge(member.vault, node.id, run.call.signal);
+      fetched ??= fetchIfJoining();
       const challenge = await fetched;
-      if ((challenge && (await decryptsChallenge(shares, challenge))) !== false) return await submit();
-      isJoining ??= await hasNoData(node, run.call.signal);
-      return isJoining ? 'refused' : await submit();
+      return challenge && (await decryptsChallenge(shares, challenge)) === false ? 'refused' : await submit();
     },
   };
 }

@@ -3,10 +3,15 @@
  * this needs no permission, starts no rekey, and sends no share.
  */
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import type { CeremonyCall } from '../../cluster/active-node.ts';
+import { leaderAmong } from '../../cluster/find-leader.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
+import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { fromBase64 } from '../../core/bytes.ts';
 import type { Envelope } from '../../core/envelope.ts';
-import { isVaultError } from '../../core/errors.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { pollAtMost, type RecordFailure } from '../../core/poll.ts';
+import { mayBeFromMock } from '../../http/errors/intermediary.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import type { TakenShare } from '../../seal/shares/share-intake.ts';
@@ -15,38 +20,41 @@ import { combine } from '../../shamir/combine.ts';
 const base64 = /^(?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 /**
- * Returns a challenge that is encrypted with the current unseal key, or `undefined` if the leader provides none.
- *
- * It uses the node's own id, because Vault would otherwise keep giving that node a challenge from before a rekey,
- * which the verified shares cannot decrypt. The node must then fetch the new one, as a background join does by
- * itself. OpenBao stores no challenge, so nothing is replaced there.
+ * Returns a challenge that is encrypted with the current unseal key, or `undefined` if the cluster provides none within
+ * `timeoutMs`. It uses an ID of its own, because Vault returns the same challenge for an ID even after a rekey.
  */
 export async function currentChallenge(
-  leader: VaultClient,
-  id: string,
-  signal: AbortSignal | undefined,
+  member: VaultClient,
+  call: CeremonyCall & { readonly timeoutMs: number },
 ): Promise<Uint8Array | undefined> {
-  // The node keeps its challenge if this path is blocked.
-  if ((await fetchChallenge(leader, id, signal)) === undefined) return undefined;
-  // Vault returns the same challenge for an id until it is answered, even after a rekey.
-  await discardChallenge(leader, id, signal);
-  return await fetchChallenge(leader, id, signal);
+  const { clock } = member;
+  const { signal } = call;
+  const poll = async (failed: RecordFailure): Promise<Uint8Array | 'retry' | undefined> => {
+    const leader = await leaderAmong(member, call);
+    const server_id = `share-check-${clock.nowMs()}`;
+    const request = {
+      route: 'POST /sys/storage/raft/bootstrap/challenge',
+      body: { server_id },
+      needs: ['data.challenge'],
+    };
+    const { response, error } = await queryNode(
+      leader.withNamespace(''),
+      (node, options) => node.send({ ...uncached(options), ...request }),
+      { signal, nodeTimeoutMs: slowNodeTimeoutMs },
+    );
+    failed(error);
+    if (response === undefined) return isTransient(error) ? 'retry' : undefined;
+    await discardChallenge(leader, server_id, signal);
+    const { challenge } = (response.body as Envelope<{ readonly challenge: string }>).data;
+    return base64.test(challenge) ? fromBase64(challenge) : undefined;
+  };
+  const result = await pollAtMost(poll, seen => seen !== 'retry', { ...call, clock, intervalMs: 500 });
+  return result === 'retry' ? undefined : result;
 }
 
-async function fetchChallenge(
-  leader: VaultClient,
-  server_id: string,
-  signal: AbortSignal | undefined,
-): Promise<Uint8Array | undefined> {
-  const route = 'POST /sys/storage/raft/bootstrap/challenge';
-  const response = await optionalRequest(
-    leader,
-    (node, call) => node.send({ ...uncached(call), route, body: { server_id }, needs: ['data.challenge'] }),
-    signal,
-  );
-  if (response === undefined) return undefined;
-  const { challenge } = (response.body as Envelope<{ readonly challenge: string }>).data;
-  return base64.test(challenge) ? fromBase64(challenge) : undefined;
+/** During an election, a standby redirects to the former leader. */
+function isTransient(error: VaultError): boolean {
+  return !mayBeFromMock(error) && (isOutage(error) || error.retryable || error.code === 'REDIRECT_REFUSED');
 }
 
 /** Returns whether a threshold of shares decrypts the challenge, or `undefined` if its format is unknown. */
@@ -80,7 +88,9 @@ export async function discardChallenge(
 ): Promise<boolean | undefined> {
   const body = { server_id: id, answer: 'AA==', cluster_addr: 'unused' };
   try {
-    await leader.send({ route: 'POST /sys/storage/raft/bootstrap/answer', body, signal, repeat: 'never' });
+    await leader
+      .withNamespace('')
+      .send({ route: 'POST /sys/storage/raft/bootstrap/answer', body, signal, repeat: 'never' });
   } catch (error) {
     if (!isVaultError(error) || error.code === 'ABORTED') throw error;
     if (error.message.includes('invalid answer given')) return true;

@@ -15,6 +15,7 @@ import { unsealOnce } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
+import { discardChallenge } from './join-challenge.ts';
 import { joinAdvice, maxSealMismatches } from './join-failure.ts';
 import type { JoinOptions, JoinPlan } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
@@ -35,7 +36,7 @@ export interface JoinState extends CheckedNode {
 /** One set of shares for a node that waits for them. */
 interface Unseal extends Pick<JoinOptions, 'onProgress'> {
   readonly shares: readonly KeyShare[];
-  /** The challenge that the node holds has been replaced. */
+  /** The node must fetch a new challenge, because the one that it holds may be from before a rekey. */
   readonly needsChallenge: boolean;
 }
 
@@ -124,7 +125,10 @@ export class JoinRun {
       }
       // The leader may have changed while the holders typed.
       const leader = waiting ? await leaderAmong(this.#plan.member, { signal }) : checked.leader;
-      if (waiting && unseal.needsChallenge) await this.#requestJoin(leader, status, signal);
+      if (waiting && unseal.needsChallenge) {
+        await discardChallenge(leader, this.node.id, signal);
+        await this.#requestJoin(leader, status, signal);
+      }
       return await this.#findListed(
         { ...checked, leader, status: await this.#unseal(leader, unseal, signal) },
         signal,

@@ -1,5 +1,4 @@
 import { addressOf } from '../../cluster/cluster-node.ts';
-import { leaderAmong } from '../../cluster/find-leader.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { explainRejection, missedRekeyAdvice } from '../../seal/rejection.ts';
@@ -31,9 +30,7 @@ export async function joinWithShares(
     if (unsealed !== undefined) return await run.advance({ shares: [], needsChallenge: false });
     // A member checks shares against its own data, and needs the previous ones if it has missed a rekey.
     const isEmpty = run.isEmpty || (await hasNoData(node, options.signal));
-    const challenge = isEmpty
-      ? await currentChallenge(await leaderAmong(member, options), node.id, options.signal)
-      : undefined;
+    const challenge = isEmpty ? await currentChallenge(member, { ...options, where: 'joinNode' }) : undefined;
     const unseal = { needsChallenge: challenge !== undefined, onProgress: sendingProgress(source, options) };
     let joined: JoinState | undefined;
     let rejection: VaultError | undefined;

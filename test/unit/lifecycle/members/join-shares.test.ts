@@ -177,6 +177,31 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
     expect(warn.mock.calls).toEqual([[expect.stringContaining('could not be verified')]]);
   });
 
+  it.each([429, 503])('are verified after a %i for the challenge', async status => {
+    const { fake, join, withTypo, sharesSent } = site();
+    fake.faults.on(challenge).respond(status, 'try later').times(2);
+    await join(withTypo);
+    expect(sharesSent()).toBe(3);
+  });
+
+  it('are verified in the root namespace', async () => {
+    const { vault, node, keys, sent } = site();
+    if (flavor === 'openbao-2.7') await vault.write('sys/namespaces/team', {});
+    await joinNode(node, { member: vault.withNamespace('team'), shares: keys });
+    const checks = sent.filter(({ path }) => path.includes('/bootstrap/'));
+    expect(checks).not.toEqual([]);
+    expect(JSON.stringify(checks.map(({ headers }) => headers))).not.toContain('team');
+  });
+
+  it("leave the node's own challenge alone if they are rejected", async () => {
+    const { beginJoin, bootstrap, join, withTypo, sent } = site();
+    await beginJoin();
+    for (const procedure of [join, bootstrap]) await failure(procedure(withTypo.slice(0, 3)));
+    expect(
+      sent.filter(({ body }) => String(body).includes('"server_id":"node4"')).map(({ path }) => path),
+    ).toEqual([]);
+  });
+
   it('shift no seeded id by being verified', async () => {
     const { vault, join, keys } = site();
     await join(keys);

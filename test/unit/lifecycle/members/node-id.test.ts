@@ -60,8 +60,8 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the node_id of a joining n
       };
     });
     const joined = await joinNode({ id: 'node4', vault: newcomer }, { member: vault, shares });
-    // One request is for the check of the node_id, and one for that of the shares.
-    expect([joined.node_id, blocked]).toEqual(['node4', 2]);
+    // One request is for the check of the node_id, and two for that of the shares.
+    expect([joined.node_id, blocked]).toEqual(['node4', 3]);
   });
 });
 
