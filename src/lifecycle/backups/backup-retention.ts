@@ -45,7 +45,7 @@ const rules = Object.keys(periodOf) as Rule[];
  * common and its raft term and index are not lower, and each source has its own retention. A source whose
  * newest backup is more than eight days older than another's is a predecessor, and its backups stay only where
  * the policy would keep them as backups of a source that is still writing. A source that has written beside
- * another is never that one's predecessor. Without another successor, all its backups are kept, and so is the
+ * another is never that one's predecessor. While that one writes, all its backups are kept, and so is the
  * backup of the other source that shows the overlap.
  *
  * The index may be lower if two backups started within a minute. Backups whose manifests have no `members` are

@@ -11,7 +11,7 @@ export interface BackupSeries {
   readonly all: readonly BackupManifest[];
   /** The sources that are still writing: the cluster, and each restored copy of it. */
   readonly sources: readonly (readonly BackupManifest[])[];
-  /** The sources that have stopped, but wrote beside each of `sources`, so that none of those replaced them. */
+  /** The sources that have stopped, but wrote beside the caller's own source, which therefore did not replace them. */
   readonly paused: readonly (readonly BackupManifest[])[];
   /** The other sources that have stopped writing. */
   readonly predecessors: readonly (readonly BackupManifest[])[];
@@ -31,10 +31,12 @@ const concurrentMs = 60_000;
  * Groups backups by cluster id and prefix, and then by source, as docs/backup.md states it.
  *
  * @param nowMs - The current time, unless the caller has set aside the backups that are dated in the future.
+ * @param isOwn - Whether a source may be the caller's own. By default, any may.
  */
 export function groupBySeries(
   manifests: readonly BackupManifest[],
   nowMs: number = Infinity,
+  isOwn: (source: readonly BackupManifest[]) => boolean = () => true,
 ): BackupSeries[] {
   return [...bySeries(newestFirst(manifests)).values()].map(all => {
     // Silence is measured against the newest backup and not the clock, so an idle store does not change.
@@ -47,11 +49,11 @@ export function groupBySeries(
     const everySource = sourcesOf(all);
     const sources = everySource.filter(isWriting);
     const stopped = everySource.filter(source => !isWriting(source));
-    const overlaps = overlapsOf(all, everySource, sources);
+    const overlaps = overlapsOf(all, everySource, sources.filter(isOwn));
     const evidenceOf = ([newest]: readonly BackupManifest[]): readonly BackupManifest[] =>
       overlaps.get(newest) ?? [];
-    const paused = stopped.filter(source => evidenceOf(source).length === sources.length);
-    const predecessors = stopped.filter(source => evidenceOf(source).length < sources.length);
+    const paused = stopped.filter(source => evidenceOf(source).length > 0);
+    const predecessors = stopped.filter(source => evidenceOf(source).length === 0);
     const evidence = [...sources, ...paused].flatMap(evidenceOf);
     return { all, sources, paused, predecessors, recent, evidence };
   });
@@ -91,11 +93,11 @@ function overlapsOf(
 
 /**
  * Returns whether one cluster can have written both backups, even if they were assigned to two sources. That
- * happens if it regains its former term soon after a recovery, or if only the leader of a backup is known.
+ * happens if it regains its former term soon after a recovery.
  */
 function mayContinue(later: BackupManifest, earlier: BackupManifest): boolean {
-  const { leader, members = [leader] } = earlier;
-  return members.some(one => one === leader || later.members?.includes(one)) && hasAdvanced(later, earlier);
+  const { continued } = keysOf(later);
+  return keysOf(earlier).own.some(key => continued.includes(key)) && hasAdvanced(later, earlier);
 }
 
 function sourcesOf(series: readonly BackupManifest[]): BackupManifest[][] {

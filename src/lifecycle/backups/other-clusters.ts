@@ -42,7 +42,7 @@ export function checkOtherClusters(chosen: BackupManifest, backups: readonly Bac
 export function checkOtherSources(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
   const isOwn = (source: readonly BackupManifest[]): boolean =>
     source.some(({ snapshot }) => snapshot === chosen.snapshot);
-  const others = groupBySeries(backups)
+  const others = groupBySeries(backups, Infinity, isOwn)
     .flatMap(({ sources, paused }) => [...sources, ...paused].filter(source => !isOwn(source)))
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];

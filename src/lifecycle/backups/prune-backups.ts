@@ -32,7 +32,7 @@ export interface PruneOptions {
   readonly planOnly?: boolean | undefined;
   /**
    * Called once with the names of the files that only you can delete, if there are any: those that no valid
-   * manifest accounts for, and the backups of a source that wrote beside the others and has stopped.
+   * manifest accounts for, and the backups of a source that wrote beside another and has stopped.
    */
   readonly onLeftAlone?: ((names: readonly string[]) => void) | undefined;
 }
@@ -96,6 +96,8 @@ export async function pruneStore(
   const isOwn = (source: readonly BackupManifest[]): boolean => taken === undefined || source.some(isTaken);
   const allSeries = groupBySeries(
     await recoverMembers(store, inventory.backups.filter(isCandidate), { where: 'pruneBackups' }),
+    Infinity,
+    isOwn,
   );
 
   const ofCopies = allSeries.flatMap(({ sources, paused }) =>

@@ -129,7 +129,7 @@ it.each<[string, Facts, number]>([
   ['keeps a backup of other nodes', { members: ['x'] }, 3],
   ['keeps a backup with a higher term', { term: 6, members: ['x', 'a'], index: 50 }, 3],
   ['expires a backup of the same nodes after a rollback', { term: 2 }, 1],
-  ['expires a backup without members from another leader', { ...legacy, leader: 'http://b:8200' }, 1],
+  ['keeps a backup without members from another leader', { ...legacy, leader: 'http://b:8200' }, 3],
 ])('between two backups of one source, chooseBackups %s', (_, between, kept) => {
   expect(chooseBackups(backups({}, between, { minute: 2 * eightDays }), { last: 1 }).keep).toHaveLength(kept);
 });

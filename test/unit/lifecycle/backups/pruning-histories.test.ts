@@ -200,6 +200,27 @@ describe.each<BackupRetention>([{ last: 1 }, { daily: 3 }, { last: 2, weekly: 2,
       },
     );
 
+    it.each([
+      ['schedule', true],
+      ['cron job', false],
+    ])(
+      "a copy's %s keeps the backups of a paused original if a second copy appears",
+      async (_, bySchedule) => {
+        const store = new MemoryStore();
+        const [original, copy, second] = ['a', 'b', 'c'].map(
+          (id): Cluster => ({ members: [id], term: 5, index: 1 }),
+        );
+        await play(store, [0, 20], [original!, copy!], bySchedule);
+        for (let day = 40; day < 140; day += 4) {
+          backUp(store, second!, startMs + day * dayMs - hourMs);
+          expect(await play(store, [day, day + 1], [copy!], bySchedule)).toContain(
+            original?.newestGood?.snapshot,
+          );
+        }
+        expect((await findGoodBackup(store)).nextSteps?.[0]).toContain(original?.newestGood?.snapshot);
+      },
+    );
+
     it('the store stays bounded if all machines are replaced again and again beside a copy', async () => {
       const store = new MemoryStore();
       const copy: Cluster = { members: ['copy'], term: 2, index: 100 };

@@ -45,7 +45,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
         await rekeyCluster(vault, {
           ...scheme,
           shares: keys,
-          onKeys: made => void created.push(...made.keys),
+          onKeys: made => void created.push(...(made.keys ?? [])),
         });
         return created;
       },
