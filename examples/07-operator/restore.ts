@@ -36,7 +36,7 @@ export const restore: Command = {
     advice
       .replaceAll(/"(force|restart)"/g, '--$1')
       .replace('"allowDowntime"', '--allow-downtime')
-      .replace(/"(allowVersionMismatch|addresses)"/, '$& in restore.ts'),
+      .replace(/"(allowVersionMismatch|addresses|probe)"/, '$& in restore.ts'),
   run,
 };
 
@@ -104,7 +104,7 @@ async function run(context: Context): Promise<Outcome> {
       console.error('Nothing was restored.');
       throw error;
     }
-    const [cause, remaining] = message.split(', and these steps remain: ');
+    const [cause, remaining] = message.split(/, and these steps remain: |(?<=If the snapshot was applied), /);
     return {
       code: signal.aborted ? exit.interrupted : exit.unknown,
       data: { error: { code, message }, undo },

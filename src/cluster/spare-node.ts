@@ -71,6 +71,14 @@ export async function confirmCommit(
   return await writeProbeAnywhere(leader, where, call).then(() => true, undefinedIfBlocked);
 }
 
+/** Commits a new entry without a token, by wrapping a public response. It does nothing if a gateway blocks that. */
+export async function writeProbeWithoutToken(leader: VaultClient, call: CallOptions): Promise<void> {
+  await leader
+    .withToken(undefined)
+    .send(uncached({ ...call, route: 'GET /sys/internal/ui/mounts', wrapTtl: '1s' }))
+    .catch(undefinedIfBlocked);
+}
+
 function undefinedIfBlocked(error: unknown): undefined {
   if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
 }

@@ -7,7 +7,7 @@ import { staleReason } from './stale-standbys.ts';
 const replaceIt =
   'replace it: stop it, call removeNode, and call addNode when it runs with an empty data directory';
 
-/** Words the steps after a restore for an operator. */
+/** Words the steps after a restore for an operator. Errors join them with semicolons, so no step contains one. */
 export function describeSteps(steps: readonly RestoreStep[], result: RestoreResult): string[] {
   return steps.flatMap(step => describeStep(step, result));
 }
@@ -50,7 +50,7 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
       return "log in with a token or a login of the snapshot's cluster";
     case 'rejoin-removed':
       return (
-        'if a node reports that it was removed, wait until another one leads; then move its data directory aside, and join it again. ' +
+        'if a node reports that it was removed, wait until another one leads, then move its data directory aside, and join it again. ' +
         'If too few are left for a leader, call planRecovery with the removed nodes as "lost"'
       );
     case 'verify':
@@ -90,7 +90,7 @@ function describeRestart(step: RestartStep, result: RestoreResult): string | rea
   const order = result.canRestart ? `in this order (${nodes})` : 'the standbys first and the leader last';
   return (
     `${restart}, ${order}, and unseal each before you go on to the next${outage}. ` +
-    'Do not wait for it to catch up, since it may be locked out until the others have been restarted. ' +
+    'Do not wait for it to catch up, since it may be locked out until the others have been restarted, which can interrupt service. ' +
     (step.lockedOut.length > 0 ? `Leave out ${step.lockedOut.join(', ')}, which must stay stopped. ` : '') +
     'Do this before any backup, join or root key rotation: running nodes can keep keys from before a restore in memory' +
     (isStale ? `, and ${staleReason}` : '')

@@ -4,7 +4,7 @@ import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { type NodeState, readNode } from '../../cluster/node-state.ts';
 import { graceMs, type NodeWaits } from '../../cluster/poll-nodes.ts';
-import { checkSpareIfAllowed } from '../../cluster/spare-node.ts';
+import { checkSpareIfAllowed, writeProbeWithoutToken } from '../../cluster/spare-node.ts';
 import { latestIndex, type ReplicationStatus, untilApplied } from '../../cluster/until-applied.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
@@ -108,10 +108,7 @@ export function quorumRisk(
   return new QuorumAtRiskError({ change, before, after, refusals, leader: member.active }, outcome, where);
 }
 
-/**
- * Waits until the nodes have applied a new entry. If the token may not write one, as when it is not in the snapshot,
- * the leader's latest entry has to do. After the leader's restart that is a new one too, because an election writes it.
- */
+/** Waits until the nodes have applied a new entry, also if the token is not in the snapshot. */
 export function replicate(
   waits: NodeWaits,
   addresses: readonly string[],
@@ -128,9 +125,10 @@ export function replicate(
     const status = await checkSpareIfAllowed(leader, wait).catch((error: unknown): undefined => {
       if (!isRejectedLogin(error)) throw error;
     });
-    return (
-      status ?? (await untilApplied(await latestIndex(withoutSession(leader), { signal: call.signal }), wait))
-    );
+    if (status !== undefined) return status;
+    const { signal } = call;
+    await writeProbeWithoutToken(leader, { signal });
+    return await untilApplied(await latestIndex(withoutSession(leader), { signal }), wait);
   });
 }
 

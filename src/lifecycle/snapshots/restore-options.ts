@@ -56,7 +56,8 @@ export interface RestoreSnapshotOptions {
   readonly restart?: Restart | undefined;
   /**
    * With `restart`, accepts a cluster that loses its quorum while a voter restarts, such as a single node, or three
-   * voters of which one is down. The restore itself and the elections interrupt service in any case.
+   * voters of which one is down. The restore itself and the elections interrupt service in any case. So does one
+   * restart if restarted and running nodes have different raft TLS keys, which cannot be known in advance.
    */
   readonly allowDowntime?: boolean | undefined;
   /** The address of each `node_id`. Only needed if the cluster knows its nodes by other names, as with forwarded ports. */
@@ -83,7 +84,8 @@ export interface RestoreSnapshotOptions {
    * which includes stale standbys, nor on any node if the restore leaves too few unsealed for a leader. If the client's token is not valid in the
    * snapshot, the probe must use another token.
    *
-   * With `restart`, it runs on every restarted node, after the last restart.
+   * With `restart`, it runs on every restarted node, after the last restart. It is then required if the token cannot
+   * write to its cubbyhole.
    *
    * With a batch token, the probe may be the only evidence that the restore was applied.
    */

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
-import { InvalidInputError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
@@ -17,7 +17,7 @@ import { settleRestore, withUnconfirmedSteps } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
 import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
 import { SnapshotTime } from './snapshot-time.ts';
-import { upload } from './upload-snapshot.ts';
+import { type UploadOptions, upload } from './upload-snapshot.ts';
 
 /**
  * Restores a raft snapshot, and returns when every node serves it or the report says what is left to do.
@@ -116,10 +116,14 @@ async function restore(
   const uploaded = await prepareRestore(vault, { good, contents, time }, options);
   const { shares, difference } = uploaded;
   // Unless it is forced, the server decrypts the snapshot's checksums. Only that proves that its KMS key will unseal it.
-  const force = restart && shares.mark?.seal !== 'shamir' ? false : options.force;
-  const watcher = await send(uploaded, open, good, { ...options, force }).catch((error: unknown) => {
-    throw withUnconfirmedSteps(error, uploaded, options);
-  });
+  const provesKmsKey = restart !== undefined && shares.mark?.seal !== 'shamir';
+  const force = provesKmsKey ? false : options.force;
+  const watcher = await send(uploaded, open, good, { ...options, force, provesKmsKey }).catch(
+    (error: unknown) => {
+      const mayBeApplied = isVaultError(error, 'NOT_CONVERGED') || isVaultError(error, 'ABORTED');
+      throw mayBeApplied ? withUnconfirmedSteps(error, uploaded, options) : error;
+    },
+  );
   const { state, nodes, nextSteps } = await settleRestore(uploaded, watcher, options);
   const { sha256, archiveBytes, meta, sealedSums } = good;
   return {
@@ -142,12 +146,17 @@ async function send(
   { vault, leader, address, latencyMs }: Target,
   open: () => AsyncIterable<Uint8Array>,
   good: GoodSnapshot,
-  options: RestoreSnapshotOptions,
+  options: UploadOptions,
 ): Promise<ApplyWatcher> {
   const { signal, timeoutMs = 120_000 } = options;
   const sentMs = systemClock.monotonicMs();
   const sentinel = await setSentinel(leader, signal);
   const roundTripMs = systemClock.monotonicMs() - sentMs;
+  if (sentinel === undefined && options.restart && options.probe === undefined)
+    throw new InvalidInputError(
+      'probe',
+      'is required with "restart" if the token cannot write to its cubbyhole, because nothing else can confirm the restore; nothing was changed',
+    );
   await upload(leader, open, good, options).catch(async (error: unknown) => {
     await removeSentinel(leader, sentinel);
     throw error;

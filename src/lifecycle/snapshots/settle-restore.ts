@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { Restart } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -149,7 +149,7 @@ async function finish(
     if (failure === undefined || !isOutage(failure))
       reportProgress(options, 'apply', archiveBytes, archiveBytes, applied, failure, restarting);
   };
-  const { remaining, restarted } = await new StepRunner(planRestoreSteps(result), {
+  const { remaining, restarted, hasStaleNode } = await new StepRunner(planRestoreSteps(result), {
     vault: uploaded.vault.withNodes(addressesOf(result.nodes)),
     call: { where, signal, timeoutMs, onFailure: report },
     result,
@@ -157,6 +157,7 @@ async function finish(
     watcher,
     restart,
     shares: uploaded.provenShares,
+    hasProbe: options.probe !== undefined,
     allowDowntime: options.allowDowntime === true,
     onRestart(next) {
       restarting = next;
@@ -164,7 +165,7 @@ async function finish(
     },
   }).run();
   return {
-    state: remaining.some(step => step.do === 'confirm-restart') ? 'restart-needed' : 'applied',
+    state: hasStaleNode ? 'restart-needed' : 'applied',
     nodes: observed.nodes.map(({ address }) => ({
       address,
       state: restarted.includes(address) ? 'applied' : 'away',
@@ -227,7 +228,7 @@ export function withUnconfirmedSteps(
   uploaded: Uploaded,
   options: RestoreSnapshotOptions,
 ): unknown {
-  if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'ABORTED')) return error;
+  if (isVaultError(error, 'RESTORE_NOT_APPLIED')) return error;
   const { vault, available, address: leader, replaced } = uploaded;
   const nodes = vault.nodes.map(
     (address): RestoredNode => ({ address, state: available.includes(address) ? 'applied' : 'away' }),
@@ -235,8 +236,7 @@ export function withUnconfirmedSteps(
   const result = resultOf(uploaded, { nodes, leader, replaced, outcome: 'unknown' }, options);
   const steps = describeSteps(planRestoreSteps(result), result);
   if (steps.length === 0) return error;
-  const message = `${error.message}. If the snapshot was applied, ${steps.join('; ')}`;
-  return new VaultError(error.code, message, { cause: error.cause });
+  return withUnfinished(error, `If the snapshot was applied, ${steps.join('; ')}`);
 }
 
 interface CheckedStandbys {

@@ -6,11 +6,12 @@ import { describeNode, type NodeState, readNode } from '../../cluster/node-state
 import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
 import { transferLeadership } from '../../cluster/transfer-leadership.ts';
+import { amendError, withFailure } from '../../core/amend-error.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { isBlocked, mayBeFromMock } from '../../http/errors/intermediary.ts';
 import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import { withoutSession } from '../../seal/watch/poll-node.ts';
+import { type Poll, pollNode, withoutSession } from '../../seal/watch/poll-node.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
 import { describeSteps } from './describe-steps.ts';
 import { onLeader, quorumRisk, readNodes, replicate, workingNodes } from './restart-checks.ts';
@@ -26,6 +27,8 @@ export interface StepContext extends NodeWaits {
   /** With a Shamir seal, the shares that are proven to unseal the snapshot. */
   readonly shares: ShareSource | undefined;
   readonly allowDowntime: boolean;
+  /** Whether the caller's probe checks the data afterwards. */
+  readonly hasProbe: boolean;
   readonly onRestart: (restarting: NonNullable<RestoreProgress['restarting']>) => void;
 }
 
@@ -37,6 +40,9 @@ export class StepRunner {
   readonly #context: StepContext;
   #remaining: readonly RestoreStep[];
   readonly #restarted: string[] = [];
+  #hasStaleNode = false;
+  /** Why the last check of the nodes failed. */
+  #failure: VaultError | undefined;
 
   constructor(steps: readonly RestoreStep[], context: StepContext) {
     this.#remaining = steps;
@@ -47,10 +53,12 @@ export class StepRunner {
   async run(): Promise<{
     readonly remaining: readonly RestoreStep[];
     readonly restarted: readonly string[];
+    /** Whether a member may still run with its state from before the restore. */
+    readonly hasStaleNode: boolean;
   }> {
     try {
       for (const step of this.#remaining) await this.#execute(step);
-      return { remaining: this.#remaining, restarted: this.#restarted };
+      return { remaining: this.#remaining, restarted: this.#restarted, hasStaleNode: this.#hasStaleNode };
     } catch (error) {
       if (isVaultError(error, 'RESTORE_NOT_APPLIED')) throw error;
       const steps = describeSteps(this.#remaining, this.#context.result).join('; ');
@@ -74,7 +82,8 @@ export class StepRunner {
       case 'verify':
         return await this.#verify();
       case 'check-data':
-        if (await this.#hasRestoredData()) this.#replace(step);
+        await this.#expectRestoredData();
+        return this.#replace(step);
     }
   }
 
@@ -123,6 +132,7 @@ export class StepRunner {
       if (await this.#stepDown(address)) await this.#expectSpare(address, nodes);
       const isProven = await this.#restartOne(address);
       this.#restarted.push(address);
+      this.#hasStaleNode ||= !isProven;
       const rest = { ...step, nodes: current.nodes.slice(1), hasBegun: true };
       const unproven: RestoreStep[] = isProven ? [] : [{ do: 'confirm-restart', nodes: [address] }];
       this.#replace(current, ...unproven, ...(rest.nodes.length > 0 ? [rest] : []));
@@ -137,6 +147,7 @@ export class StepRunner {
     );
     const unsealed = addressesOf((await readNodes(this.#context, missed)).filter(isUnsealed));
     const nodes = unsealed.length > 0 ? await this.#following(unsealed, graceMs) : [];
+    this.#hasStaleNode ||= nodes.length < unsealed.length;
     if (nodes.length === 0) return;
     const late = {
       ...restart,
@@ -153,14 +164,16 @@ export class StepRunner {
   async #restartOne(address: string, whileSealed?: () => Promise<unknown>): Promise<boolean> {
     const { vault, call, restart, shares } = this.#context;
     const waits = { vault: withoutSession(vault), call };
-    const { status } = await readNode(waits.vault.withNode(address), call.signal);
-    const member = { ...this.#memberAt(address), status };
+    const isKnown = ({ status, outcome }: Poll): boolean => status !== undefined || outcome === 'down';
+    const read = (): Promise<Poll> => pollNode(waits.vault.withNode(address), { signal: call.signal });
+    const before = await pollNodes(waits, read, isKnown, rejoinMs);
+    const member = { ...this.#memberAt(address), status: before.status };
     const isProven = await restartNode(waits, member, {
       restart: (node, options) => restart({ ...node, vault: vault.withNode(address) }, options),
     });
     await whileSealed?.();
     await unsealRestarted(waits, member, { shares });
-    return isProven;
+    return isProven && isKnown(before);
   }
 
   /** Lets a restarted node take over while the leader still runs, if a quorum of them follows it and the token may. */
@@ -219,15 +232,17 @@ export class StepRunner {
     };
     if ((await riskAfter(rejoinMs)) === undefined || allowDowntime) return;
     const risk = await riskAfter(call.timeoutMs);
-    if (risk !== undefined) throw risk;
+    if (risk !== undefined) throw amendError(risk, { message: withFailure(risk.message, this.#failure) });
   }
 
   /** Returns the nodes that apply a new entry in time. While some are locked out, there may be no leader to write one. */
   async #following(nodes: readonly string[], limitMs: number): Promise<readonly string[]> {
+    this.#failure = undefined;
     try {
       return await workingNodes(this.#context, nodes, limitMs);
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+      this.#failure = error;
       this.#context.call.onFailure?.(error);
       return [];
     }
@@ -250,10 +265,15 @@ export class StepRunner {
     );
   }
 
-  async #hasRestoredData(): Promise<boolean> {
-    const { watcher, call } = this.#context;
+  async #expectRestoredData(): Promise<void> {
+    const { watcher, call, hasProbe } = this.#context;
     const data = await watcher.recheck();
-    if (data !== 'old') return data === 'new';
+    if (data === 'unknown' && !hasProbe)
+      throw new VaultError(
+        'NOT_CONVERGED',
+        `${call.where}: the nodes were restarted, but it is unknown which data they have`,
+      );
+    if (data !== 'old') return;
     throw new VaultError(
       'RESTORE_NOT_APPLIED',
       `${call.where}: the nodes sealed themselves and were restarted, but have the data from before; their logs say why`,

@@ -9,6 +9,11 @@ import { type RestoreSnapshotOptions, reportProgress } from './restore-options.t
 
 const where = 'restoreSnapshot';
 
+export interface UploadOptions extends RestoreSnapshotOptions {
+  /** The upload is not forced, whatever the caller has passed. */
+  readonly provesKmsKey?: boolean;
+}
+
 /**
  * The idle timeout of an upload. It is long because the server responds only after it has written the whole
  * snapshot to disk.
@@ -20,7 +25,7 @@ export async function upload(
   leader: VaultClient,
   open: () => AsyncIterable<Uint8Array>,
   verified: GoodSnapshot,
-  options: RestoreSnapshotOptions,
+  options: UploadOptions,
 ): Promise<void> {
   const { force = false, signal } = options;
   let isComplete = false;
@@ -61,9 +66,12 @@ export async function upload(
 }
 
 /** Explains an upload that changed nothing. */
-function adviceFor(error: VaultError, { restart }: RestoreSnapshotOptions): string {
-  if (/could not verify hash file/.test(error.message))
-    return `the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace${restart ? ', and a restore without "restart"' : ''}`;
+function adviceFor(error: VaultError, { provesKmsKey }: UploadOptions): string {
+  const hasOtherKeys = /could not verify hash file/.test(error.message);
+  if (hasOtherKeys && provesKmsKey)
+    return 'the snapshot needs another KMS key than this cluster has, and recovery shares cannot replace it; nothing was changed. If you have that key, take a backup, and restore with "force" and without "restart"';
+  if (hasOtherKeys)
+    return `the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace`;
   const remedy =
     'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
   if (!isRejectedByServer(error))

@@ -151,6 +151,14 @@ describe('restoreSnapshot with "restart" uploads nothing', () => {
     ['if a voter is down', given(fake => fake.kill('node3')), 'QUORUM_AT_RISK'],
     ['if a voter applies no writes', given(fake => fake.lag('node3', Infinity)), 'QUORUM_AT_RISK'],
     [
+      'if neither the cubbyhole nor a probe can confirm the restore',
+      ({ restore, hooks }) => {
+        hooks.respond = path => (path.includes('cubbyhole') ? denied() : undefined);
+        return restore({ probe: undefined });
+      },
+      'INVALID_INPUT',
+    ],
+    [
       "without a member's address",
       ({ restore, client, urls }) => restore({}, undefined, client(urls.slice(0, 2))),
       'CLUSTER_MISMATCH',
@@ -209,7 +217,7 @@ describe('restoreSnapshot with "restart"', () => {
         cause: new VaultError('TIMEOUT', 'no response'),
       });
     };
-    await failure(
+    const error = await failure(
       restore(
         {},
         undefined,
@@ -217,6 +225,10 @@ describe('restoreSnapshot with "restart"', () => {
       ),
     );
     expect([uploads.length, restarted]).toEqual([1, []]);
+    expect(error).toMatchObject({
+      code: 'LOGIN_FAILED',
+      message: expect.stringContaining('applied, restart every node'),
+    });
   });
 
   it('stops while the leader still runs if a restarted standby fails its setup', async () => {
@@ -327,6 +339,61 @@ describe('restoreSnapshot with "restart"', () => {
     expect([code, restarted]).toEqual(['QUORUM_AT_RISK', ['node2']]);
     expect(message).toContain(`restart every node that is left, in this order (${urls[2]}, ${urls[0]})`);
   });
+
+  it('stops at a restarted node that is cut off, also if its token is not in the snapshot', async () => {
+    const { fake, vault, restore, restarted, restartAnd } = await setup();
+    const newer = vault.withToken((await vault.auth.token.create()).client_token);
+    const restart = restartAnd('node2', () => fake.partition(['node2'], ['node1', 'node3']));
+    const { code } = await failure(restore({ restart }, undefined, newer));
+    expect([code, restarted]).toEqual(['QUORUM_AT_RISK', ['node2']]);
+  });
+
+  it.each<[string, string, (fake: Setup['fake']) => void]>([
+    ['restart-needed', 'runs with its old data', fake => fake.lag('node5', Infinity)],
+    ['applied', 'is down', fake => fake.kill('node5')],
+  ])('reports "%s" if a member %s', async (state, _, act) => {
+    const { fake, restore } = await setup({ nodes: 5 });
+    act(fake);
+    expect((await restore()).state).toBe(state);
+  });
+
+  it('does not take an unreadable seal status for a restart', async () => {
+    const { restore, hooks } = await setup(transit);
+    let isFailing = false;
+    hooks.respond = path => (isFailing && path.endsWith('seal-status') ? responseOf(502, '') : undefined);
+    const { state } = await restore({
+      allowDowntime: true,
+      probe: undefined,
+      onProgress({ restarting }) {
+        isFailing = restarting !== undefined;
+      },
+      restart() {
+        isFailing = false;
+      },
+    });
+    expect(state).toBe('restart-needed');
+  });
+
+  it.each([
+    [false, 'NOT_CONVERGED'],
+    [true, 'applied'],
+  ])(
+    'needs a probe if the sentinel cannot be read after the nodes sealed themselves (probe: %s)',
+    async (hasProbe, outcome) => {
+      const { snapshot, shares, probe } = await setup({ seed: 4 });
+      const { restore, hooks, restarted } = await setup();
+      hooks.respond = path =>
+        restarted.length > 0 && path.includes('cubbyhole') ? responseOf(500, '') : undefined;
+      const [seen, text] = await restore(
+        { shares, force: true, probe: hasProbe ? probe : undefined },
+        snapshot,
+      ).then(
+        ({ state, nextSteps }) => [state, nextSteps.join()],
+        ({ code, message }) => [code, message],
+      );
+      expect([seen, text.includes('check the data')]).toEqual([outcome, !hasProbe]);
+    },
+  );
 
   it.each([0, 1, 2])('names the steps that remain after an abort during restart %i', async at => {
     const { fake, restore, restartAnd } = await setup();
