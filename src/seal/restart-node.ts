@@ -87,12 +87,12 @@ export async function restartNode(
   return false;
 }
 
-/** Waits for the new process of a restarted node, and returns when it is unsealed. */
+/** Waits for the new process of a restarted node, unseals it, and returns the status that it started with. */
 export async function unsealRestarted(
   waits: NodeWaits,
   { id, address }: Member,
   { shares = [], isExpectedVersion = () => true, check }: UnsealAfterRestart,
-): Promise<void> {
+): Promise<SealStatus> {
   const node = waits.vault.withNode(address);
   const started = await untilStarted(waits, address, isExpectedVersion);
   const { status } = started;
@@ -110,6 +110,7 @@ export async function unsealRestarted(
       `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}`,
       unsealed.error,
     );
+  return status;
 }
 
 /** Waits for the new process. One with an unexpected version may be the old one, and gets some time to exit. */

@@ -172,8 +172,9 @@ export class StepRunner {
       restart: (node, options) => restart({ ...node, vault: vault.withNode(address) }, options),
     });
     await whileSealed?.();
-    await unsealRestarted(waits, member, { shares });
-    return isProven && isKnown(before);
+    const started = await unsealRestarted(waits, member, { shares });
+    // A restart can go unseen behind a proxy, but an unseal loads the restored keys and policies too.
+    return started.sealed || (isProven && isKnown(before));
   }
 
   /** Lets a restarted node take over while the leader still runs, if a quorum of them follows it and the token may. */

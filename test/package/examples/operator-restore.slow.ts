@@ -76,12 +76,14 @@ it('the restore command lists the backups, restores the chosen one, and prints a
     ['restore', 'backups', snapshot, '--yes', '--restart', restarts.command],
     { input },
   );
-  expect([code, await word()], err).toEqual([0, 'good']);
+  expect([code, await word()], err + out).toEqual([0, 'good']);
   expect(err.match(/^Restarting/gm)).toHaveLength(3);
   expect(err).not.toContain('WARNING');
 
   const undo = promisify(exec)(`${out.trim().split('\n').at(-1)} --yes`, { cwd: folder, env });
   undo.child.stdin?.end(input);
+  // A failed command says on stdout what is left to do.
+  expect((await undo.catch(error => error)).stdout).toContain('Nothing is left to do');
   await undo;
   expect(await word()).toBe('damaged');
   expect([...secrets, '\x1b'].some(text => printed().includes(text))).toBe(false);

@@ -38,8 +38,8 @@ async function setup(options: FakeClusterOptions<FakeFlavor> = {}) {
     return hooks.respond?.(path) ?? (await fake.transport(request));
   };
   const urls = fake.nodes.map(({ url }) => url);
-  const client = (nodes = urls) =>
-    new VaultClient({ address: nodes[0] as string, nodes, token, clock, transport });
+  const client = (nodes = urls, through = transport) =>
+    new VaultClient({ address: nodes[0] as string, nodes, token, clock, transport: through });
   const vault = client();
   const save = async () =>
     new Uint8Array(await new Response(await (await findLeader(vault)).raft.snapshot()).arrayBuffer());
@@ -355,6 +355,16 @@ describe('restoreSnapshot with "restart"', () => {
     const { fake, restore } = await setup({ nodes: 5 });
     act(fake);
     expect((await restore()).state).toBe(state);
+  });
+
+  it('needs no confirmation of a restart that it did not see, if it has unsealed the node', async () => {
+    const { fake, restore, client } = await setup();
+    // Like `fetch`, this transport does not report its connections.
+    const blind = client(undefined, request => fake.transport({ ...request, connectionWatch: undefined }));
+    expect(await restore({ restart: ({ id }) => fake.restart(id) }, undefined, blind)).toMatchObject({
+      state: 'applied',
+      nextSteps: [],
+    });
   });
 
   it('does not take an unreadable seal status for a restart', async () => {
