@@ -106,7 +106,7 @@ export async function expectSpare(
   if (done) return (nodes.find(node => node.active) as NodeState).address;
   throw new VaultError(
     'NOT_CONVERGED',
-    `${wait.where}: every node must reach raft index ${index} under one leader, but ${nodes.map(describeNode).join(', ')}. Check their logs and cluster ports`,
+    `${wait.where}: every node must reach raft index ${index} under one leader, but ${nodes.map(describeNode).join(', ')}. Check their disks, logs and cluster ports`,
     { cause: mainFailure(nodes) },
   );
 }

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, isLeaderUnavailable, leaderAmong } from '../../cluster/find-leader.ts';
+import { setupAdvice } from '../../cluster/standby-setup.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -77,7 +78,8 @@ export async function stepDownAndWait(
       intervalMs: 200,
       signal: options.signal,
       onFailure,
-      missing: () => `no node other than ${old.nodes[0]} has become the leader`,
+      missing: () =>
+        `no node other than ${old.nodes[0]} has become the leader, so it is still a voter; ${setupAdvice}`,
     },
   )) as VaultClient;
 }

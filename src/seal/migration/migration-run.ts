@@ -343,7 +343,7 @@ const sealOf = (states: NodeStates, node: ClusterNode): NodeSeal | undefined =>
   states.find(one => one.node === node)?.seal;
 
 function waitingFor(what: string, states: NodeStates): string {
-  return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Fix the cause and run this again`;
+  return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Check their disks and logs, and run this again`;
 }
 
 function stepsAfter({ from, to }: SealMigrationPlan): string[] {

@@ -190,3 +190,12 @@ describe('removeNode says what it could not verify', () => {
     },
   );
 });
+
+it('removeNode keeps the leader, and says where to look, if no other node takes over', async () => {
+  const { fake, vault, writes } = clusterWithSpare();
+  fake.faults.on({ path: '/v1/sys/step-down' }).respond(204);
+  await expect(removeNode(vault, 'node1', { stepDown: true, timeoutMs: 2000 })).rejects.toThrow(
+    /is still a voter.*post-unseal setup failed/,
+  );
+  expect(writes()).not.toContain('remove-peer');
+});
