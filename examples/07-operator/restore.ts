@@ -108,7 +108,13 @@ async function run(context: Context): Promise<Outcome> {
     return {
       code: signal.aborted ? exit.interrupted : exit.unknown,
       data: { error: { code, message }, undo },
-      lines: ['', 'The restore is NOT finished. Finish it, also before an undo.', plain(cause), ...undoLines],
+      lines: [
+        '',
+        'The restore is NOT finished. Finish it, also before an undo.',
+        plain(cause),
+        'Follow the next steps, or fix the cause, unseal every node and run this again.',
+        ...undoLines,
+      ],
       nextSteps: remaining?.split('; ').map((step, at) => `${at + 1}. ${step}`) ?? [],
     };
   }

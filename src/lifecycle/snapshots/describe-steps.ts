@@ -1,3 +1,4 @@
+import { setupAdvice } from '../../cluster/standby-setup.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { describeSeal, shareSteps } from './key-change.ts';
 import type { RestoredNode } from './restore-report.ts';
@@ -42,6 +43,8 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
       return shareSteps(result.shares, result.canRestart);
     case 'restart':
       return describeRestart(step, result);
+    case 'check-logs':
+      return `read the logs of ${step.nodes.join(', ')} first, and ${setupAdvice}, as for an audit file that it cannot open`;
     case 'confirm-restart':
       return `check that "restart" has restarted ${step.nodes.join(', ')}: the old process was never seen to exit, and it can keep keys and policies from before the restore in memory`;
     case 'restart-unlisted':

@@ -44,7 +44,7 @@ export interface RestartStep {
 export type RestoreStep =
   | RestartStep
   | { readonly do: 'set-role'; readonly ids: readonly string[]; readonly voter: boolean }
-  | { readonly do: 'unseal' | 'confirm-restart' | 'add'; readonly nodes: readonly string[] }
+  | { readonly do: 'unseal' | 'check-logs' | 'confirm-restart' | 'add'; readonly nodes: readonly string[] }
   | { readonly do: 'bring-back' | 'replace'; readonly node: RestoredNode }
   | {
       readonly do:

@@ -61,6 +61,9 @@ export class StepRunner {
       return { remaining: this.#remaining, restarted: this.#restarted, hasStaleNode: this.#hasStaleNode };
     } catch (error) {
       if (isVaultError(error, 'RESTORE_NOT_APPLIED')) throw error;
+      // If the restarted nodes cannot lead, further restarts stop the cluster, and a replacement does not help.
+      if (isVaultError(error, 'NOT_CONVERGED') && this.#restarted.length > 0)
+        this.#remaining = [{ do: 'check-logs', nodes: this.#restarted }, ...this.#remaining];
       const steps = describeSteps(this.#remaining, this.#context.result).join('; ');
       throw withUnfinished(error, `The snapshot was uploaded, and these steps remain: ${steps}`);
     }

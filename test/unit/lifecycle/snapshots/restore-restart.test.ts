@@ -246,7 +246,9 @@ describe('restoreSnapshot with "restart"', () => {
     const { restore, hooks, restarted, urls } = await setup({ flavor: 'vault-2.0' });
     hooks.respond = path => (path.endsWith('step-down') ? responseOf(204, '') : undefined);
     expect((await failure(restore())).message).toMatch(
-      new RegExp(`take over from node1.* order \\(${urls[0]}\\)`),
+      new RegExp(
+        `take over from node1.* steps remain: read the logs of ${urls[1]}, ${urls[2]} first.* order \\(${urls[0]}\\)`,
+      ),
     );
     expect(restarted).toEqual(['node2', 'node3']);
   });
@@ -421,7 +423,11 @@ describe('restoreSnapshot with "restart"', () => {
     const { fake, restore, restartAnd, urls } = await setup();
     const restart = restartAnd('node1', () => fake.partition(['node1'], ['node2', 'node3']));
     const { message } = await failure(restore({ restart, probe: undefined }));
-    expect(message).toMatch(new RegExp(`but ${urls[0]} .* steps remain: wait for a leader`));
+    expect(message).toMatch(
+      new RegExp(
+        `but ${urls[0]} .* steps remain: read the logs .*post-unseal setup failed.*; wait for a leader`,
+      ),
+    );
   });
 
   it('does not report success for a "restart" that does nothing, with auto-unseal', async () => {
