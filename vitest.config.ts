@@ -17,7 +17,7 @@ const defaultFake: TargetId = 'fake-openbao-2.7';
  * chooses the real servers.
  */
 const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = {
-  test: () => [unitProject(), contractProject(defaultFake, 'leader')],
+  test: () => [unitProject(), contractProject(defaultFake, 'leader')].map(isolated),
   slow: () => [
     slowProject(),
     ...fakeTargets.filter(id => id !== defaultFake).map(id => contractProject(id, 'leader')),
@@ -55,6 +55,11 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
 };
 
 export default config;
+
+/** The other modes install programs and packages, for which they need the developer's home directory. */
+function isolated({ test }: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
+  return { test: { ...test, setupFiles: ['test/support/isolate-user.ts', test?.setupFiles ?? []].flat() } };
+}
 
 function unitProject(): TestProjectInlineConfiguration {
   return {

@@ -136,7 +136,7 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
   });
 
   it("for a token defaults to the path of the CLI's token file", async () => {
-    const home = vi.stubEnv('HOME', folder).stubEnv('BAO_TOKEN_PATH', undefined);
+    const home = vi.stubEnv('HOME', folder).stubEnv('USERPROFILE', folder);
     await putSettled(join(folder, '.vault-token'), 'from-home');
     expect(await read(tokenFile())).toBe('from-home');
     await put('named');
