@@ -31,7 +31,7 @@ const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = 
     ]),
     harnessProject(),
   ],
-  neighbours: () => [neighboursProject()],
+  interop: () => [interopProject()],
   long: () => selectedFlavors().flatMap(id => [longProject(id), loadProject(id)]),
 };
 
@@ -196,10 +196,10 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
 }
 
 /** Interop tests with third-party libraries and proxies. Each file chooses its servers. */
-function neighboursProject(): TestProjectInlineConfiguration {
+function interopProject(): TestProjectInlineConfiguration {
   return {
     test: {
-      name: 'neighbours',
+      name: 'interop',
       include: ['test/interop/libraries/**/*.test.ts'],
       ...onServers,
       maxWorkers: 3,

@@ -1,6 +1,6 @@
 /**
  * Runs the examples of each release, unchanged, against the built package. For the projects that need a large install:
- * `npm run starters -- --release VERSION`.
+ * `npm run test:examples -- --release VERSION`.
  */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -77,7 +77,7 @@ test('the retrying test runner honours --exclude, and retries nothing with --bai
   expect(result).toMatchObject({ status: 1, failures: [expect.stringContaining('no leader')] });
 });
 
-test.each(['live', 'long', 'neighbours'])('vitest --mode %s skips after failures, never retries', mode => {
+test.each(['live', 'long', 'interop'])('vitest --mode %s skips after failures, never retries', mode => {
   vi.stubEnv('VAULT_LIFECYCLE_SERVERS', 'all');
   const projects = config({ mode, command: 'serve' }).test?.projects ?? [];
   expect(projects.length).toBeGreaterThan(0);
