@@ -1,5 +1,6 @@
 import { onActiveNode } from '../../cluster/active-node.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import type { MemberState } from '../../cluster/match-members.ts';
 import { mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode } from '../../cluster/node-state.ts';
 import { graceMs, pollNodes } from '../../cluster/poll-nodes.ts';
@@ -9,7 +10,6 @@ import { compareVersions } from '../../core/compare-versions.ts';
 import { VaultError } from '../../core/errors.ts';
 import { isBlocked, mayBeFromMock } from '../../http/errors/intermediary.ts';
 import { uncached } from '../../http/request/uncached.ts';
-import type { MemberState } from './identify-members.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { restartMember, unsealMember } from './restart-member.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';

@@ -5,8 +5,6 @@ import { graceMs, pollNodes } from '../../cluster/poll-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 
-export type { MemberState };
-
 /**
  * Determines the `node_id` of each node, which nodes do not report themselves. Throws unless the client's
  * nodes are exactly the raft members.

@@ -1,9 +1,9 @@
+import type { MemberState } from '../../cluster/match-members.ts';
 import type { NodeState } from '../../cluster/node-state.ts';
 import type { Product, VersionChange } from '../../cluster/version-changes.ts';
 import type { Health } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
-import type { MemberState } from './identify-members.ts';
 import type { Mount } from './read-mounts.ts';
 
 /** The result of `checkNodes`. */

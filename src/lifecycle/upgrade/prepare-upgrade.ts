@@ -1,3 +1,4 @@
+import type { MemberState } from '../../cluster/match-members.ts';
 import type { NodeState } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed } from '../../cluster/poll-nodes.ts';
 import { hasFailedSetup } from '../../cluster/standby-setup.ts';
@@ -12,7 +13,7 @@ import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise } from './check-enterprise.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { standbysRunSetup } from './check-successors.ts';
-import { identifyMembers, type MemberState } from './identify-members.ts';
+import { identifyMembers } from './identify-members.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';

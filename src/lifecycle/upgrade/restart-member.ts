@@ -1,10 +1,10 @@
+import type { MemberState } from '../../cluster/match-members.ts';
 import { isSameSeal } from '../../cluster/seal-type.ts';
 import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import { restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { isUpgraded } from './check-nodes.ts';
-import type { MemberState } from './identify-members.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { changesEdition, matchesVersion } from './versions.ts';

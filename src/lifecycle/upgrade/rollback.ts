@@ -1,9 +1,9 @@
+import type { MemberState } from '../../cluster/match-members.ts';
 import { readNode } from '../../cluster/node-state.ts';
 import { queryNode } from '../../cluster/query-nodes.ts';
 import { setupAdvice } from '../../cluster/standby-setup.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import type { MemberState } from './identify-members.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 import { isNewer, matchesVersion } from './versions.ts';

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import type { MemberState } from '../../cluster/match-members.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
@@ -10,7 +11,6 @@ import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { checkAdmin } from './check-admin.ts';
 import { awaitsUnseal, isUpgraded } from './check-nodes.ts';
 import { standbysRunSetup, stepDownBeforeRestart } from './check-successors.ts';
-import type { MemberState } from './identify-members.ts';
 import { nextSteps } from './next-steps.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';

@@ -1,8 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
+import type { MemberState } from '../../cluster/match-members.ts';
 import { expectSpare } from '../../cluster/spare-node.ts';
 import { VaultError } from '../../core/errors.ts';
-import type { MemberState } from './identify-members.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 
 /** Verifies that these members are unchanged and apply new raft entries. Returns the address of the leader. */
