@@ -1,4 +1,4 @@
-# The stages of .ci/nightly, as parallel jobs.
+# The stages of .ci/nightly, as parallel jobs, and `npm test` on macOS and Windows.
 name: Nightly
 
 on:
@@ -38,3 +38,21 @@ jobs:
       - run: sudo env "PATH=$PATH" ${SERVERS:+"VAULT_LIFECYCLE_SERVERS=$SERVERS"} .ci/nightly ${{ matrix.stage }}
         env:
           SERVERS: ${{ matrix.servers }}
+
+  other-systems:
+    name: npm test on ${{ matrix.os }}
+    # These jobs must not block or delay a release. When Release calls this file, `github.workflow` is "Release".
+    if: github.workflow == 'Nightly'
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version: 24 }
+      - run: npm ci
+      - run: npm test
