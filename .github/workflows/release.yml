@@ -51,7 +51,7 @@ jobs:
         with: { name: package }
       - run: npm ci --ignore-scripts
       - run: npm run test:install -- --tarball ./*.tgz
-      - run: npm run starters -- --tarball ./*.tgz
+      - run: npm run test:examples -- --tarball ./*.tgz
 
   more-servers:
     needs: pack
