@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { developerHome } from '../../servers/developer-home.ts';
 import { lockFolder } from '../../servers/lock-folder.ts';
-import { shell } from './command.ts';
+import { shell, userEnv } from './command.ts';
 
 const system = `${process.platform}-${process.arch}`;
 const node = system === 'darwin-arm64' ? `node-bin-${system}` : `node-${system}`;
@@ -64,7 +64,7 @@ export const packages: Readonly<Record<Tool, readonly string[]>> = {
   playwright: ['playwright-core@1.65.2'],
 };
 
-const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'vault-lifecycle-tools');
+const cache = join(process.env['XDG_CACHE_HOME'] || join(developerHome.HOME, '.cache'), 'vault-lifecycle-tools');
 
 /** Returns a folder outside the checkout whose `node_modules` has the tool. Later runs find it there. */
 export async function installTool(tool: Tool): Promise<string> {
@@ -78,7 +78,7 @@ export async function installTool(tool: Tool): Promise<string> {
     // npm would mistake the remains of an interrupted run for complete packages.
     rmSync(join(folder, 'node_modules'), { recursive: true, force: true });
     writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-    await shell(`npm install --prefer-offline ${wanted}`, folder);
+    await shell(`npm install --prefer-offline ${wanted}`, folder, { ...userEnv, ...developerHome });
     writeFileSync(complete, '');
     return folder;
   } finally {
