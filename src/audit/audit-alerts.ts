@@ -54,7 +54,8 @@ interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
  * content and time, within 10 seconds. The alert has the `key` of the first copy, which may be the standby's.
  * Clock skew that interleaves the copies can cause two alerts. The alert for a request that repeats an
  * earlier one is delayed until its response, or until an entry that is 10 seconds later. Entries that come
- * directly from `followAuditLog` are never paired or delayed.
+ * directly from `followAuditLog` are never paired or delayed. Only 20,000 matching requests are remembered, so
+ * interleave longer logs by time.
  *
  * @example
  * ```ts

@@ -26,7 +26,8 @@ interface TokenSearch {
  *
  * A request that an OpenBao standby forwarded is yielded once, as the active node logged it. If the log lacks
  * that copy, the standby's copy is yielded at the end. Entries from `followAuditLog` cover a single node, and
- * are yielded immediately.
+ * are yielded immediately. To pair the copies, the nodes' clocks must agree within 10 seconds. Only 20,000
+ * matching requests are remembered, so interleave longer logs by time.
  *
  * Child tokens are not followed, and rate-limited requests are logged without their token. A search by
  * accessor only finds attempts after the revocation if it reads the older entries first.

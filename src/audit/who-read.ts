@@ -31,7 +31,8 @@ export interface PathReader {
 
 /**
  * Returns who read or listed a path, or attempted to. There is one row for each combination of path, token
- * and address, the earliest first. The rows contain no tokens and no secret values. It sends no requests.
+ * and address, the earliest first. The rows contain no tokens and no secret values. `reads` includes allowed
+ * requests that found nothing. It sends no requests.
  *
  * @param path - A pattern as in a policy, prefixed with the namespace. If you omit the `data/` of KV v2, it
  *   also matches lists and metadata.

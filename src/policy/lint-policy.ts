@@ -39,6 +39,17 @@ const rules: readonly LintRule[] = [
  * server would reject, blocks that allow too much, and blocks that do not allow or deny what they appear to.
  * It sends no requests.
  *
+ * | Rule | Finds |
+ * | --- | --- |
+ * | `refused` | A policy that the server would reject |
+ * | `unreachable` | A block that allows nothing |
+ * | `kv-prefix` | A path for the wrong KV version, or `list` on `data/` |
+ * | `missing-sudo` | A root-protected path without `sudo` |
+ * | `deny-overridden` | A `deny` that loses to a higher-priority pattern |
+ * | `hidden-list` | A `list` that does not cover its top folder on Vault |
+ * | `escalation` | Privilege escalation |
+ * | `too-broad` | Wildcards such as `sys/*` |
+ *
  * `unreachable` covers a `*` or `+` that the server reads literally, a `v1/` prefix, a trailing slash or
  * space, a misspelled mount, an unfilled placeholder, and `sudo` alone. `escalation` covers policies,
  * tokens, entities, groups, aliases, `sys/auth`, `sys/raw`, `sudo` on `sys/*`, and the roles, users and

@@ -73,9 +73,14 @@ export interface KeepUnsealedOptions {
  *
  * The server does not report why it is sealed, so this keeps a connection to each node: a restart closes it,
  * and a seal does not. A node also counts as restarted if its port, host or DNS name was unreachable, if a
- * proxy could not deliver three polls in a row, or if no connection could be established for 10 s. Any other
- * node that becomes sealed is left alone until someone has unsealed it. That includes a short restart behind an
- * HTTP proxy, or through a transport that does not report its connections, such as `fetch`.
+ * proxy could not deliver three polls in a row, 100 ms apart, or if no connection could be established for 10 s.
+ * Any other node that becomes sealed is left alone until someone has unsealed it, even if it restarts later.
+ *
+ * A short restart leaves no evidence behind an HTTP proxy, or with a transport that does not report its
+ * connections, such as `fetch`. If you cannot avoid a proxy, turn off its retries and health checks. A shorter
+ * `intervalMs` then detects shorter restarts.
+ *
+ * A `failed` event reports a TLS error or a gateway's 403 at once, and a node that is down after ten minutes.
  *
  * Only `hold` protects a node that is already sealed at the first poll, that is sealed while this process
  * cannot reach it, or that is sealed and then stopped or disconnected before the next poll.

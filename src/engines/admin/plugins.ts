@@ -77,7 +77,8 @@ export class Plugins {
   }
 
   /**
-   * Adds a plugin to the catalog, or replaces its entry. Its file must be on every node.
+   * Adds a plugin to the catalog, or replaces its entry. Its file must be on every node. The fake has no plugin
+   * directory, so it rejects this call.
    *
    * Wire: `POST /sys/plugins/catalog/{type}/{name}`. Token: update and sudo. Retried: yes.
    */

@@ -22,8 +22,9 @@ export interface BootstrapReport {
   readonly initialized: boolean;
   /**
    * True if the initial root token is known to be revoked, by this run or an earlier one. A `token` that is not
-   * the key store's may be another one, so all tokens are then looked up, as by `findRootTokens`. It is false
-   * if that is not permitted, or in a dry run.
+   * the key store's, or no longer works, may be another one, so all tokens are then looked up, as by
+   * `findRootTokens`. It is false if that is not permitted, in a dry run, and in any other run that has not seen
+   * the root token.
    */
   readonly rootTokenRevoked: boolean;
   /**
@@ -39,7 +40,13 @@ export interface BootstrapReport {
    * resources and the `datePolicy` of a rekey, and lists roles only for the plan's AppRole mounts.
    */
   readonly unplanned?: readonly Subject[];
-  /** The remaining manual steps, one sentence each. It is empty if there are none. */
+  /**
+   * The remaining manual steps, one sentence each. It is empty if there are none.
+   *
+   * If the administrator's secret ID or token will expire, replace it in time, or you lose access. If nobody has the
+   * root token, check that someone can log in before you store data. If a store has key shares in plaintext,
+   * rehearse the holders' shares, and then move that store into a safe.
+   */
   readonly nextSteps: readonly string[];
 }
 

@@ -28,7 +28,8 @@ export interface RestoreSnapshotOptions {
    *
    * It also accepts a snapshot that will or may seal every node because of a keyring rotation, and a snapshot
    * from Vault 1.x on OpenBao. If a namespace has to be sealed first and the token cannot read its seal status,
-   * `force` declares that it is sealed.
+   * `force` declares that it is sealed. That check needs scan on `sys/namespaces` and read on
+   * `sys/namespaces/NAME/seal-status`. Detecting a missing encryption key needs read on `sys/key-status`.
    */
   readonly force?: boolean | undefined;
   /**
@@ -71,6 +72,10 @@ export interface RestoreSnapshotOptions {
    * `stale`. The shares are rehearsed before the upload, and are used only if the snapshot has the same
    * shares and the cluster can spare a node. If a standby does not rejoin, no other is sealed, and the report
    * says to restart every node.
+   *
+   * That reload requires unchanged namespace keys, at least three voters, no unhealthy or demoted member, and a
+   * client with every member's `api_addr` and no load balancer. The token must be valid in the snapshot, with the
+   * `default` policy, update and sudo on `sys/seal`, and what `rehearseShares` needs.
    */
   readonly shares?: ShareSource | undefined;
   /**

@@ -40,26 +40,39 @@ import { type UploadOptions, upload } from './upload-snapshot.ts';
  * The next two paragraphs describe a restore without `restart`.
  *
  * Running nodes keep some keys in memory. Unless the snapshot is known to have the same ones, the report is
- * `restart-needed` and says to restart every node. A namespace with its own seal that has other keys in the
- * snapshot must be sealed first, because later writes to it would be lost.
+ * `restart-needed` and says to restart every node.
  *
  * OpenBao standbys also keep serving the policies and mounts from before the restore. With `shares`, they are
  * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and marks them as `stale`.
  * Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so they need no reload.
  *
+ * The leader keeps the keyring of a namespace with its own seal in memory. If that was rotated since the snapshot,
+ * later writes would be lost at the next restart, so the restore is rejected while the namespace is unsealed:
+ *
+ * 1. Seal it with `POST sys/namespaces/NAME/seal`. If the restore brings back a deleted namespace, seal that right
+ *    afterwards, before any write.
+ * 2. Restore, and restart every node.
+ * 3. Unseal it with its shares from the snapshot's time. Standbys may report `namespace is sealed` for 20 more seconds.
+ *
  * A copy of a cluster that still runs must reach nothing but its KMS, because it revokes and rotates credentials in the
- * original's databases. If it reaches the original, Vault's followers can mark themselves as removed.
+ * original's databases. If it reaches the original, Vault's followers can mark themselves as removed (health
+ * status 530). Then follow `planRecovery` with those nodes as `lost`.
  *
  * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
  * reloaded without it. The report says whether it needs a restart or has to be replaced.
  *
  * OpenBao's list of permanent non-voters is restored too, so autopilot then promotes or demotes members to match
  * the snapshot. `nextSteps` says how to keep their roles, and no standby is reloaded if a voter would be demoted.
+ * It can miss a member after an earlier restore or a denied read, but `node_type` in autopilot's state always shows
+ * the coming role.
+ *
+ * A restore can deadlock the leader, which then needs SIGKILL. Short autopilot intervals make that likely on Vault,
+ * and a lease that is just expiring can cause it on OpenBao.
  *
  * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
  * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
  * invalidate the token. With `restart`, it needs read on `sys/ha-status` and `sys/storage/raft/configuration`, and
- * corrects roles only if it is still valid for `sys/storage/raft/promote` and `demote`. With update and sudo on
+ * corrects roles only if it still has update on `sys/storage/raft/promote` and `demote`. With update and sudo on
  * `sys/step-down`, a restarted node must take over before the leader stops. With `shares` alone it must stay
  * valid, and needs those two reads, what `rehearseShares` needs, and update and sudo on `sys/seal`. Retried: the upload
  * never.

@@ -45,10 +45,19 @@ import { verifyMembers } from './verify-members.ts';
  * has reported the expected version, edition and seal; `keepUnsealed` may keep running, but checks none of
  * these. At the end, every mount that worked before must have a running plugin.
  *
+ * In a rolling restart, a node that becomes sealed without a restart gets no shares. Behind a proxy or with `fetch`,
+ * that cannot be detected, and `unchecked` in the report names a node that was never seen down.
+ *
  * OpenBao 2.7 has removed the auth methods `ldap`, `kerberos` and `radius`, the secrets engines `ldap` and
  * `openldap`, the seals `awskms`, `azurekeyvault`, `gcpckms`, `ocikms`, `alicloudkms` and `pkcs11`, and
  * `file` storage. While 2.6 leads, one write to an LDAP mount would crash every 2.7 standby. OpenBao 2.3 and
- * older do not report the type of an auto-unseal, so check it yourself.
+ * older do not report the type of an auto-unseal, so check it yourself. Replace or disable such mounts first.
+ * Such a seal needs a plugin, which you confirm with `sealPlugin`.
+ *
+ * Vault 2 needs a token to generate a root token, so the upgrade requires an administrator's login. If you rely on a
+ * root token that never expires instead, pass `admin: tokenMethod(token)`. Vault Enterprise needs
+ * `disable_upgrade_migration: true` in its autopilot configuration, and its replication secondaries must be upgraded
+ * first.
  *
  * Wire: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`,
  * `sys/internal/ui/mounts`, `sys/host-info`, and the paths that follow.

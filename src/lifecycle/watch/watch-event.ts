@@ -40,9 +40,13 @@ export interface WatchEventHead {
   readonly clusterId: string | null;
   /** An `end` event has the same severity as its `begin` event, so that a filter passes both or neither. */
   readonly severity: 'info' | 'warning' | 'critical';
-  /** Pairs a `begin` event with its `end` event. It is unique among the open problems of a watch. */
+  /**
+   * Pairs a `begin` event with its `end` event. It is unique among the open problems of a watch. If a lasting cause
+   * such as a TLS error appears or changes, the problem begins again under another key. All of its keys end when
+   * the problem does.
+   */
   readonly key: string;
-  /** A human-readable description. Its wording may change between releases. */
+  /** A human-readable description, with the error of a failed request. Its wording may change between releases. */
   readonly message: string;
 }
 

@@ -15,7 +15,10 @@ import { sweepUploads } from './sweep-uploads.ts';
  * Returns a backup store for a bucket on S3 or an S3-compatible server.
  *
  * An object becomes visible only after its snapshot has been verified, and it never overwrites another
- * object. In a bucket with Object Lock, the store also finds backups that someone has deleted or overwritten.
+ * object. In a bucket with Object Lock, the store also finds backups that someone has deleted or overwritten,
+ * although a delete marker or a newer version hides them from other tools. It recognizes its objects by
+ * `x-amz-meta-write-id`, so preserve metadata when you copy them. An archived object, as in Glacier, must be
+ * retrieved from that storage class before it can be read.
  *
  * This call sends no requests. Before its first write, the store tests whether the server honors conditional
  * writes, `lock` and `encryption`. If it does not, that write throws `UNSUPPORTED_BY_SERVER`. Retried: each

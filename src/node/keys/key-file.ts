@@ -45,7 +45,8 @@ export interface KeyFile extends KeyStore {
  * The output of `operator init` is never rewritten. It may contain notes, lines that start with `#`, wrapped
  * lines, colours and log prefixes. A truncated key, a key without its label, or the keys of two clusters are
  * rejected with the line number, and the line is never quoted. Missing shares cause a process warning in text
- * and JSON, and an error in YAML.
+ * and JSON, and an error in YAML. A JSON file with comments is never rewritten either, so its `mark` is not
+ * updated. Put notes in a JSON field instead.
  *
  * This one file gives full access to the cluster. Use it for test environments, or on an encrypted disk that
  * is kept in a safe. Otherwise use `holderFiles`, so that each share can only be read by its holder.

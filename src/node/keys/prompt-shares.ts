@@ -27,7 +27,7 @@ export interface PromptSharesOptions {
  *
  * The prompt shows which set of shares it wants, who has entered one, and how many are still needed. A
  * malformed share is rejected immediately, and its holder is prompted again. If well-formed shares do not
- * work, their holders can retype them.
+ * work, their holders can retype them. The rules and limits of {@link askShares} apply.
  *
  * An empty line skips a holder, who is prompted again later if shares are still needed or are rejected.
  * Ctrl-D ends the input, and Ctrl-C throws `ABORTED`. If the input is not a terminal, each line is read as one

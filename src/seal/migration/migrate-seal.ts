@@ -22,10 +22,16 @@ import { MigrationRun } from './migration-run.ts';
  * election in each round.
  *
  * If it is interrupted, run it again with the same plan. On a cluster that has already migrated, it runs only
- * the second round.
+ * the second round. After `NOT_CONVERGED`, first start and unseal the nodes that the message shows as down or sealed.
+ *
+ * Until the leader has migrated, OpenBao standbys can return 500 for `sys/seal-status`.
  *
  * For a rollback, swap `from` and `to`. That also works while the migration is unfinished, as long as the
- * cluster has an active node. If the keys have not been migrated yet, the abandoned seal is not configured again.
+ * cluster has an active node. If the keys have not been migrated yet, the abandoned seal is not configured again,
+ * so the rollback needs no access to its KMS.
+ *
+ * To test a migration on the fake, let `restart` call `cluster.restart(id, { seal, previousSeal })`.
+ * `createFakeCluster({ seal: { type: 'transit' } })` starts with auto-unseal.
  *
  * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, `sys/wrapping/wrap`, `sys/health`,
  * `sys/internal/ui/mounts`, `sys/host-info`, and those of {@link rehearseShares}.

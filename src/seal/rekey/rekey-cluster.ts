@@ -47,7 +47,12 @@ const where = 'rekeyCluster';
  * been read back and verified. One complete set works at every moment. Unsealed nodes stay unsealed, and
  * clients are not affected.
  *
- * Read `nextSteps`: older backups, and nodes that were stopped, still need the old shares.
+ * Read `nextSteps`: older backups, and nodes that were stopped, still need the old shares. A running standby
+ * loads a new threshold only when it restarts or becomes the leader, so if you seal one manually, restart it
+ * before you unseal it.
+ *
+ * Aborting the first run cancels the rekey. Aborting a resumed run leaves it pending, so the stored shares can
+ * still become valid. Keep the key store in both cases.
  *
  * After a crash, run it again with the same plan. It finds the new shares in `keyStore`, finishes the rekey
  * if that is still pending, and reports which set is valid. `valid: 'old'` means that the new shares never
@@ -55,7 +60,9 @@ const where = 'rekeyCluster';
  *
  * If only holders can decrypt `keyStore`, what they enter does not show what it holds. A resumed run reports
  * `new` or `old` only if the store's check codes or its mark prove it, or if the run itself completes a pending
- * rekey.
+ * rekey. PGP shares have no check codes. The mark records a cancelled rekey, and the key generation if the token
+ * may take snapshots. If nothing proves the outcome, rehearse the new shares: if they work, the rekey has
+ * finished, and otherwise you start again with an empty key store.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
  * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, until new shares exist.
@@ -63,7 +70,7 @@ const where = 'rekeyCluster';
  * @param source - A client or session that has the addresses of all nodes.
  * @throws {@link InvalidInputError} for a plan that cannot work, before anything is changed.
  * @throws {@link VaultError} `PERMISSION_DENIED` when the token expires during the rekey. The message says
- *   which set is valid.
+ *   which set is valid. Log in, and retry with `takeOver`.
  * @throws {@link SharesRejectedError} when the current shares do not work. Nothing was changed.
  * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` when the new shares could not be stored; the old ones
  *   stay valid. `NOT_CONVERGED` when the cluster is down and the outcome is unknown: both sets are stored, so

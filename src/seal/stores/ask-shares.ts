@@ -45,10 +45,14 @@ export interface AskSharesOptions {
  *
  * The format of each share is checked immediately, and a holder who mistyped it is prompted again. With
  * `checks`, it also detects a share from another cluster or from before the last rekey. If well-formed shares
- * do not work, their holders can retype them.
+ * do not work, the remaining holders are prompted, because one more share identifies the wrong one. If none is
+ * present, the holders can retype their shares. A rehearsal also offers that before it reports a share as wrong.
+ *
+ * Pass the source to the procedure directly. Inside another generator, it cannot name the set of shares or offer
+ * a retype, and it prompts skipped holders until you end the input.
  *
  * `promptShares` prompts on a terminal. Use this function for any other channel, such as a web page or a chat
- * with each holder.
+ * with each holder, and show the question's `set`, `missing` and `problem`.
  *
  * @example
  * ```ts

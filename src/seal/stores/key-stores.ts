@@ -80,7 +80,10 @@ export class KeysNotStoredError extends VaultError {
  *
  * `load` compares the contents of the stores. It returns the keys if all non-empty stores agree, or if at
  * least `atLeast` do, and reports the others to `onProblem`. To fill a store that failed, call `store.save()`
- * with the result.
+ * with the result, or copy the folder of `holderFiles`.
+ *
+ * The report of a bootstrap or rekey names only the stores that had the keys, and lists a missing copy in
+ * `nextSteps`. The text of that store's error goes only to `onProblem`, because it may quote keys.
  *
  * You can pass the promise of a store, such as `keyFile(path)` without `await`. A missing disk then counts as
  * one failed store, and the others continue.

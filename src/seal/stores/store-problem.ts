@@ -1,4 +1,7 @@
-/** A failure or mismatch of one store in `keyStores`. It contains no secret. */
+/**
+ * A failure or mismatch of one store in `keyStores`. `problem` can quote the store's error, from which only the
+ * keys that `keyStores` has seen are redacted.
+ */
 export interface KeyStoreProblem {
   readonly store: string;
   readonly problem: string;
