@@ -17,12 +17,18 @@ export interface VaultClientOptions {
   /**
    * The address of a node or a load balancer, for example `https://vault.example:8200` or
    * `unix:///run/bao.sock`.
+   *
+   * After a response from a sealed node, the client makes up to 12 attempts to reach another node behind this
+   * address. It does so only after one of its requests has succeeded, because it cannot tell a load balancer
+   * from a single sealed server. A session's login is retried in any case.
    */
   readonly address: string;
   /**
    * The addresses of the other nodes of the cluster. When a node fails, requests fail over to the next one.
    * On Vault, requests that are not idempotent go to the active node, unless `reads` is `any`.
    * Redirects are followed only to these nodes, because a redirected request carries the token.
+   * A request that standbys always redirect, such as a snapshot, fails at once with `REDIRECT_REFUSED` if the
+   * leader's `api_addr` is not among them.
    */
   readonly nodes?: readonly string[] | undefined;
   /** The token that is sent with every request. A session (`openSession`) obtains its own tokens instead. */
@@ -34,6 +40,7 @@ export interface VaultClientOptions {
    * Vault's community edition ignores namespaces, so the client checks `sys/health` once, and throws
    * `UNSUPPORTED_BY_SERVER` there. While that check fails because of an outage, reads proceed, and writes are
    * retried and then fail with `unsent: true`. If a gateway or a mock blocks the check, all requests proceed.
+   * If it is slow, a write waits for it, and a read proceeds after two to four seconds.
    */
   readonly namespace?: string | undefined;
   /**
@@ -53,6 +60,11 @@ export interface VaultClientOptions {
    * which is not possible behind a load balancer. `any` avoids these requests. Standbys also check writes, such
    * as check-and-set, against their own data.
    *
+   * On PostgreSQL storage, a standby cannot tell whether it has a write, so the client makes it forward every
+   * request after the first write. With storage other than raft and PostgreSQL, standbys that serve reads can
+   * return stale data behind a load balancer. On Vault Enterprise, `leader` behind a load balancer needs
+   * `allow_forwarding_via_header` on the servers.
+   *
    * Watches, folder moves and wrapped responses use `leader`. Snapshots and requests about a single node use
    * the data of that node.
    */
@@ -63,11 +75,19 @@ export interface VaultClientOptions {
    * from it.
    */
   readonly tls?: TlsOptions | undefined;
-  /** The `fetch` function that sends the requests. Cannot be combined with `tls` or `transport`. */
+  /**
+   * The `fetch` function that sends the requests. Cannot be combined with `tls` or `transport`. With it, the
+   * client cannot tell that a request to a frozen node has no connection yet.
+   */
   readonly fetch?: typeof globalThis.fetch | undefined;
   /**
    * The transport that sends the requests. Default: `nodeTransport()` on Node, which keeps connections alive,
    * and `fetch` elsewhere.
+   *
+   * With a transport of your own, the client notices a frozen node only after an abort or a timeout. If you
+   * wrap `nodeTransport` or the fake's `transport`, pass on every field of the request. Renewals need its
+   * `signal` to keep their priority, and `keepUnsealed` and `upgradeCluster` request a dedicated connection
+   * to detect a restart. That connection does not count towards `maxSockets`.
    */
   readonly transport?: Transport | undefined;
   /**

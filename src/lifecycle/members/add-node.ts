@@ -43,6 +43,19 @@ export function addNode(
  * For this check, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is
  * skipped.
  *
+ * If it throws `NOT_CONVERGED`, the message tells these cases apart:
+ *
+ * - `failed to get raft challenge`: read the new node's log. The call fails after about 8 s if the node has
+ *   another seal than the cluster. Otherwise it retries until `timeoutMs`, because a missing `leader_ca_cert`
+ *   looks like a network outage.
+ * - `A wrong share hangs`: kill the new node with SIGKILL, restart it, and retry with the current shares.
+ * - `does not vote yet`: if autopilot's `node_type` for the node is `non-voter`, call `promoteNode`. OpenBao
+ *   remembers the ID of a removed non-voter, also from a restored snapshot.
+ *
+ * A node whose `cluster_addr` the leader cannot reach is listed as a non-voter and stays sealed. Joining
+ * again does not help, and the node may then log `raft is already initialized`. If another process had the
+ * port, the node logged `error starting listener` once, and runs without that listener.
+ *
  * @throws {@link QuorumAtRiskError} if so many voters are dead that adding one would lose the quorum.
  * @throws {@link InvalidInputError} if the cluster lists another server under this id, or if the node's version
  *   is known to be unable to lead: OpenBao before 2.7 under a leader of 2.7 or later.

@@ -24,6 +24,11 @@ import { verifiedPlan } from './verified-plan.ts';
  *
  * A non-voter that autopilot promotes in the meantime is removed again, so check the members after a timeout or an abort.
  *
+ * The new entry is a wrapping token that expires after a second, which the `default` policy allows. If a
+ * voter `has not applied raft index`, free its disk or remove it, or raise `timeoutMs` if it is only slow.
+ * Such a voter goes unnoticed if the token lacks `update` on `sys/wrapping/wrap`, or if autopilot is off and
+ * the client lacks the voter's `api_addr`. Replacements, promotions and demotions make the same check.
+ *
  * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST /sys/wrapping/wrap`,
  * `POST .../remove-peer`, and `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off.
  * Through an OpenBao standby, a wrapped `POST /sys/tools/hash` replaces the wrap. Token: read; update on

@@ -34,7 +34,8 @@ import { verifiedPlan } from './verified-plan.ts';
  *
  * @throws what `addNode` and {@link removeNode} throw. After a failure, the new node may already be a member,
  *   and the same call continues from there. If the old node was removed before the call, it throws,
- *   because that cannot be distinguished from a mistyped `oldId`.
+ *   because that cannot be distinguished from a mistyped `oldId`. If its successor has joined by itself,
+ *   through `retry_join` with auto-unseal, call `addNode` to wait for its vote.
  *
  * @example
  * ```ts

@@ -156,6 +156,12 @@ export class Kv2 {
    * data was written in the second before the call. The clocks of the nodes must agree within a second. A
    * lost write whose metadata another client has deleted is retried.
    *
+   * Without `cas`, a duplicate version is possible if the token may not read, if the search reaches a stale
+   * standby behind a load balancer, or if a proxy delivers a request late. A 408 or 504 counts as a timeout,
+   * after which the first attempt may still be running. A write that a standby redirects is looked up too. If
+   * a retry with `cas` may conflict with the call's own earlier attempt, the call fails with that attempt's
+   * error and `unsent: false`, so `CHECK_AND_SET_FAILED` always means that it was not applied.
+   *
    * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
    * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.
    *

@@ -39,10 +39,13 @@ interface WatchedSecret<Data> {
  *
  * The watch keeps the process alive until you close it, its signal fires, or its session closes.
  *
- * Polls go to the active node. Where a standby may serve them, as behind a load balancer on OpenBao 2.5 and
- * 2.6, an older version, a deletion or an undelete is reported only after every poll for a minute has shown
- * it. The data is also read while the secret is missing or has a deletion time. If `onChange` throws, it is
- * not called again for that change.
+ * Polls go to the active node. On OpenBao 2.5, 2.6 and Vault Enterprise, a standby may serve them behind a
+ * load balancer, or any single address other than the active node's `api_addr`. There, an older version, a
+ * deletion or an undelete is reported only after every poll for a minute has shown it. In KV v1, only values
+ * that the watch has seen are recognized as older.
+ *
+ * The data is also read while the secret is missing or has a deletion time. If `onChange` throws, it is not
+ * called again for that change.
  *
  * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both. In
  * version 1, or if the metadata is denied, each poll reads the data and sees only the newest state.

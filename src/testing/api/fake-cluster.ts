@@ -33,7 +33,29 @@ export interface FakeInitResult {
   readonly rootToken: string;
 }
 
-/** A fake cluster with integrated storage that runs in this process. */
+/**
+ * A fake cluster with integrated storage that runs in this process.
+ *
+ * OpenBao standbys serve stale reads, as {@link lag} describes, unless you pass
+ * `timing: { standbyLagMs: 0 }`. Vault standbys forward every request. {@link restart} describes upgrades. A
+ * restore has these hazards, as on real servers:
+ *
+ * - The leader rotates the raft TLS key every 24 hours on `clock`, and a restore replaces it. A node loads
+ *   that key when it is unsealed, and while it runs only if the rotation counter differs. Nodes with
+ *   different keys cannot reach each other, so a node that misses the restore of a backup from before the
+ *   last rotation never catches up.
+ * - A namespace with its own seal keeps its keyring until it is sealed. If that keyring was rotated since the
+ *   backup, later writes to the namespace's secrets engines cannot be decrypted after a restart.
+ *
+ * The fake differs from a real cluster in these details:
+ *
+ * - It simulates auto-unseal and seal migration, but its KMS is never down and has no key versions.
+ * - A node that is locked out by its raft TLS key knows no leader, whereas a real one may go on forwarding
+ *   requests.
+ * - After the restore of a backup with a newer keyring, a real namespace with its own seal cannot decrypt the
+ *   newer entries until it is sealed and unsealed. The fake serves them.
+ * - A restore keeps the non-voters, whereas OpenBao resets their roles.
+ */
 export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   readonly #handles = new WeakMap<FakeNode, FakeClusterNode>();
   readonly #basePort: number;

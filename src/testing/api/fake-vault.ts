@@ -123,13 +123,13 @@ export function checkShares(
  * `node:http`, through MSW, or on a real port after `vault.listen()`. Control time with `vault.clock`, and
  * inject failures with `vault.faults`.
  *
- * The fake differs from real servers in these details:
+ * {@link Fake} lists the supported routes and options. The fake differs from real servers in these details:
  *
  * - Settings are validated, and an invalid one is rejected with the server's message or
  *   `UNSUPPORTED_BY_FAKE`. Connection details are checked only for PostgreSQL and MySQL, and templates only
  *   for common mistakes.
- * - Unsupported options include Kubernetes' `bound_service_account_namespace_selector`, a quota's `role`,
- *   SSH's `key_type: otp`, and PKI's `enable_templating` and `permitted_dns_domains`.
+ * - A quota's `role` is unsupported.
+ * - The text of `?help=1` differs, and Vault's legacy `generic` mounts are reported as `kv`.
  * - TOTP is the only second factor, and the `X-Vault-MFA` header is unsupported. `admin-generate` returns the
  *   key in `url`, and an empty `barcode`. Compute the codes for `clock.now()`.
  * - PGP keys must be of version 4, with RSA, Curve25519, NIST, brainpool or secp256k1. They expire on the
@@ -140,6 +140,30 @@ export function checkShares(
  * - As Vault 2, a rekey and root token generation always need a token, because there is no
  *   `enable_unauthenticated_access`. A role's `alias_metadata` and an alias's `external_id` and `issuer` are
  *   unsupported.
+ * - PKI issues real certificates, with generated or imported issuers, and like a server rejects PEM with
+ *   damaged line breaks. It ignores `signature_bits`, `add_basic_constraints` and constraints on IP
+ *   addresses, email and URIs. It checks no CSR's signature. `tidy` follows the fake's clock, and has
+ *   finished when it responds.
+ * - Unlike Vault, PKI does not verify an imported chain's name constraints, path lengths or critical
+ *   extensions when it issues. Vault 1.21.4 and 2.0 also reject a certificate that would be valid before its
+ *   issuer, as in a new CA's first 30 seconds; only the flavor `vault-2.0` does so.
+ * - A `kubernetes` login checks the claims, and the signature only with `pem_keys`. There is no TokenReview.
+ * - A `cert` login has no CRLs, OCSP or checks at renewal.
+ * - `aws` supports only `iam` roles. `gcp` and `azure` check the claims, and do not support a binding that
+ *   only the cloud can check. None of the three verifies signatures.
+ *
+ * The command `vault-fake` has `server` with `-dev`, `-dev-tls`, `-dev-kv-v1`, `-dev-three-node` or
+ * `-config`, as well as `status`, `version` and `operator generate-root -decode`. Its banner, log lines, exit
+ * codes and TLS flags are those of the real commands. It has these limits:
+ *
+ * - Unsupported flags, such as `-dev-ha` and `-recovery`, are rejected.
+ * - A process has no `setJwks` or `setDirectory`. For such logins, use `listen()` instead.
+ * - Processes cannot form a cluster, and `retry_join` only logs a warning. Use `-dev-three-node`.
+ * - There is no auto-unseal, Unix socket, HTTP/2, ACME or log rotation, and `-dev-plugin-dir` must be empty.
+ * - `-decode` needs a running server and a token. With the flavor `vault-1.21`, it needs no token, and no
+ *   server unless an address is set.
+ * - It starts in four cases where the real command fails: `-dev-three-node` as Vault, `-dev-tls-san` as
+ *   OpenBao, a `-dev-tls-cert-dir` that does not exist, and a `-dev-root-token-id` with a dot.
  *
  * @example
  * ```ts

@@ -29,7 +29,60 @@ import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { setJwks } from './set-jwks.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
-/** The base class of `FakeVault` and `FakeCluster`. */
+/**
+ * The base class of `FakeVault` and `FakeCluster`.
+ *
+ * ## Supported routes
+ *
+ * Each route includes the paths below it, and `+` matches one segment. Other routes fail with
+ * `UNSUPPORTED_BY_FAKE`. Other built-in engines, such as `rabbitmq`, can be mounted, but serve no requests
+ * without {@link stubEngine}.
+ *
+ * - `kv`, `cubbyhole`, `database`, `auth/token`, `auth/approle`, `auth/userpass`, `auth/kubernetes`,
+ *   `auth/radius`, `auth/okta`, `auth/github`: all.
+ * - `identity`: all except `oidc`, `mfa/method/duo`, `mfa/method/okta`, `mfa/method/pingid`.
+ * - `transit`: all except `derive-key`, `keys/+/csr`, `keys/+/set-certificate`.
+ * - `pki`: `ca`, `ca_chain`, `cert`, `certs`, `config/ca`, `config/issuers`, `config/urls`, `crl`,
+ *   `intermediate/generate`, `intermediate/set-signed`, `issue`, `issuer`, `issuers`, `revoke`, `roles`,
+ *   `root/generate`, `root/sign-intermediate`, `sign`, `tidy`, `tidy-status`; except `cert/delta-crl`,
+ *   `cert/+/raw`, `certs/detailed`, `crl/delta`, `crl/rotate`, `crl/rotate-delta`, `issuer/+/acme`,
+ *   `issuer/+/crl/delta`, `issuer/+/resign-crls`, `issuer/+/revoke`, `issuer/+/roles`,
+ *   `issuer/+/sign-revocation-list`, `issuer/+/sign-self-issued`, `issuer/+/sign-verbatim`, `PATCH roles`,
+ *   `roles/+/acme`.
+ * - `ssh`: `config/ca`, `public_key`, `roles`, `sign`.
+ * - `sys`: all except `activation-flags/enable-scim`, `billing`, `external-keys`, `internal/inspect/request`,
+ *   `monitor`, `pprof`, `raw`, `workflows`.
+ * - `auth/jwt`, `auth/oidc`: all except `POST cel/role`.
+ * - `auth/cert`: all except `crls`.
+ * - `auth/aws`: `config/client`, `login`, `role`, `roles`; except `DELETE config/client`, `role/+/tag`.
+ * - `auth/azure`: all except `DELETE config`, `rotate-root`.
+ * - `auth/gcp`: all except `config/rotate-root`, `role/+/labels`, `role/+/service-accounts`.
+ * - `auth/ldap`: all except `config/rotate-root`.
+ *
+ * ## Unsupported options
+ *
+ * On a flavor whose server has them, these options fail with `UNSUPPORTED_BY_FAKE` unless they have their
+ * default value. So do rare key types and Enterprise options. A role may store them, and fail when it is
+ * used.
+ *
+ * - `pki`: in roles, `allowed_domains_template`, `allowed_uri_sans_template`,
+ *   `allow_globs_in_identity_templates`, `allow_token_displayname`, `allowed_ip_sans_cidr`,
+ *   `allowed_other_sans`, `allowed_serial_numbers`, `cn_validations`, `ext_key_usage_oids`,
+ *   `policy_identifiers`, `not_before`, `not_before_bound`, `not_after_bound`, `serial_number_source`,
+ *   `use_pss`. In requests, `key_ref`, `key_usage`, `ext_key_usage`, `other_sans`, `serial_number`, `skid`,
+ *   `permitted_dns_domains`, `excluded_dns_domains`, `use_csr_values`, and `user_ids` for a CA. In URLs and
+ *   issuers, `enable_templating`, `enable_aia_url_templating`, `delta_crl_distribution_points`,
+ *   `manual_chain`.
+ * - `ssh`: for an imported CA, `private_key`, `public_key`. In roles, one-time passwords,
+ *   `allowed_users_template`, `allowed_domains_template`, `default_user_template`,
+ *   `default_extensions_template`, `allowed_user_key_lengths`, `issuer_ref`, `key_id_format`.
+ * - `database`: `credential_type`, `rotation_schedule`, `rotation_window`, `self_managed_password`.
+ * - `auth/approle`: `alias_metadata`, as in the other auth methods.
+ * - `auth/userpass`: `password_hash`.
+ * - `auth/kubernetes`: `bound_service_account_namespace_selector`, `use_annotations_as_alias_metadata`.
+ * - `auth/jwt`: `provider_config`, `callback_mode`, `oauth2_metadata`, `oidc_disable_confirmation`,
+ *   `token_policies_template_claims`.
+ */
 export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   /** @internal */
   protected readonly world: Harness;
@@ -138,6 +191,11 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    *
    * Like a server, a mount caches the keys at a login. It accepts a retired key until it sees a token that no
    * cached key verifies, or until you write its configuration again.
+   *
+   * A login without its keys fails with `UNSUPPORTED_BY_FAKE`, which `openSession` retries for 30 seconds and
+   * then reports as the `cause` of `LOGIN_FAILED`. As on a server, `iss` is checked only with `bound_issuer`.
+   * A server also requires `oidc_discovery_url` to equal the provider's issuer, including any trailing slash,
+   * which the fake cannot check.
    *
    * @throws {@link InvalidInputError} if a key is not a public RSA, ECDSA or Ed25519 key.
    */

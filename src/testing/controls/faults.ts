@@ -81,6 +81,8 @@ export class Faults {
    * Injects a fault into matching requests, as in
    * `vault.faults.on({ path: 'secret/*' }).respond(503).times(2)`. A string can also name a KV v2 secret as `seed`
    * does: `secret/app/db` matches `secret/data/app/db`, `secret/metadata/app/db` and its other endpoints.
+   * A `+` right after the mount still stands for `data` or `metadata`, so write `secret/data/+/db`. A regular
+   * expression sees only the path that was sent.
    *
    * @throws {@link InvalidInputError} for an unknown node, and for a response that no server could send, such
    * as a status below 200.

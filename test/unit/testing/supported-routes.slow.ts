@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeFlavor } from '../../../src/testing/index.ts';
 import { flavors } from '../../../src/testing/wire/flavor.ts';
 import { readOperations } from '../../fidelity/operations.ts';
 import { readTable } from '../api/read-table.ts';
+import { documentedList } from './documented-list.ts';
 
 interface Operation {
   /** `pki`, `auth/jwt`. */
@@ -36,16 +36,9 @@ function recorded(flavor: FakeFlavor): Operation[] {
   return [...new Map(operations.map(operation => [nameOf(operation), operation])).values()];
 }
 
-/** The manual's rows: the types, then the routes that the fake has (none named: all), then the exceptions. */
-const rows = (
-  readFileSync(new URL('../../../docs/testing.md', import.meta.url), 'utf8')
-    .split('## Engines and auth methods')[1]
-    ?.split('\n##')[0] ?? ''
-)
-  .split('\n')
-  .filter(line => line.startsWith('| `'))
-  .map(line => {
-    const [, types = '', routes = ''] = line.split('|');
+/** The documented rows: the types, then the routes that the fake has (none named: all), then the exceptions. */
+const rows = documentedList('Supported routes').map(line => {
+    const [types = '', routes = ''] = line.split(': ');
     const [has = '', except = ''] = routes.split('except');
     const quoted = (text: string) => text.split('`').filter((_part, index) => index % 2 === 1);
     return { types: quoted(types), has: quoted(has), except: quoted(except) };

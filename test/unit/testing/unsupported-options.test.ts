@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { createFakeVault, type FakeFlavor } from '../../../src/testing/index.ts';
+import { documentedList } from './documented-list.ts';
 import { send } from './send.ts';
 
 interface Group {
@@ -178,12 +178,7 @@ it.each(groups.flatMap(group => Object.keys(group.options).map(name => [name, gr
 );
 
 it("the manual's table of unsupported options lists exactly the tested options", () => {
-  const manual = readFileSync(new URL('../../../docs/testing.md', import.meta.url), 'utf8');
-  const table = manual.split('### Unsupported options')[1]?.split('\n## ')[0] ?? '';
-  const named = table
-    .split('\n')
-    .filter(line => line.startsWith('| `'))
-    .flatMap(line => {
+  const named = documentedList('Unsupported options').flatMap(line => {
       const [type, ...options] = line.split('`').filter((_part, index) => index % 2 === 1);
       return options.map(name => `${type} ${name}`);
     });
