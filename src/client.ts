@@ -56,6 +56,12 @@ class Derived {
  * that share its connections. It does not read environment variables; `fromEnv` of
  * `@org/vault-lifecycle/node` does.
  *
+ * The client adds requests of its own, which `docs/connections.md` lists. To avoid them, use {@link read} and
+ * {@link write} with full paths, set `reads: 'any'`, and pass `limit` to lists. A session still renews its
+ * token, and looks the token up after a 403. A client with `nodes` still queries them when one is sealed or
+ * slow, or while it has many requests in flight. An added `sys/` request that hangs delays yours by up to
+ * about two seconds.
+ *
  * ## Routing
  *
  * `docs/failover.md` gives the rules for retries and failover. These are the details for a client with
@@ -222,6 +228,8 @@ export class VaultClient implements Requester {
   /**
    * Lists any path, as `vault list` does. Unless you pass `limit`, `data.keys` contains all names, even under
    * a `pagination_limit`. It is empty if there are none. Retried: yes.
+   *
+   * If a gateway blocks both list parameters, `limit` and `after`, a truncated list goes unnoticed.
    *
    * @throws {@link PermissionDeniedError} if the pages cannot be joined into a complete list, which happens
    *   with a `pagination_limit` of 1, and for the accessors of secret IDs.

@@ -20,7 +20,9 @@ import type { SessionOptions } from './session-options.ts';
  *   approval is not retried either, until the credentials change or you call `login()`.
  *
  * The session does not keep the process alive, except while a request waits for a token, or a listener for
- * the first login attempt.
+ * the first login attempt, at most for `operationMs`. A request in the background delays the exit by at most
+ * 2 seconds. The exceptions are an unanswered connection attempt and a request through `fetchTransport`: Node
+ * waits for those until `timeoutMs`, unless you close the session or cache.
  *
  * The session also logs in again if its token is a batch token or has few uses left, if the server rejects a
  * renewal, and if renewals have failed until 85 percent of the TTL. After a 403, it does not look up a batch

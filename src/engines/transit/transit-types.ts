@@ -75,7 +75,9 @@ export type TransitResults<Item, Value> = AsyncGenerator<
 export interface TransitBatchOptions<Item> {
   /**
    * The maximum number of items in one request. Default 250. Batches are smaller where the server's limits
-   * require it.
+   * require it. OpenBao rejects JSON with more than 1,000 strings, field names included, so the client splits
+   * a batch at 490 values, even on Vault. It splits sooner at 1 MB, or if values have `context` or
+   * `associated_data`.
    */
   readonly batchSize?: number | undefined;
   /**

@@ -13,8 +13,9 @@ const stsRequestBody = 'Action=GetCallerIdentity&Version=2011-06-15';
 /**
  * Returns the login method for an AWS IAM identity, for {@link openSession}. It signs a `GetCallerIdentity`
  * request that the server forwards to STS, so the secret key never leaves this process. Without
- * `credentials`, every login looks for credentials in the environment (Lambda), a web identity (EKS), the
- * container agent (ECS, EKS Pod Identity) and the metadata service (EC2).
+ * `credentials`, every login uses the first of these sources that is configured: `AWS_ACCESS_KEY_ID`
+ * (Lambda), `AWS_WEB_IDENTITY_TOKEN_FILE` (EKS IRSA), the container agent (ECS, EKS Pod Identity), or the
+ * metadata service (EC2 IMDSv2).
  *
  * A failed connection, a timeout, 408, 429 and 5xx from the provider are retried by the session, as are a 401
  * from the metadata service, and throttling, `IDPCommunicationError` and `InvalidIdentityToken` from STS.

@@ -55,8 +55,8 @@ const defaultResource = 'https://management.azure.com/';
 
 /**
  * Returns the login method for an Azure identity, for {@link openSession}. Every login obtains an access
- * token from the first of these sources that is configured: `jwt`, a certificate, a workload identity (AKS),
- * or a managed identity (App Service, Container Apps, virtual machines).
+ * token from the first of these sources that is configured: `jwt`, a certificate, a workload identity
+ * (`AZURE_FEDERATED_TOKEN_FILE` on AKS), or a managed identity (App Service, Container Apps, virtual machines).
  *
  * A failed connection, a timeout, 408, 429 and 5xx from the provider are retried by the session, as are 404
  * and 410 from the metadata service and `temporarily_unavailable` from Entra ID. Requests to Entra ID honour

@@ -11,7 +11,8 @@ export interface CachedReadOptions<Data> extends CallOptions {
    * What to return if the server is down and the cache has nothing for this read: a value, a function, or a
    * file (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise
    * after 5 seconds without a usable response, or at the deadline of `signal` if that comes first. The
-   * request continues in the background.
+   * request continues in the background. The server is known to be down if it is sealed, if every address
+   * refuses connections, or if a recent read has waited those 5 seconds.
    *
    * A deadline is an abort whose reason is named `TimeoutError`, as from `AbortSignal.timeout`, also within
    * `AbortSignal.any`. It may have passed before the read. A fallback function may take 5 seconds beyond the

@@ -17,6 +17,11 @@ import { validateLayers } from './validate-layers.ts';
 export interface LoadConfigOptions<Config> extends PollOptions {
   /**
    * The KV secrets to read, each with its mount. Later ones take precedence, and objects are merged by field.
+   *
+   * A path can start with a child namespace, as in `shop/secret/orders`. It has no `data/` after the mount,
+   * no `?version=` and no percent-encoding. If an optional secret with such a path is missing at the start,
+   * `loadConfig` says so with `console.warn`. Unlike the CLI, it rejects `//`, `.` and `..` segments, and
+   * engines other than KV and cubbyhole.
    */
   readonly from: ConfigPath | readonly ConfigPath[];
   /** Any Standard Schema, such as one of zod or valibot. */
@@ -24,7 +29,8 @@ export interface LoadConfigOptions<Config> extends PollOptions {
   /**
    * The configuration to start with, in place of all secrets, if the server is down or does not respond for 5
    * seconds. As for a cached read, it is an object, a function, or `fallbackFile` from `./node`. It is
-   * validated with the schema.
+   * validated with the schema. It hides a denial or a misconfigured login only on a session that is already
+   * backing off because its tokens are denied.
    *
    * While it is in use, the state is `degraded`. If the fallback fails too, that is reported, and the
    * server's response or error decides the result.

@@ -17,7 +17,8 @@ export interface WrappedSecretIdOptions {
  *
  * If the source has `watch`, as `secretIdFile` does, a session unwraps a new token when half of its TTL is over,
  * or at a login before then. Until then, a restarted process can use it. A function is called at every login, and
- * at no other time. If a new token is unusable, the session emits `method-skipped` and keeps the old secret_id.
+ * at no other time. It must return the same token as before, or a new one that is still valid. If a new token
+ * is unusable, the session emits `method-skipped` and keeps the old secret_id.
  *
  * Before it unwraps the token, it looks up the token's creation path, which must be the `secret-id` endpoint
  * of this role. The path differs if somebody unwrapped the secret_id and wrapped it again.

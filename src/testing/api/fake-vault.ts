@@ -147,6 +147,8 @@ export function checkShares(
  * - Unlike Vault, PKI does not verify an imported chain's name constraints, path lengths or critical
  *   extensions when it issues. Vault 1.21.4 and 2.0 also reject a certificate that would be valid before its
  *   issuer, as in a new CA's first 30 seconds; only the flavor `vault-2.0` does so.
+ * - The database engine has no leases in namespaces, and no credentials other than passwords. It formats user
+ *   names as for PostgreSQL by default, and does not retry a failed revocation.
  * - A `kubernetes` login checks the claims, and the signature only with `pem_keys`. There is no TokenReview.
  * - A `cert` login has no CRLs, OCSP or checks at renewal.
  * - `aws` supports only `iam` roles. `gcp` and `azure` check the claims, and do not support a binding that

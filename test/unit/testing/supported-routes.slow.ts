@@ -38,11 +38,11 @@ function recorded(flavor: FakeFlavor): Operation[] {
 
 /** The documented rows: the types, then the routes that the fake has (none named: all), then the exceptions. */
 const rows = documentedList('Supported routes').map(line => {
-    const [types = '', routes = ''] = line.split(': ');
-    const [has = '', except = ''] = routes.split('except');
-    const quoted = (text: string) => text.split('`').filter((_part, index) => index % 2 === 1);
-    return { types: quoted(types), has: quoted(has), except: quoted(except) };
-  });
+  const [types = '', routes = ''] = line.split(': ');
+  const [has = '', except = ''] = routes.split('except');
+  const quoted = (text: string) => text.split('`').filter((_part, index) => index % 2 === 1);
+  return { types: quoted(types), has: quoted(has), except: quoted(except) };
+});
 
 const rowOf = (engine: string) => rows.find(({ types }) => types.includes(engine.replace(/^kv\d$/, 'kv')));
 

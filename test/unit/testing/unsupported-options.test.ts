@@ -179,9 +179,9 @@ it.each(groups.flatMap(group => Object.keys(group.options).map(name => [name, gr
 
 it("the manual's table of unsupported options lists exactly the tested options", () => {
   const named = documentedList('Unsupported options').flatMap(line => {
-      const [type, ...options] = line.split('`').filter((_part, index) => index % 2 === 1);
-      return options.map(name => `${type} ${name}`);
-    });
+    const [type, ...options] = line.split('`').filter((_part, index) => index % 2 === 1);
+    return options.map(name => `${type} ${name}`);
+  });
   const tested = groups.flatMap(({ type, options }) => Object.keys(options).map(name => `${type} ${name}`));
   expect(named.sort()).toEqual(tested.sort());
 });
