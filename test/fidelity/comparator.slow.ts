@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { Comparison } from './compare.ts';
-import { killsEach, measureKills, killSeed as seed } from './kill-rate.ts';
-import { mutators } from './mutators.ts';
 import { readRecording } from './recording.ts';
 import { type LeafCount, rename } from './rename.ts';
 import { allFlavors, parseScenario, readScenarios } from './scenario.ts';
@@ -21,28 +19,6 @@ describe('the comparison of fake and recorded responses', () => {
         expect(exchanges.flatMap(each => comparison.exchange(each, each))).toEqual([]);
       }
     }
-  });
-
-  it(`detects at least 99% of mutated responses (seed ${seed})`, () => {
-    expect(Object.keys(mutators).length).toBeGreaterThanOrEqual(40);
-    const counts = recordings.flatMap(({ flavor, scenarios: recorded }) =>
-      measureKills(flavor, recorded, killsEach, seed),
-    );
-    const sum = (of: 'made' | 'killed'): number => counts.reduce((total, each) => total + each[of], 0);
-    const rate = sum('killed') / sum('made');
-    console.log(
-      `${Object.keys(mutators).length} mutators, ${sum('made')} mutated responses, ${sum('killed')} detected: ${(100 * rate).toFixed(2)} %`,
-    );
-    for (const { mutator, survivors } of counts) {
-      for (const survivor of survivors) console.log(`not detected: ${mutator}: ${survivor.slice(0, 300)}`);
-    }
-    for (const name of Object.keys(mutators)) {
-      const made = counts
-        .filter(({ mutator }) => mutator === name)
-        .reduce((total, each) => total + each.made, 0);
-      expect(made, `the mutator "${name}" was applied`).toBeGreaterThan(0);
-    }
-    expect(rate).toBeGreaterThanOrEqual(0.99);
   });
 
   it('masks at most 15% of all recorded values as random, and at most 15% of the values in response bodies', () => {

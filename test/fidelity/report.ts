@@ -2,7 +2,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { type Figure, type FigureName, figureNames, type readFigures } from './figures.ts';
-import type { KillCount } from './kill-rate.ts';
 import { nameOf, type Operation } from './operations.ts';
 import type { Provenance } from './recording.ts';
 import type { KnownDivergence } from './register.ts';
@@ -15,7 +14,6 @@ const speedPath = fileURLToPath(new URL('../../bench/fake.md', import.meta.url))
 
 export interface Findings {
   readonly score: Score;
-  readonly kills: readonly KillCount[];
   readonly register: readonly KnownDivergence[];
   readonly operations: readonly Operation[];
   readonly provenance: readonly Provenance[];
@@ -43,16 +41,12 @@ export function writeReport(findings: Findings): void {
 /** The text of REPORT.md. The same findings give the same text. */
 function reportText({
   score,
-  kills,
   register,
   operations,
   provenance,
   figures,
   toleratedBodyLeaves,
 }: Findings): string {
-  const made = kills.reduce((total, each) => total + each.made, 0);
-  const killed = kills.reduce((total, each) => total + each.killed, 0);
-  const mutatorCount = new Set(kills.map(({ mutator }) => mutator)).size;
   const used = new Set(score.perOperation.map(({ operation }) => operation));
   const not = operations.filter(each => !used.has(nameOf(each)));
   return `# Fidelity of the fake
@@ -94,8 +88,7 @@ on the real server by 2 seconds plus the additional time that it took. This appl
 **Ciphertexts, signatures and keys** are compared by prefix and length, and later steps decrypt and verify them. With known
 keys they are compared byte for byte. Only lists that are sorted by such values may differ in order (\`classes.ts\`).
 
-**Mutation tests** check the comparison itself. ${mutatorCount} kinds of mutations were applied to ${made} recorded responses, and it
-detected ${killed} (${rate({ equal: killed, of: made })}).
+\`compare.test.ts\` checks that the comparison detects each kind of difference.
 
 An operation is a method and a path in \`GET sys/internal/specs/openapi\` (\`operations.json\`), with KV v1 and v2, transit,
 AppRole, userpass and JWT mounted.

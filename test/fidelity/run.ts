@@ -17,7 +17,6 @@ import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { serverBinary, flavors as servers } from '../servers/flavors.ts';
 import { readFigures } from './figures.ts';
 import { describe, judge, playRenamed, type Renamed, type Verdict } from './judge.ts';
-import { killSeed, killsEach, measureKills } from './kill-rate.ts';
 import { readOperations } from './operations.ts';
 import { fingerprint, type RecordedScenario, readRecording, timeOf, writeRecording } from './recording.ts';
 import { readRegister } from './register.ts';
@@ -159,13 +158,9 @@ function report(): void {
   const recordings = allFlavors.flatMap(flavor => readRecording(flavor, all) ?? []);
   const operations = readOperations();
   const found = score(verdicts.get(fakeInProcess) ?? [], all, counts, operations);
-  const kills = recordings.flatMap(({ provenance, scenarios: of }) =>
-    measureKills(provenance.flavor, [...of.values()], killsEach, killSeed),
-  );
   writeScore(found);
   writeReport({
     score: found,
-    kills,
     register,
     operations,
     provenance: recordings.map(({ provenance }) => provenance),

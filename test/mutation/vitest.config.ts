@@ -1,21 +1,30 @@
 import { fileURLToPath } from 'node:url';
 import type { ViteUserConfig } from 'vitest/config';
 
-const seed = 'test/support/property-seed.ts';
-const shared = { isolate: false, restoreMocks: true, unstubEnvs: true, testTimeout: 60_000 };
+const setupFiles = ['test/support/isolate-user.ts', 'test/support/property-seed.ts'];
+const shared = { isolate: false, restoreMocks: true, unstubEnvs: true, testTimeout: 600_000 };
 
-/** The unit and contract tests of `npm test`. The histories and the failover matrix are too slow to run for each mutant. */
+const include = [
+  'test/unit/**/*.test.ts',
+  'test/unit/shamir/*.slow.ts',
+  'test/{model/fake,fidelity}/*.{test,slow}.ts',
+];
+
+/**
+ * The unit and contract tests of `npm test`, and the slow tests of `./shamir` and the fake. The histories and the
+ * failover matrix are too slow to run for each mutant.
+ */
 const config: ViteUserConfig = {
   root: fileURLToPath(new URL('../..', import.meta.url)),
   test: {
     projects: [
-      { test: { ...shared, name: 'unit', include: ['test/unit/**/*.test.ts'], setupFiles: [seed] } },
+      { test: { ...shared, name: 'unit', include, setupFiles } },
       {
         test: {
           ...shared,
           name: 'contract',
           include: ['test/contract/*.contract.ts'],
-          setupFiles: [seed, 'test/contract/setup.ts'],
+          setupFiles: [...setupFiles, 'test/contract/setup.ts'],
           provide: { target: 'fake-openbao-2.7', entry: 'leader' },
         },
       },
