@@ -5,7 +5,6 @@ import { Agent, createServer, type RequestOptions, request } from 'node:http';
 import { type AddressInfo, createServer as createPort } from 'node:net';
 import { serveConnection } from '../src/testing/http1/index.ts';
 import { createFakeVault, type FakeVault } from '../src/testing/index.ts';
-import { noteFigure } from '../test/fidelity/figures.ts';
 
 const rounds = 15;
 const perRound = 1500;
@@ -128,17 +127,6 @@ console.log(`  ${share('own HTTP, a constant')} own HTTP with the same constant`
 console.log(`  ${share('listen, sys/seal-status')} the cheapest response of the fake`);
 console.log(`  ${share('listen, KV read, no audit device')} a KV read without an audit device`);
 console.log(`  ${share('listen, audited KV read')} an audited KV read`);
-const throughAgent = median(results.get('Agent, audited KV read') ?? []);
-noteFigure(
-  'reads through the http.Agent',
-  `${Math.round(throughAgent).toLocaleString('en')}/s, audited`,
-  throughAgent >= 5000,
-);
-noteFigure(
-  'reads over loopback',
-  `relative to a node:http server with a constant response: KV read ${share('listen, KV read, no audit device')}, audited KV read ${share('listen, audited KV read')}, seal status ${share('listen, sys/seal-status')}, the same constant ${share('own HTTP, a constant')}`,
-  part('listen, KV read, no audit device') >= 0.85,
-);
 inMemory.destroy();
 sockets.destroy();
 plain.close();

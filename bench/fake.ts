@@ -1,6 +1,5 @@
 import { fileURLToPath } from 'node:url';
 import { createFakeCluster, createFakeVault } from '../src/testing/index.ts';
-import { noteFigure } from '../test/fidelity/figures.ts';
 
 const audit = [{ type: 'file', path: 'file', options: { file_path: 'audit.log' } }];
 
@@ -44,10 +43,6 @@ export async function fakeRows(): Promise<readonly object[]> {
   const mark = fake.mark();
   const reset = slowest(() => fake.reset(mark), 500);
   const reads = await readsPerSecond();
-  noteFigure('create one fake (p95)', `${one.toFixed(2)} ms`, one < 2);
-  noteFigure('create three nodes (p95)', `${three.toFixed(2)} ms`, three < 5);
-  noteFigure('reset (p95)', `${reset.toFixed(3)} ms`, reset < 0.1);
-  noteFigure('audited reads in process', `${Math.round(reads).toLocaleString('en')}/s`, reads >= 10_000);
   return [
     { what: 'create one (p95)', measured: `${one.toFixed(2)} ms`, goal: '< 2 ms', holds: one < 2 },
     {

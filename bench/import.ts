@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { noteFigure } from '../test/fidelity/figures.ts';
 
 /** What loading one subpath of the built package costs a fresh Node, over a fresh Node that loads an empty file. */
 export interface ImportCost {
@@ -63,7 +62,6 @@ export async function importRows(): Promise<readonly object[]> {
   ] as const) {
     const { ms, rssMiB } = await measureImport(subpath, file);
     const holds = ms <= (boundMs ?? Infinity) && rssMiB <= (boundMiB ?? Infinity);
-    if (subpath === './testing') noteFigure('import of ./testing', `${ms.toFixed(1)} ms`, holds);
     rows.push({ subpath, 'import ms': ms.toFixed(1), 'RSS MiB': rssMiB.toFixed(1), holds });
   }
   return rows;

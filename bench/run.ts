@@ -12,13 +12,12 @@ const quick = [
   'fake',
   'fake-adapters',
   'shamir',
-  'archive',
   'bootstrap',
   'session',
   'survey',
   'prune',
 ];
-const slow = ['snapshot', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover', 'restore'];
+const slow = ['snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover', 'restore'];
 
 const requested = process.argv.slice(2);
 const unknown = requested.filter(name => ![...quick, ...slow].includes(name));

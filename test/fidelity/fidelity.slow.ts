@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { flavors as servers } from '../servers/flavors.ts';
-import { figureNames, readFigures } from './figures.ts';
 import { describe as describeDifferences, judge, playRenamed, type Verdict } from './judge.ts';
 import { readOperations } from './operations.ts';
 import { fingerprint, readRecording, timeOf } from './recording.ts';
@@ -75,15 +74,6 @@ describe('the comparison of the fake with recorded real-server responses', () =>
       [...verdicts.values()].flat().flatMap(({ differences }) => differences.map(({ known }) => known)),
     );
     expect(register.filter(({ id }) => !used.has(id)).map(({ id }) => id)).toEqual([]);
-  });
-});
-
-describe('the measured figures in figures.json', () => {
-  it('each have a known name, and record the command, date and machine of their measurement', () => {
-    for (const [name, { figure, command, date, machine }] of Object.entries(readFigures())) {
-      expect(figureNames).toContain(name);
-      for (const text of [figure, command, date, machine]) expect(text).not.toBe('');
-    }
   });
 });
 

@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
-import { type Figure, type FigureName, figureNames, type readFigures } from './figures.ts';
 import { nameOf, type Operation } from './operations.ts';
 import type { Provenance } from './recording.ts';
 import type { KnownDivergence } from './register.ts';
@@ -10,14 +9,12 @@ import { type Figures, rate, type Score } from './score.ts';
 
 const scorePath = fileURLToPath(new URL('./score.json', import.meta.url));
 const reportPath = fileURLToPath(new URL('./REPORT.md', import.meta.url));
-const speedPath = fileURLToPath(new URL('../../bench/fake.md', import.meta.url));
 
 export interface Findings {
   readonly score: Score;
   readonly register: readonly KnownDivergence[];
   readonly operations: readonly Operation[];
   readonly provenance: readonly Provenance[];
-  readonly figures: ReturnType<typeof readFigures>;
   /** The share of leaves in bodies that may be lower on the real server. */
   readonly toleratedBodyLeaves: number;
 }
@@ -35,7 +32,6 @@ export function writeScore(score: Score): void {
 
 export function writeReport(findings: Findings): void {
   writeFileSync(reportPath, reportText(findings));
-  writeFileSync(speedPath, speedText(findings.figures));
 }
 
 /** The text of REPORT.md. The same findings give the same text. */
@@ -44,7 +40,6 @@ function reportText({
   register,
   operations,
   provenance,
-  figures,
   toleratedBodyLeaves,
 }: Findings): string {
   const used = new Set(score.perOperation.map(({ operation }) => operation));
@@ -106,9 +101,8 @@ The slow tests compare the fake with the recordings, and fail if a score drops.
 ## Other checks
 
 [test/README.md](../README.md) lists the differential fuzzer, the model-based tests and the suites of other clients that
-run against the fake. To add a result to this section, run the check with \`VAULT_LIFECYCLE_FIGURES=write\` and generate the
-report again. [bench/fake.md](../../bench/fake.md) has the speed of the fake.
-${measured(figures, false).map(checkResult).join('')}
+run against the fake. [bench/README.md](../../bench/README.md#the-fake) has its speed.
+
 ## Recorded on
 
 ${table(
@@ -138,38 +132,6 @@ ${table(
 
 ${not.map(each => `\`${nameOf(each)}\``).join(', ')}
 `;
-}
-
-function speedText(figures: Findings['figures']): string {
-  return `# Speed of the fake
-
-This file is generated. To update it, run a command from the table with \`VAULT_LIFECYCLE_FIGURES=write\` on an idle machine,
-and then \`npx tsx test/fidelity/run.ts --recorded --report\`.
-
-${table(
-  ['Measurement', 'Result', 'Command', 'Machine'],
-  measured(figures, true).map(([name, { figure, command, machine }]) => [
-    name,
-    figure,
-    `\`${command}\``,
-    machine,
-  ]),
-)}
-`;
-}
-
-/** Returns the recorded figures of the benchmarks, or those of the other checks. */
-function measured(figures: Findings['figures'], ofBenchmarks: boolean): [FigureName, Figure][] {
-  return figureNames.flatMap<[FigureName, Figure]>(name => {
-    const figure = figures[name];
-    return figure !== undefined && figure.command.includes(' bench/') === ofBenchmarks
-      ? [[name, figure]]
-      : [];
-  });
-}
-
-function checkResult([name, { figure, holds, command, machine }]: [FigureName, Figure]): string {
-  return `\n- **${name}**: ${figure}${holds ? '' : ' (**failed or incomplete**)'}. \`${command}\` (${machine})\n`;
 }
 
 function divergence({ id, flavors, steps, paths, reason }: KnownDivergence): string {

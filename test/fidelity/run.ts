@@ -4,7 +4,7 @@
  *   npx tsx test/fidelity/run.ts [--flavor vault-1.21] [--only scenarios/transit]
  *     --recorded   compares with the committed recordings: no server is started
  *     --record     writes the real servers' responses into the recordings
- *     --report     writes REPORT.md, score.json and bench/fake.md (with all flavors and files)
+ *     --report     writes REPORT.md and score.json (with all flavors and files)
  *     --in-process tests the fake only in process, and not over loopback too
  *     --verbose    prints every step
  *
@@ -15,7 +15,6 @@ import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import type { FakeFlavor } from '../../src/testing/wire/flavor.ts';
 import { serverBinary, flavors as servers } from '../servers/flavors.ts';
-import { readFigures } from './figures.ts';
 import { describe, judge, playRenamed, type Renamed, type Verdict } from './judge.ts';
 import { readOperations } from './operations.ts';
 import { fingerprint, type RecordedScenario, readRecording, timeOf, writeRecording } from './recording.ts';
@@ -164,7 +163,6 @@ function report(): void {
     register,
     operations,
     provenance: recordings.map(({ provenance }) => provenance),
-    figures: readFigures(),
     toleratedBodyLeaves:
       recordings.reduce((sum, { scenarios: of }) => sum + toleratedLeaves(of.values()), 0) /
       counts.reduce((sum, { bodyLeaves }) => sum + bodyLeaves, 0),

@@ -11,7 +11,6 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { noteFigure } from '../../fidelity/figures.ts';
 import {
   compareWithReal,
   kindsFrom,
@@ -52,7 +51,6 @@ async function runAll(archives: string): Promise<void> {
     execFileSync('dpkg', ['-x', join(archives, name), unpacked]);
   }
   const results = new Map<ServerKind, readonly string[]>();
-  const summaries: string[] = [];
   for (const kind of kindsFrom(process.argv.slice(2))) {
     await using server = await startServerUnderTest(kind, false);
     const result = spawnSync('/usr/bin/python3', ['-m', 'testtools.run', module_], {
@@ -72,13 +70,10 @@ async function runAll(archives: string): Promise<void> {
     console.log(
       `${kind}: ${total - failures - skipped} of ${total}${skipped > 0 ? `, ${skipped} skipped` : ''}`,
     );
-    summaries.push(`${kind} ${total - failures - skipped} of ${total}`);
     const failed = [...text.matchAll(/^(?:FAIL|ERROR): (.*)$/gm)].map(([, name]) => name as string);
     for (const name of failed) console.log(`  failed: ${name}`);
     if (total === 0) throw new Error(`no test ran:\n${text.slice(-2000)}`);
     results.set(kind, failed);
   }
-  const same = compareWithReal(results);
-  const isComplete = serverKinds.every(kind => kind === 'openbao-2.6.2' || results.has(kind));
-  if (isComplete) noteFigure("castellan's functional tests", summaries.join('; '), same);
+  compareWithReal(results);
 }

@@ -12,7 +12,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { createFakeCluster } from '../../../src/testing/index.ts';
-import { noteFigure } from '../../fidelity/figures.ts';
 import { startCluster } from '../../servers/index.ts';
 
 const run = promisify(execFile);
@@ -42,11 +41,6 @@ try {
     await using cluster = await startCluster({ flavor, nodes: 1 });
     await drive(flavor, cluster.first.address);
   }
-  noteFigure(
-    "HashiCorp's Go client",
-    'as it should be: 4 flavours of the fake, OpenBao 2.7.2 and 2.6.2, Vault 2.0.1 and 1.21.4',
-    true,
-  );
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

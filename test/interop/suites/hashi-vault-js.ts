@@ -11,7 +11,6 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { noteFigure } from '../../fidelity/figures.ts';
 import {
   compareWithReal,
   kindsFrom,
@@ -38,7 +37,6 @@ try {
     '{"testEnvironment":"node","transform":{},"testTimeout":30000}',
   );
   const results = new Map<ServerKind, readonly string[]>();
-  const summaries: string[] = [];
   for (const kind of kindsFrom(process.argv.slice(2))) {
     await using server = await startServerUnderTest(kind, true);
     const env = await prepare(server);
@@ -72,13 +70,10 @@ try {
       counts[name] = `${good}/${good + bad.length}`;
     }
     console.log(`${kind}: ${passed} of ${total}`, counts);
-    summaries.push(`${kind} ${passed} of ${total}`);
     for (const name of failed) console.log(`  failed: ${name}`);
     results.set(kind, failed);
   }
-  const same = compareWithReal(results);
-  const isComplete = serverKinds.every(kind => kind === 'openbao-2.6.2' || results.has(kind));
-  if (isComplete) noteFigure("hashi-vault-js's own tests", summaries.join('; '), same);
+  compareWithReal(results);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -13,7 +13,6 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createFakeVault } from '../../../src/testing/index.ts';
-import { noteFigure } from '../../fidelity/figures.ts';
 
 interface VaultResponse {
   readonly data: Readonly<Record<string, unknown>>;
@@ -60,7 +59,6 @@ try {
       );
     }
   }
-  noteFigure('node-vault', 'as it should be: 4 flavours, through the Agent and over loopback', true);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

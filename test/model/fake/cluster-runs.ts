@@ -1,5 +1,4 @@
 import { parseArgs } from 'node:util';
-import { noteFigure } from '../../fidelity/figures.ts';
 import { runCluster } from './cluster-run.ts';
 
 /**
@@ -44,11 +43,6 @@ const seconds = (performance.now() - started) / 1000;
 process.stdout.write(
   `${runs} runs from seed ${first} in ${seconds.toFixed(1)} s: ${total.exchanges} requests, ${total.elections} elections, ` +
     `${total.restores} restores, ${total.replayed} replayed; ${failures.length} broken\n`,
-);
-noteFigure(
-  'seeded cluster runs',
-  `${runs} runs from seed ${first}, ${total.exchanges} requests, ${failures.length} with a broken invariant`,
-  failures.length === 0 && runs >= 10_000,
 );
 for (const failure of failures.slice(0, 20)) process.stdout.write(`${failure}\n`);
 process.exitCode = failures.length === 0 ? 0 : 1;

@@ -16,7 +16,6 @@ import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 import type { Difference } from '../../fidelity/compare.ts';
-import { type FigureName, noteFigure } from '../../fidelity/figures.ts';
 import { allFlavors, type ServerKind, type Step } from '../../fidelity/scenario.ts';
 import { fakeInProcess, type Running, realIdOf, realServer } from '../../fidelity/targets.ts';
 import { lifecycleStep, unsealedPreamble } from './lifecycle.ts';
@@ -35,7 +34,6 @@ const { values } = parseArgs({
 });
 
 interface Kind {
-  readonly figure: FigureName;
   readonly server: ServerKind;
   readonly preamble: readonly Step[];
   readonly anyStep: fc.Arbitrary<Step>;
@@ -44,13 +42,11 @@ interface Kind {
 const kinds: Readonly<Record<string, Kind>> = {
   dev: { figure: 'differential fuzz, dev servers', server: 'dev', preamble, anyStep },
   raft: {
-    figure: 'differential fuzz, one unsealed raft node',
     server: 'raft',
     preamble: unsealedPreamble,
     anyStep: lifecycleStep(true),
   },
   fresh: {
-    figure: 'differential fuzz, one new raft node',
     server: 'raft',
     preamble: [],
     anyStep: lifecycleStep(false),
@@ -221,7 +217,6 @@ async function fuzz(): Promise<void> {
   spare = undefined;
 }
 
-let [differences, allTaken, broken] = [0, 0, 0];
 for (flavor of chosen) {
   const started = performance.now();
   known.clear();
@@ -232,16 +227,8 @@ for (flavor of chosen) {
     `${flavor}: ${runs} runs from seed ${firstSeed}, ${taken} steps in ${seconds.toFixed(0)} s; ${known.size} kinds of differences`,
   );
   differences += known.size;
-  allTaken += taken;
 }
 for (const [what, times] of [...unsupported].sort((a, b) => b[1] - a[1]).slice(0, 20)) {
   console.log(`not served by the fake: ${what} (${times})`);
-}
-if (chosen.length === allFlavors.length) {
-  noteFigure(
-    kind.figure,
-    `${runs} runs from seed ${firstSeed} on each of ${chosen.map(realIdOf).join(', ')}: ${allTaken} commands, ${differences} kinds of differences`,
-    differences + broken === 0,
-  );
 }
 process.exitCode = differences + broken === 0 ? 0 : 1;

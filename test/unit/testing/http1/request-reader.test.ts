@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ByteQueue, type ReadStep, RequestReader } from '../../../../src/testing/http1/index.ts';
-import { noteFigure } from '../../../fidelity/figures.ts';
 
 const limits = { headBytes: 4096, bodyBytes: () => 10_000 };
 const trials = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 2000);
@@ -149,12 +148,6 @@ describe('RequestReader', () => {
     );
     // The inputs reach every kind of step.
     expect(Object.keys(seen).sort()).toEqual(['broken', 'continue', 'rejected', 'request']);
-    noteFigure(
-      'fuzz inputs of the HTTP parser',
-      `${trials.toLocaleString('en')}, seed ${seed}`,
-      trials >= 1_000_000,
-      `VAULT_LIFECYCLE_TRIALS=${trials} npx vitest run --project unit test/unit/testing/http1/request-reader.test.ts`,
-    );
   });
 
   test('parses a long request that arrives one byte at a time', () => {

@@ -8,7 +8,6 @@ import {
   ServerConfigError,
 } from '../../../../src/testing/server-config/index.ts';
 import { factsOf } from '../../../../src/testing/wire/flavor.ts';
-import { noteFigure } from '../../../fidelity/figures.ts';
 
 const bao = factsOf('openbao-2.7');
 const vault = factsOf('vault-1.21');
@@ -276,11 +275,5 @@ test('readServerConfig throws only ServerConfigError, for any text', { timeout: 
       }
     }),
     { numRuns: trials, seed },
-  );
-  noteFigure(
-    'fuzz inputs of the HCL reader',
-    `${trials.toLocaleString('en')}, seed ${seed}`,
-    trials >= 1_000_000,
-    `VAULT_LIFECYCLE_TRIALS=${trials} npx vitest run --project unit test/unit/testing/server-config/read-server-config.test.ts`,
   );
 });
