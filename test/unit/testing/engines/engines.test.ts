@@ -1,16 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
-import { play, readScenarios } from './scenario.ts';
+import { describe as describeDifferences, judge, playRenamed } from '../../../fidelity/judge.ts';
+import { readRecording, timeOf } from '../../../fidelity/recording.ts';
+import { allFlavors, readScenarios } from '../../../fidelity/scenario.ts';
+import { fakeInProcess } from '../../../fidelity/targets.ts';
 
-// Recorded on real servers; the `provenance` member of the vectors says which and when.
-const scenarios = ['secrets', 'tokens', 'approle', 'userpass'].flatMap(file => readScenarios(file));
+// Most other tests rely on these engines, so `npm test` replays their scenarios. fidelity.slow.ts replays all of them.
+const folders = ['kv/', 'cubbyhole/', 'token/', 'approle/', 'userpass/'];
+const scenarios = folders.flatMap(folder => readScenarios(folder));
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('the engines of a fake %s', flavor => {
-  it.each(scenarios)('respond like the real server in the recorded request sequence $name', scenario => {
-    const compared = play(scenario, flavor);
-    expect(compared.length).toBeGreaterThan(0);
-    expect(compared.map(({ what, got }) => ({ what, response: got }))).toEqual(
-      compared.map(({ what, recorded }) => ({ what, response: recorded })),
-    );
+describe.each(allFlavors)('the engines of a fake %s', flavor => {
+  const recording = readRecording(flavor, scenarios);
+  const applicable = scenarios.filter(({ flavors }) => flavors.includes(flavor));
+
+  it.each(applicable)('respond like the real server in the recorded request sequence $title', async scenario => {
+    const recorded = recording?.scenarios.get(scenario.file)?.exchanges ?? [];
+    const { exchanges } = await playRenamed(scenario, flavor, fakeInProcess, recording && timeOf(recording));
+    expect(recorded).toHaveLength(exchanges.length);
+    expect(judge(scenario.file, flavor, exchanges, recorded, []).flatMap(describeDifferences)).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
 import { send } from '../send.ts';
-import { TestServer } from './scenario.ts';
+import { TestServer } from './test-server.ts';
 
 type Data = { data: Record<string, unknown>; auth: { client_token: string; accessor: string } };
 

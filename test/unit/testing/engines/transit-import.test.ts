@@ -9,7 +9,7 @@ import {
 } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
-import { TestServer } from './scenario.ts';
+import { TestServer } from './test-server.ts';
 
 /** Wraps a key as a client does: with AES-KWP under an ephemeral key, which is encrypted with RSA-OAEP. */
 function wrap(wrappingKey: string, key: Uint8Array, oaepHash = 'sha256'): string {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
-import { TestServer } from './scenario.ts';
+import { TestServer } from './test-server.ts';
 
 // Made on real servers; the `provenance` member of each file says which and when.
 

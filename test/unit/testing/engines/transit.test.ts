@@ -3,7 +3,7 @@ import { createFakeVault, type FakeVault } from '../../../../src/testing/index.t
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
 import { UnsupportedByFake } from '../../../../src/testing/wire/unsupported.ts';
 import { send } from '../send.ts';
-import { TestServer } from './scenario.ts';
+import { TestServer } from './test-server.ts';
 
 const hello = Buffer.from('hello').toString('base64');
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
