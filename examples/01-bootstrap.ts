@@ -1,6 +1,6 @@
 /**
- * Makes a cluster from empty servers. Run the same command again after a failure, a replaced server or a changed plan: it
- * does what is left.
+ * Bootstraps a cluster from empty servers. Run the same command again after a failure, a replaced server or a changed plan:
+ * it is idempotent.
  *
  *   npx tsx examples/01-bootstrap.ts keys.json node1=https://10.0.0.1:8200 node2=https://10.0.0.2:8200 node3=...
  *

@@ -1,6 +1,6 @@
 /**
- * A service to copy: it logs in with AppRole, reads a secret through a cache, answers health probes, and revokes its token
- * when it ends.
+ * A service to copy: it logs in with AppRole, reads a secret through a cache, serves health probes, and revokes its token
+ * on shutdown.
  *
  *   VAULT_ADDR=https://vault.internal:8200 ROLE_ID=… SECRET_ID_FILE=/run/secrets/secret-id \
  *     npx tsx examples/02-approle-service.ts
@@ -28,58 +28,60 @@ interface Settings {
 const demo = process.argv.includes('--demo') ? startDemo() : undefined;
 const settings = demo?.settings ?? settingsFromEnv();
 
-// Ctrl-C, or a SIGTERM from Kubernetes, ends everything.
-const ending = new AbortController();
-for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => ending.abort());
+// Ctrl-C, or a SIGTERM from Kubernetes, starts the shutdown.
+const shutdown = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => shutdown.abort());
 
-// The same signals end a login that is still waiting. Later the session must outlive the running requests.
-const opening = new AbortController();
-const giveUp = (): void => opening.abort();
-ending.signal.addEventListener('abort', giveUp);
+// The same signals abort a login that is still waiting. Later the session must outlive the requests in flight.
+const startup = new AbortController();
+const abortLogin = (): void => startup.abort();
+shutdown.signal.addEventListener('abort', abortLogin);
 const session = await openSession(
   new VaultClient(settings.client),
   appRole({ roleId: settings.roleId, secretId: secretIdFile(settings.secretIdFile) }),
   {
     identity: hostname(), // replicas of this service renew at different moments
-    signal: opening.signal,
+    signal: startup.signal,
     onEvent: ({ type, at, ...rest }) => console.log(JSON.stringify({ at, event: type, ...rest })),
   },
 );
-ending.signal.removeEventListener('abort', giveUp);
+shutdown.signal.removeEventListener('abort', abortLogin);
 
-// Asks the server once a minute. While the server is unreachable, a secret of up to ten minutes is used.
+// Caches a secret for a minute. While the server is unreachable, it serves a stale one for up to ten minutes.
 const secrets = secretCache(session, { ttlMs: 60_000, maxAgeMs: 600_000 }).kv('secret');
 
 const http = createServer(async (request, response) => {
-  const answer = (status: number, body: object): void => {
+  const respond = (status: number, body: object): void => {
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   };
   if (request.url === '/healthz') {
     // Always alive: a restart does not bring back a server that is unreachable.
-    answer(200, { alive: true });
+    respond(200, { alive: true });
   } else if (request.url === '/readyz') {
     // Also ready without a token: an outage of the server would otherwise take all replicas out at once.
     const { state, since, what } = session.health();
-    answer(ending.signal.aborted ? 503 : 200, { state, since, what });
+    respond(shutdown.signal.aborted ? 503 : 200, { state, since, what });
   } else {
     try {
       const { data, from, ageMs } = await secrets.read<{ greeting: string }>('app', { stale: true });
-      answer(200, { greeting: data?.greeting, from, ageMs });
+      respond(200, { greeting: data?.greeting, from, ageMs });
     } catch (error) {
       // Messages of this package contain no secret.
-      answer(503, { error: error instanceof Error ? error.message : 'unknown' });
+      respond(503, { error: error instanceof Error ? error.message : 'unknown' });
     }
   }
 });
 http.listen(settings.port, () => {
   const { port } = http.address() as AddressInfo;
   console.log(JSON.stringify({ event: 'listening', port }));
-  void demo?.visit(port).finally(() => ending.abort());
+  void demo?.visit(port).finally(() => shutdown.abort());
 });
 
-await new Promise<void>(resolve => ending.signal.addEventListener('abort', () => resolve(), { once: true }));
+await new Promise<void>(resolve =>
+  shutdown.signal.addEventListener('abort', () => resolve(), { once: true }),
+);
 
-// Graceful shutdown, as in docs/service.md. Running requests get 20 seconds, and need the token until they end.
+// Graceful shutdown, as in docs/service.md. Requests in flight get 20 seconds, and need the token until they finish.
 http.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
 setTimeout(() => http.closeAllConnections(), 20_000).unref();
 await new Promise(resolve => http.close(resolve));
@@ -94,7 +96,7 @@ function settingsFromEnv(): Settings {
   return { client: fromEnv(), roleId: ROLE_ID, secretIdFile: SECRET_ID_FILE, port: Number(PORT) };
 }
 
-/** Only for the demo: a fake server, and a visitor who calls the service. Leave this out of your copy. */
+/** Only for the demo: a fake server, and a client that calls the service. Leave this out of your copy. */
 function startDemo(): { settings: Settings; visit(port: number): Promise<void>; end(): void } {
   const fake = createFakeVault();
   fake.seed({

@@ -15,7 +15,7 @@ export class SecretReader {
     this.#fetch = fetch;
   }
 
-  /** Reads a secret of KV 2. Logs in first, and again when the token has expired. */
+  /** Reads a KV v2 secret. Logs in first, and again when the token has expired. */
   async read(path: string): Promise<Readonly<Record<string, unknown>>> {
     this.#token ??= await this.#login();
     let response = await this.#get(path, this.#token);

@@ -24,7 +24,7 @@ import { createFakeCluster } from '@org/vault-lifecycle/testing';
 
 const { server = 'fake' } = parseArgs({ options: { server: { type: 'string' } } }).values;
 
-/** What a backup needs, and the value that the drill reads. */
+/** The capabilities for a backup, and for the canary that the drill reads. */
 const backupPolicy = `
 path "sys/storage/raft/snapshot"  { capabilities = ["read"] }
 path "secret/data/ops/*"          { capabilities = ["create", "read", "update"] }
@@ -42,7 +42,7 @@ const start = server === 'fake' ? startFake : startReal;
 const folder = mkdtempSync(join(tmpdir(), 'backups-'));
 const cluster = await start(3);
 try {
-  const { keys, token } = await makeCluster(cluster.nodes);
+  const { keys, token } = await createCluster(cluster.nodes);
   const vault = cluster.vault.withToken(token);
 
   // In production this runs all the time, also on several machines: only the holder of the lease takes a backup.
@@ -76,7 +76,7 @@ try {
     { onStep: step => console.log(`  ${step}`) },
   );
   console.log(
-    `restored on a throw-away server: the shares open the snapshot (${report.snapshot.sealedSums}) and the server, ` +
+    `restored on a throw-away server: the shares decrypt the checksums (${report.snapshot.sealedSums}) and unseal the server, ` +
       `and the value is there; ${(report.recoveryMs / 1000).toFixed(1)} s in all`,
   );
   printNextSteps(report);
@@ -89,24 +89,24 @@ function printNextSteps({ nextSteps = [] }: { readonly nextSteps?: readonly stri
   for (const step of nextSteps) console.log(`next: ${step}`);
 }
 
-async function makeCluster(
+async function createCluster(
   nodes: readonly ClusterNode[],
 ): Promise<{ keys: readonly string[]; token: string }> {
   let keys: readonly string[] = [];
   let token = '';
   const report = await bootstrapCluster(nodes, {
     init: { secret_shares: 3, secret_threshold: 2 },
-    onKeys: made => {
-      keys = made.keys; // store them here
+    onKeys: created => {
+      keys = created.keys; // store them here
     },
     autopilot: { server_stabilization_time: '1s' },
     mounts: { secret: { type: 'kv', options: { version: '2' } } },
     policies: { backup: backupPolicy },
     async configure(root) {
       await root.kv('secret').write('app', { greeting: 'hello' });
-      // Without a parent, since the root token is revoked in the end, and its children with it.
-      const made = await root.auth.token.create({ policies: ['backup'], period: '24h', no_parent: true });
-      token = made.client_token;
+      // An orphan token, because revoking the root token also revokes its children.
+      const created = await root.auth.token.create({ policies: ['backup'], period: '24h', no_parent: true });
+      token = created.client_token;
     },
   });
   printNextSteps(report);
@@ -116,7 +116,7 @@ async function makeCluster(
 async function startFake(count: number): Promise<Servers> {
   const fake = createFakeCluster({ nodes: count, flavor: 'openbao-2.7' });
   // The fake's clock runs faster, so that nobody waits for a restore.
-  const hurry = setInterval(() => fake.clock.advance(250), 20);
+  const fastForward = setInterval(() => fake.clock.advance(250), 20);
   const [address = '', ...others] = fake.nodes.map(node => node.url);
   const vault = new VaultClient({ address, nodes: others, transport: fake.transport });
   return {
@@ -129,7 +129,7 @@ async function startFake(count: number): Promise<Servers> {
         fake.restart(id);
       },
     })),
-    stop: async () => clearInterval(hurry),
+    stop: async () => clearInterval(fastForward),
   };
 }
 

@@ -1,8 +1,8 @@
 /**
- * A key ceremony from start to end: makes a cluster with one encrypted key share for each of five people, checks that all
- * shares work, replaces a person, and uses a root token for one job.
+ * A key ceremony that initializes a cluster with one encrypted key share for each of five people, checks that all
+ * shares work, replaces a key holder, and uses a root token for one job.
  *
- *   npx tsx examples/05-key-ceremony.ts                       on the fake; the program plays the holders
+ *   npx tsx examples/05-key-ceremony.ts                       on the fake; the program simulates the holders
  *   npx tsx examples/05-key-ceremony.ts --server openbao      on real servers; only in a clone of the repository
  *   npx tsx examples/05-key-ceremony.ts --holders holders.json --folder ceremony node1=https://10.0.0.1:8200 node2=...
  *                                                             on your own empty servers, with people at this terminal
@@ -48,15 +48,15 @@ const { values, positionals } = parseArgs({
 const isReal = values.holders !== undefined;
 const threshold = 3;
 if (positionals.length > 0 && !isReal)
-  refuse('Your own servers need --holders: nobody has the keys of the made-up ones.');
+  usageError('Your own servers need --holders: nobody has the keys of the simulated ones.');
 if ((positionals.length > 0 || values.paper) && values.folder === undefined)
-  refuse('Pass --folder: without it, envelopes and sheets are deleted at the end.');
+  usageError('Pass --folder: without it, envelopes and sheets are deleted at the end.');
 // Loaded now, so that a missing package stops the ceremony before there are keys.
 const paper = values.paper ? await import('./05-paper-sheets.ts') : undefined;
 
 type Person = Parameters<typeof holderFiles>[1][number];
 
-/** The people in `--holders`, or made-up ones whom this program plays. */
+/** The people in `--holders`, or simulated ones. */
 const people: readonly Person[] = isReal
   ? JSON.parse(readFileSync(values.holders as string, 'utf8'))
   : [
@@ -67,33 +67,34 @@ const people: readonly Person[] = isReal
       { name: 'Eve', age: 'age1z6sflc2se65zhdgdllvf624d5surrazet3ug9l4gg3dhzdvez9sqce0cp2' },
       { name: 'Frank', age: 'age1k2jln87ggzthxetd6tru879z9uy4up7am59untsds97tzqfjs3vse8w243' },
     ];
-const [leaving, coming] = people.slice(-2) as [Person, Person];
-const before = people.filter(person => person !== coming);
+const [leaving, joining] = people.slice(-2) as [Person, Person];
+const before = people.filter(person => person !== joining);
 const after = people.filter(person => person !== leaving);
 
-/** The shares of the made-up holders. Real people open their own envelopes, and this stays empty. */
-const opened = new Map<string, string>();
+/** The shares of the simulated holders. Real people decrypt their own envelopes, and this stays empty. */
+const decrypted = new Map<string, string>();
 const readEnvelopes =
   (holders: readonly Person[]) =>
   ({ keys = [] }: ClusterKeys): void => {
-    opened.clear();
-    if (!isReal) for (const [index, { name }] of holders.entries()) opened.set(name, keys[index] as string);
+    decrypted.clear();
+    if (!isReal)
+      for (const [index, { name }] of holders.entries()) decrypted.set(name, keys[index] as string);
   };
 
-/** Asks the holders for their shares: `needed` of them. */
-function ask(holders: readonly Person[], needed: number): AsyncIterable<HeldShare> {
+/** Prompts the holders for `needed` shares. */
+function collectShares(holders: readonly Person[], needed: number): AsyncIterable<HeldShare> {
   const names = holders.map(({ name }) => name);
   if (isReal) return promptShares({ threshold: needed, holders: names });
   return (async function* () {
-    for (const holder of names) yield { holder, share: opened.get(holder) as string };
+    for (const holder of names) yield { holder, share: decrypted.get(holder) as string };
   })();
 }
 
-const say = (text: string): void => console.log(text);
+const log = (text: string): void => console.log(text);
 const onEvent = (event: CeremonyEvent): void => {
-  if (event.type === 'share') say(`   ${event.holder}: share ${event.taken} of ${event.needed}`);
-  else if (event.type === 'unusable') say(`   not usable: ${event.problem}`);
-  else say(`   ${event.step}: ${event.detail}`);
+  if (event.type === 'share') log(`   ${event.holder}: share ${event.taken} of ${event.needed}`);
+  else if (event.type === 'unusable') log(`   not usable: ${event.problem}`);
+  else log(`   ${event.step}: ${event.detail}`);
 };
 
 const servers = positionals.length > 0 ? ownServers() : values.server === 'fake' ? fake() : await real();
@@ -107,7 +108,7 @@ try {
 }
 
 async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Promise<void> {
-  say(`1. A cluster, and ${before.length} envelopes in ${join(folder, 'first')}`);
+  log(`1. A cluster, and ${before.length} envelopes in ${join(folder, 'first')}`);
   const first = holderFiles(join(folder, 'first'), before, { threshold, rootTokenTo: 'nobody' });
   const login = join(folder, 'admin.json');
   const asAdmin = async (client: VaultClient): Promise<VaultClient> => {
@@ -133,76 +134,78 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
       admin: asAdmin,
     },
     {
-      onEvent: ({ step, status, node = '' }) => status === 'done' && say(`   ${step} ${node}`),
-      ...(rescued && { token: rescued.root_token, shares: ask(before, threshold) }),
+      onEvent: ({ step, status, node = '' }) => status === 'done' && log(`   ${step} ${node}`),
+      ...(rescued && { token: rescued.root_token, shares: collectShares(before, threshold) }),
     },
   )
     .catch(async (error: unknown) => {
       if (error instanceof KeysNotHandedOverError && positionals.length > 0) {
         if (rescued === undefined) await saveUntilDone(rescue, error.takeKeys());
-        say(
-          `   ${rescue.name} has the root token and any unsaved shares, in clear. Fix the error and run this again.`,
+        log(
+          `   ${rescue.name} has the root token and any unsaved shares, in plaintext. Fix the error and run this again.`,
         );
       }
       throw error;
     })
     // Opening the file again frees the space that was reserved for it.
-    .finally(() => keyFile(rescue.name).catch((error: Error) => say(`   ${error.message}`)));
+    .finally(() => keyFile(rescue.name).catch((error: Error) => log(`   ${error.message}`)));
   if (rootTokenRevoked) rmSync(rescue.name, { force: true });
   printSheets(join(folder, 'first'));
   const admin = await asAdmin(vault);
 
-  say('2. A rehearsal: does every share work?');
-  const rehearsal = await rehearseShares(admin, ask(before, before.length), { onEvent });
-  say(`   proven: ${rehearsal.proven.join(', ')}; wrong: ${rehearsal.wrong.join(', ') || 'none'}`);
+  log('2. A rehearsal: does every share work?');
+  const rehearsal = await rehearseShares(admin, collectShares(before, before.length), { onEvent });
+  log(`   proven: ${rehearsal.proven.join(', ')}; wrong: ${rehearsal.wrong.join(', ') || 'none'}`);
 
-  say(`3. ${leaving.name} leaves and ${coming.name} comes: new shares for all, in ${join(folder, 'second')}`);
+  log(
+    `3. ${leaving.name} leaves and ${joining.name} joins: new shares for all, in ${join(folder, 'second')}`,
+  );
   const second = holderFiles(join(folder, 'second'), after, { threshold, rootTokenTo: 'nobody' });
   const report = await rekeyCluster(
     admin,
     {
       ...second.init,
-      shares: ask(before, threshold),
+      shares: collectShares(before, threshold),
       keyStore: second,
       onKeys: readEnvelopes(after),
-      newShares: ask(after, after.length),
+      newShares: collectShares(after, after.length),
       datePolicy: 'key-shares',
     },
     { onEvent },
   );
-  say(`   valid: the ${report.valid} shares; ${report.detail}`);
+  log(`   valid: the ${report.valid} shares; ${report.detail}`);
   if (report.valid === 'new') printSheets(join(folder, 'second'));
-  for (const step of report.nextSteps ?? []) say(`   next: ${step}`);
+  for (const step of report.nextSteps ?? []) log(`   next: ${step}`);
 
-  say('4. A root token for one job');
+  log('4. A root token for one job');
   await withRootToken(
     admin,
-    ask(after, threshold),
-    async root => say(`   the job runs as ${(await root.auth.token.lookupSelf()).policies.join()}`),
+    collectShares(after, threshold),
+    async root => log(`   the job runs as ${(await root.auth.token.lookupSelf()).policies.join()}`),
     { onEvent },
   );
 
   const ages = await readKeyAges(admin, { datePolicy: 'key-shares' });
-  say(`5. Shares of ${ages.shares.madeAt?.toISOString()}; root tokens alive: ${ages.rootTokens.length}`);
+  log(`5. Shares of ${ages.shares.madeAt?.toISOString()}; root tokens alive: ${ages.rootTokens.length}`);
 }
 
-/** The keys are only in this process, so it must not end before they are saved. */
+/** The keys are only in this process, so it must not exit before they are saved. */
 async function saveUntilDone(store: KeyStore, keys: ClusterKeys): Promise<void> {
   for (;;) {
     try {
       return await store.save(keys);
     } catch (error) {
-      say(`   Do not stop this program: only it has the keys. Make ${store.name} writable (${error}).`);
+      log(`   Do not stop this program: only it has the keys. Make ${store.name} writable (${error}).`);
       await sleep(5000);
     }
   }
 }
 
 function printSheets(envelopes: string): void {
-  for (const sheet of paper?.writeSheets(envelopes) ?? []) say(`   print: ${sheet}`);
+  for (const sheet of paper?.writeSheets(envelopes) ?? []) log(`   print: ${sheet}`);
 }
 
-function refuse(problem: string): never {
+function usageError(problem: string): never {
   console.error(problem);
   process.exit(2);
 }
@@ -229,12 +232,12 @@ function ownServers(): Servers {
 function fake(): Servers {
   const cluster = createFakeCluster({ nodes: 3 });
   const { transport } = cluster;
-  const hurry = setInterval(() => cluster.clock.advance(500), 20);
+  const fastForward = setInterval(() => cluster.clock.advance(500), 20);
   const addresses = cluster.nodes.map(node => node.url);
   return {
     nodes: cluster.nodes.map(({ id, url }) => ({ id, vault: new VaultClient({ address: url, transport }) })),
     vault: new VaultClient({ address: addresses[0] as string, nodes: addresses, transport }),
-    stop: () => clearInterval(hurry),
+    stop: () => clearInterval(fastForward),
   };
 }
 

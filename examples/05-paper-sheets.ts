@@ -18,7 +18,7 @@ export function writeSheets(folder: string): string[] {
   });
 }
 
-/** @param file - what the letter tells its holder to open. */
+/** @param file - the file that the letter tells its holder to decrypt. */
 function sheetOf(letter: string, file: string): string {
   const start = letter.lastIndexOf('-----BEGIN');
   const [title = '', ...text] = letter.slice(0, start).split('\n');

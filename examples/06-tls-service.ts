@@ -1,6 +1,7 @@
 /**
- * A service in a Kubernetes pod that is given no secret. It logs in with its service account, keeps a database user,
- * encrypts with transit, and serves TLS with a certificate that renews itself. docs/certificates.md has its policy.
+ * A service in a Kubernetes pod that is given no secret. It logs in with its service account, gets dynamic database
+ * credentials, encrypts with transit, and serves TLS with a certificate that renews itself.
+ * docs/certificates.md has its policy.
  *
  *   VAULT_ADDR=https://vault.internal:8200 SERVICE_NAME=app.example.com npx tsx examples/06-tls-service.ts
  */
@@ -19,7 +20,7 @@ const login = kubernetes({ role: 'app', jwt: serviceAccountToken(TOKEN_FILE) });
 const session = await openSession(new VaultClient(fromEnv()), login, { onEvent: log });
 const stopping = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
 
-// `pgPool` makes a connection pool for this user: see service/main.ts.
+// `pgPool` creates a connection pool for this user: see service/main.ts.
 const user = await new LeaseSet(session).issue(database(session).leased('app'));
 const tls = await certificate(session, { role: 'web', request: { common_name: SERVICE_NAME }, onEvent: log });
 
@@ -39,7 +40,7 @@ const server = httpsServer(tls, {}, async (request, response) => {
 });
 server.listen(Number(PORT), HOST, () => log({ type: 'listening', address: server.address() }));
 
-// Graceful shutdown, as in docs/service.md. Running requests get 20 seconds.
+// Graceful shutdown, as in docs/service.md. Requests in flight get 20 seconds.
 await stopping;
 server.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
 setTimeout(() => server.closeAllConnections(), 20_000).unref();

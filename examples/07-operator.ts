@@ -1,6 +1,6 @@
 /**
- * A command line for operators, made of the package's blocks. Copy it with the folder `07-operator`, which has a file
- * for each command, and make it yours.
+ * A CLI for operators, built on the package's procedures. Copy it with the folder `07-operator`, which has a file
+ * for each command, and adapt it.
  *
  *   npx tsx examples/07-operator.ts --help
  */
@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import { isVaultError, VaultClient } from '@org/vault-lifecycle';
 import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
-import { type Command, exit, type Outcome, tokenHint, wholeNumber } from './07-operator/command.ts';
+import { type Command, exit, type Outcome, positiveInteger, tokenHint } from './07-operator/command.ts';
 import { diff } from './07-operator/diff.ts';
 import { doctor } from './07-operator/doctor.ts';
 import { log } from './07-operator/log.ts';
@@ -51,7 +51,7 @@ const usage = [
   'Exit codes: 0 fine, 1 warning, 2 high or critical, 3 unknown or failed, 130 Ctrl-C or SIGTERM.',
 ].join('\n');
 
-// The first Ctrl-C lets a backup or a rekey clean up. The second ends the process.
+// The first Ctrl-C lets a backup or a rekey clean up. The second terminates the process.
 const interrupt = new AbortController();
 process.once('SIGINT', () => interrupt.abort());
 process.once('SIGTERM', () => {
@@ -95,13 +95,13 @@ async function main(): Promise<Outcome> {
     return { code: flags.has('help') ? exit.fine : exit.unknown, data: { usage }, lines: [usage] };
   command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) throw new Error('no such command; see --help');
-  const [least, most, words] = pathCounts[command.paths ?? 0];
-  if (paths.length < least || paths.length > most) throw new Error(`${name} takes ${words}; see --help`);
+  const [min, max, expected] = pathCounts[command.paths ?? 0];
+  if (paths.length < min || paths.length > max) throw new Error(`${name} takes ${expected}; see --help`);
   return await command.run({
     ...flags,
     paths,
     signal: interrupt.signal,
-    timeoutMs: wholeNumber('--timeout', flags.value('timeout') ?? '10') * 1000,
+    timeoutMs: positiveInteger('--timeout', flags.value('timeout') ?? '10') * 1000,
     connect: options => connect(flags.values('node'), options?.anonymous),
   });
 }

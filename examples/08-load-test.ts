@@ -6,7 +6,7 @@
  *   VAULT_ADDR=https://vault.internal:8200 VAULT_TOKEN=... \
  *     npx tsx examples/08-load-test.ts --rate 50 --seconds 30 --write-percent 10 --mount secret
  *
- * The mount is a KV engine of version 2. The token needs create, update and read on MOUNT/data/load-test/*, and delete on
+ * The mount is a KV v2 engine. The token needs create, update and read on MOUNT/data/load-test/*, and delete on
  * MOUNT/metadata/load-test/*. The secret has a random name, and is deleted at the end, also after Ctrl-C
  * or SIGTERM.
  */
@@ -49,15 +49,15 @@ const requests = { read: () => kv.get(path), write: () => kv.write(path, { value
 const latencies = { read: [] as number[], write: [] as number[] };
 const errors = new Map<string, number>();
 const countError = (name: string) => errors.set(name, (errors.get(name) ?? 0) + 1);
-const open = new Set<Promise<unknown>>();
+const inFlight = new Set<Promise<unknown>>();
 
 /** Latency counts from when a request was due, so a stall shows in every request that it delays. */
 function send(kind: 'read' | 'write', dueMs: number): void {
   const request: Promise<unknown> = requests[kind]()
     .then(() => latencies[kind].push(performance.now() - dueMs))
     .catch(error => countError(`${kind} ${isVaultError(error) ? error.code : error}`))
-    .finally(() => open.delete(request));
-  open.add(request);
+    .finally(() => inFlight.delete(request));
+  inFlight.add(request);
 }
 
 let stopped = false;
@@ -68,10 +68,10 @@ const startMs = performance.now();
 const endMs = startMs + seconds * 1000;
 for (let count = 0, dueMs = startMs; !stopped && dueMs < endMs; dueMs = startMs + (++count * 1000) / rate) {
   while (performance.now() < dueMs) await sleep(dueMs - performance.now());
-  if (open.size >= 500) countError('not sent: 500 requests were open');
+  if (inFlight.size >= 500) countError('not sent: 500 requests were in flight');
   else send((count * writePercent) % 100 < writePercent ? 'write' : 'read', dueMs);
 }
-await Promise.all(open);
+await Promise.all(inFlight);
 
 const row = (...cells: unknown[]) => console.log(cells.map(cell => String(cell).padStart(8)).join(''));
 row('', 'ok', 'p50 ms', 'p90 ms', 'p99 ms', 'max ms');

@@ -21,7 +21,7 @@ function startFake(): Servers {
   const device = { type: 'file', path: 'file', options: { file_path: 'discard' } };
   const cluster = createFakeCluster({ nodes: 3, flavor: 'openbao-2.7', audit: [device] });
   // The fake's clock runs faster, so that nobody waits for an election.
-  const hurry = setInterval(() => cluster.clock.advance(500), 20);
+  const fastForward = setInterval(() => cluster.clock.advance(500), 20);
   const addresses = cluster.nodes.map(node => node.url);
   const vault = new VaultClient({ address: addresses[0]!, nodes: addresses, transport: cluster.transport });
   return {
@@ -29,7 +29,7 @@ function startFake(): Servers {
     nodes: cluster.nodes.map(({ id, url }) => ({ id, vault: vault.withNodes([url]) })),
     vault,
     machine: id => ({ kill: () => cluster.kill(id), restart: () => cluster.restart(id) }),
-    [Symbol.asyncDispose]: async () => clearInterval(hurry),
+    [Symbol.asyncDispose]: async () => clearInterval(fastForward),
   };
 }
 

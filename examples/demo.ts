@@ -1,5 +1,5 @@
 /**
- * Makes a cluster from three empty servers, stops its leader while a service reads, and takes a verified snapshot.
+ * Bootstraps a cluster from three empty servers, stops its leader while a service reads, and takes a verified snapshot.
  *
  *   npm run demo                          on the fake, in this process
  *   npm run demo -- --server openbao      on three real OpenBao processes, after `npm run servers`
@@ -13,12 +13,12 @@ import { startServers } from './demo-servers.ts';
 
 const { server = 'fake' } = parseArgs({ options: { server: { type: 'string' } } }).values;
 const startedMs = performance.now();
-const say = (text: string): void =>
+const log = (text: string): void =>
   console.log(`${((performance.now() - startedMs) / 1000).toFixed(1).padStart(4)} s  ${text}`);
 
 await using servers = await startServers(server);
 const { nodes, vault } = servers;
-say(`Three empty servers run ${servers.what}: ${nodes.map(({ id }) => id).join(', ')}.`);
+log(`Three empty servers run ${servers.what}: ${nodes.map(({ id }) => id).join(', ')}.`);
 
 // A real cluster's shares go to their holders (docs/keys.md), and credentials to the services.
 let shares: readonly string[] = [];
@@ -28,7 +28,7 @@ const { nextSteps } = await bootstrapCluster(nodes, {
   init: { secret_shares: 5, secret_threshold: 3 },
   onKeys: ({ keys }) => {
     shares = keys;
-    say(`${shares.length} key shares are handed over before anything else happens.`);
+    log(`${shares.length} key shares are handed over before anything else happens.`);
   },
   autopilot: { server_stabilization_time: '1s' },
   audit: { file: { type: 'file', options: { file_path: 'discard' } } },
@@ -49,26 +49,26 @@ const { nextSteps } = await bootstrapCluster(nodes, {
     root.withToken((await root.auth.approle().login(credentials.get('admin')!)).client_token),
 });
 const first = await leader();
-say(`They are one cluster, and ${first.id} leads.`);
-say('An administrator has logged in, so the root token is revoked.');
-for (const step of nextSteps) say(`To do: ${step}`);
+log(`They are one cluster, and ${first.id} leads.`);
+log('An administrator has logged in, so the root token is revoked.');
+for (const step of nextSteps) log(`To do: ${step}`);
 
 await using service = await logIn('app');
 const read = async () => (await service.vault.kv('secret').get('app')).metadata.version;
-say(`A service logs in with AppRole and reads version ${await read()} of its secret.`);
+log(`A service logs in with AppRole and reads version ${await read()} of its secret.`);
 
 await servers.machine(first.id).kill();
-say(`${first.id} loses power.`);
-say(`The service still reads version ${await read()}, and ${(await leader()).id} takes over.`);
+log(`${first.id} loses power.`);
+log(`The service still reads version ${await read()}, and ${(await leader()).id} takes over.`);
 
 await servers.machine(first.id).restart();
 await unsealNode(first.vault, shares.slice(2));
-say(`${first.id} is back, and three of the shares unseal it.`);
+log(`${first.id} is back, and three of the shares unseal it.`);
 
 await using admin = await logIn('admin');
 const verdict = await verifySnapshot(await admin.vault.raft.snapshot());
 if (!verdict.ok) throw new Error('the snapshot is damaged');
-say(`A snapshot of ${verdict.archiveBytes} bytes is taken and verified.\n`);
+log(`A snapshot of ${verdict.archiveBytes} bytes is taken and verified.\n`);
 
 printRow('NODE', 'STATE', 'VERSION');
 for (const node of nodes) {

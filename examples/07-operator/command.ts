@@ -39,7 +39,7 @@ export interface Outcome {
   readonly nextSteps?: readonly string[];
 }
 
-export function wholeNumber(flag: string, text: string): number {
+export function positiveInteger(flag: string, text: string): number {
   if (!/^[1-9]\d*$/.test(text)) throw new Error(`${flag} must be a whole number above 0`);
   return Number(text);
 }

@@ -32,7 +32,7 @@ async function run({ paths: [file = ''], signal, timeoutMs, has }: Context): Pro
   const options = { planOnly: true, token, signal, timeoutMs } as const;
   const report = await bootstrapCluster(nodes, { ...plan, ...unused, revokeRootToken: false }, options);
   const { conflicts, unplanned, nextSteps } = report;
-  // Secret IDs of ordinary roles expire and are replaced. Without its own, the emergency login does not work.
+  // Secret IDs of ordinary roles expire and are replaced. Without its own, the break-glass login does not work.
   const changes = report.changes.filter(
     ({ kind, name }) => kind !== 'secret-id' || name === 'emergency/emergency',
   );

@@ -80,16 +80,20 @@ async function run({ connect, timeoutMs, signal, has, value }: Context): Promise
   const lesser = gaps.length > 0 ? 'unknown' : worst === 'medium' ? 'warning' : withoutFailures;
   const verdict = worst === 'critical' || worst === 'high' ? worst : lesser;
   const counts = ['fail', 'unknown', 'manual', 'ignored', 'pass'].map(one => `${having(one).length} ${one}`);
-  const open = [...having('unknown'), ...having('manual')].map(one => [one.id, one.result, one.evidence[0]]);
+  const unresolved = [...having('unknown'), ...having('manual')].map(one => [
+    one.id,
+    one.result,
+    one.evidence[0],
+  ]);
   const denied = gaps.filter(({ code }) => code === 'PERMISSION_DENIED').length;
   const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
   const lines = [
     `Verdict: ${paint(verdict)} (${counts.join(', ')})`,
     ...(denied > 0 ? [`Denied reads: ${denied}. ${tokenHint}`] : []),
-    ...(unnamed > 0 ? [`Members not asked: ${unnamed}. Name every node with --node.`] : []),
+    ...(unnamed > 0 ? [`Members not queried: ${unnamed}. Name every node with --node.`] : []),
     ...having('fail').flatMap(describe),
     '',
-    ...table(['OPEN', 'RESULT', 'WHY'], open),
+    ...table(['OPEN', 'RESULT', 'WHY'], unresolved),
   ];
   return {
     code: exit[verdict === 'high' ? 'critical' : verdict],

@@ -18,9 +18,9 @@ import { paint, plain, table } from './print.ts';
 export const log: Command = {
   usage: `log FILE...     alerts from audit logs, plain or gzip; - is standard input
                   --sensitive PATH   reading it is an alert; can be repeated
-                  --follow           goes on through rotations, until Ctrl-C
-                  --position FILE    with --follow: remembers how far it got
-                or one answer:
+                  --follow           follows log rotations, until Ctrl-C
+                  --position FILE    with --follow: stores a checkpoint
+                or one query:
                   --who PATH         who read this path
                   --token-from FILE  what the token or accessor in FILE did
                   --device PATH      with --token-from: the device of the log
@@ -65,14 +65,14 @@ async function run(context: Context): Promise<Outcome> {
   const entries = has('follow')
     ? followAuditLog(paths[0] ?? '', { positionFile: value('position'), signal, onEvent })
     : readFiles(context, onEvent);
-  const answer = has('who') ? readers : has('token-from') ? requests : has('policy-for') ? policy : alerts;
-  const outcome = await answer(entries, context);
+  const query = has('who') ? readers : has('token-from') ? requests : has('policy-for') ? policy : alerts;
+  const outcome = await query(entries, context);
   if (signal.aborted) return { code: exit.interrupted };
   return isComplete || outcome.code !== exit.fine ? outcome : { ...outcome, code: exit.unknown };
 }
 
 async function* readFiles({ paths, signal }: Context, onEvent: (notice: Notice) => void): Entries {
-  // Oldest first: a revoked token is recognized by what the log said while it was alive.
+  // Oldest first: a revoked token is recognized by what the log said while it was valid.
   const changedMs = (file: string): number => (file === '-' ? Date.now() : statSync(file).mtimeMs);
   let total = 0;
   for (const file of paths.toSorted((one, other) => changedMs(one) - changedMs(other))) {
@@ -147,8 +147,8 @@ async function requests(entries: Entries, { connect, value, signal }: Context): 
   data.sort((one, other) => Date.parse(one.time) - Date.parse(other.time));
   const lines =
     data.length > 0
-      ? table(['TIME', 'FROM', 'OPERATION', 'PATH', 'REFUSED'], data.map(Object.values))
-      : ['Nothing was found. Check that the device that wrote the log still exists, and is the one asked.'];
+      ? table(['TIME', 'FROM', 'OPERATION', 'PATH', 'DENIED'], data.map(Object.values))
+      : ['Nothing was found. Check that the device that wrote the log still exists, and is the one queried.'];
   return { code: exit.fine, data, lines };
 }
 

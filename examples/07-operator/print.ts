@@ -1,7 +1,7 @@
 import type { Finding } from '@org/vault-lifecycle/lifecycle';
 import type { Command, Outcome } from './command.ts';
 
-/** Prints the outcome of every command, so that none can leave out what the library says is left to do. */
+/** Prints the outcome of every command, so that none can leave out the library's next steps. */
 export function printReport({ data, lines, nextSteps }: Outcome, asJson: boolean, command?: Command): void {
   if (lines === undefined) return;
   const steps: readonly string[] = nextSteps ?? Object(data).nextSteps ?? [];
@@ -42,7 +42,7 @@ export function paint(word: string): string {
   return colour < 0 ? word : `\x1b[${31 + colour}m${word}\x1b[0m`;
 }
 
-/** What a server says must not steer the terminal. */
+/** Replaces control characters, so that a response cannot inject terminal escape sequences. */
 export function plain(text: unknown): string {
   return String(text).replace(/[\p{Cc}\p{Cf}]/gu, ' ');
 }

@@ -7,9 +7,9 @@ import { plain, table } from './print.ts';
 
 export const recover: Command = {
   usage: `recover FILE PATH  compares a secret or a folder/ with the snapshot FILE
-                  --write brings it back, --overwrite also replaces data
+                  --write recovers it, --overwrite also replaces data
                   --mount secret --to-mount MOUNT --to-path PATH
-                  --include-deleted also takes what FILE has as deleted`,
+                  --include-deleted also recovers soft-deleted secrets`,
   paths: 2,
   flags: {
     mount: 'string',
@@ -20,7 +20,7 @@ export const recover: Command = {
     'include-deleted': 'boolean',
   },
   withFlags,
-  run: context => run(context).catch(showLeft),
+  run: context => run(context).catch(reportRemaining),
 };
 
 async function run({
@@ -33,7 +33,7 @@ async function run({
 }: Context): Promise<Outcome> {
   const vault = await connect();
   const source = fileSource(file);
-  // A bad file or token must show before anyone types a share.
+  // A bad file or token must be detected before anyone types a share.
   const { verdict, seal } = await inspectSnapshot(source(), { signal });
   if (!verdict.ok) throw new SnapshotInvalidError(verdict, file);
   if (seal?.type !== 'shamir')
@@ -85,7 +85,7 @@ function withFlags(advice: string): string {
     .replace('"namespaceShares"', '"namespaceShares" to openSnapshot in recover.ts');
 }
 
-function showLeft(error: unknown): Outcome {
+function reportRemaining(error: unknown): Outcome {
   if (!(error instanceof FolderIncompleteError) || error.code === 'ABORTED') throw error;
   const { done, left, nextSteps = [] } = error;
   const rows = left.map(one => [one.path, withFlags(one.error?.message ?? one.reason)]);

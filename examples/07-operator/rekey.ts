@@ -1,10 +1,10 @@
 import { type CeremonyEvent, rekeyCluster } from '@org/vault-lifecycle/lifecycle';
 import { keyFile, promptShares } from '@org/vault-lifecycle/node';
-import { type Command, type Context, exit, type Outcome, wholeNumber } from './command.ts';
+import { type Command, type Context, exit, type Outcome, positiveInteger } from './command.ts';
 import { plain } from './print.ts';
 
 export const rekey: Command = {
-  usage: `rekey FILE      makes new key shares and writes them to FILE
+  usage: `rekey FILE      generates new key shares and writes them to FILE
                   --shares 5 --threshold 3`,
   paths: 1,
   flags: { shares: 'string', threshold: 'string' },
@@ -14,8 +14,8 @@ export const rekey: Command = {
 async function run({ connect, paths: [file = ''], signal, value }: Context): Promise<Outcome> {
   const vault = await connect();
   const plan = {
-    secret_shares: wholeNumber('--shares', value('shares') ?? '5'),
-    secret_threshold: wholeNumber('--threshold', value('threshold') ?? '3'),
+    secret_shares: positiveInteger('--shares', value('shares') ?? '5'),
+    secret_threshold: positiveInteger('--threshold', value('threshold') ?? '3'),
     shares: promptShares({ threshold: (await vault.sys.sealStatus({ signal })).t }),
     keyStore: await keyFile(file),
   };

@@ -21,7 +21,7 @@ export const restore: Command = {
   usage: `restore DIR [NAME]  lists the backups, or replaces all data with backup NAME
                   --restart 'ssh "$NODE_HOST" sudo systemctl restart openbao'
                     runs for each node, also with $NODE_ID and $NODE_ADDRESS
-                  --force accepts other key shares, --yes does not ask
+                  --force accepts other key shares, --yes does not prompt
                   --allow-downtime accepts restarts that cost the quorum
                   --undo-dir DIR/before-restore takes the safety backup`,
   paths: '1 or 2',
@@ -48,7 +48,7 @@ async function run(context: Context): Promise<Outcome> {
   if (!(await store.list()).includes(name))
     throw new Error(`${folder} has no ${name}; leave out the name to list its backups`);
   const source = () => store.read(name);
-  // A bad file or token must show before anyone confirms.
+  // A bad file or token must be detected before anyone confirms.
   const { verdict, seal } = await inspectSnapshot(source(), { signal });
   if (!verdict.ok) throw new SnapshotInvalidError(verdict, name);
   const manifest = (await listBackups(store)).backups.find(({ snapshot }) => snapshot === name);

@@ -23,17 +23,17 @@ async function run({ connect, timeoutMs, signal }: Context): Promise<Outcome> {
   if (survey.autopilot.value?.healthy === false) urgent.push('RFT-3');
   const failed = auditCluster(survey).filter(({ id, result }) => result === 'fail' && urgent.includes(id));
   const rows = survey.nodes.map(node => [node.id, node.address, node.state, node.version, node.lagEntries]);
-  const isWell = failed.length === 0;
+  const isHealthy = failed.length === 0;
   // A plan for empty or removed nodes can delete data. That needs a person who knows the whole cluster.
-  const isMild = survey.nodes.every(({ state }) => state !== 'removed' && state !== 'uninitialized');
-  const nextSteps = isWell || !isMild ? [] : recoverySteps(survey);
+  const isSafeToPlan = survey.nodes.every(({ state }) => state !== 'removed' && state !== 'uninitialized');
+  const nextSteps = isHealthy || !isSafeToPlan ? [] : recoverySteps(survey);
   const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
   const notes = [
     ...(unnamed > 0 ? [`Members not shown: ${unnamed}. Name every node with --node.`] : []),
     ...failed.flatMap(describe).map(withFlags),
   ];
   return {
-    code: failed[0]?.severity === 'critical' ? exit.critical : isWell ? exit.fine : exit.warning,
+    code: failed[0]?.severity === 'critical' ? exit.critical : isHealthy ? exit.fine : exit.warning,
     data: survey,
     nextSteps,
     lines: [...table(['NODE', 'ADDRESS', 'STATE', 'VERSION', 'LAG'], rows), ...notes],

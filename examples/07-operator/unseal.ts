@@ -5,7 +5,7 @@ import { type Command, type Context, exit, type Outcome } from './command.ts';
 import { table } from './print.ts';
 
 export const unseal: Command = {
-  usage: `unseal          asks for key shares once, and unseals every sealed node
+  usage: `unseal          prompts for key shares once, and unseals every sealed node
                   --one-share sends only yours; the other holders do the same`,
   flags: { 'one-share': 'boolean' },
   withFlags: advice => advice.replace('call vault.sys.unseal({ key })', 'pass --one-share'),
@@ -31,9 +31,9 @@ async function run(context: Context): Promise<Outcome> {
     address,
     state: unsealed.includes(address) ? 'unsealed' : state,
   }));
-  const isWell = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
+  const isHealthy = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
   return {
-    code: isWell ? exit.fine : exit.warning,
+    code: isHealthy ? exit.fine : exit.warning,
     data,
     nextSteps: [...failures].map(([address, { message }]) => `${address} is still sealed: ${message}`),
     lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
@@ -41,7 +41,7 @@ async function run(context: Context): Promise<Outcome> {
 }
 
 /**
- * Returns the errors of the nodes that stay sealed. Each holder types once, and another is asked only while all nodes
+ * Returns the errors of the nodes that stay sealed. Each holder types once, and another is prompted only while all nodes
  * reject the shares: one that has missed a rekey must not keep the others sealed.
  */
 async function unsealAll(

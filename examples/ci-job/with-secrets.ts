@@ -10,14 +10,14 @@ if (command === undefined) throw new Error('usage: tsx with-secrets.ts COMMAND [
 // The command does not inherit what it would need to log in.
 const { VAULT_ID_TOKEN, ACTIONS_ID_TOKEN_REQUEST_URL, ACTIONS_ID_TOKEN_REQUEST_TOKEN, ...env } = process.env;
 
-/** GitHub makes a JWT on request. GitLab puts it into a variable. */
+/** GitHub issues a JWT on request. GitLab puts it into a variable. */
 async function fromGithub(address: string): Promise<string> {
   const url = new URL(address);
   url.searchParams.set('audience', 'vault');
   const response = await fetch(url, {
     headers: { authorization: `Bearer ${ACTIONS_ID_TOKEN_REQUEST_TOKEN}` },
   });
-  if (!response.ok) throw new Error(`GitHub refused the ID token with ${response.status}`);
+  if (!response.ok) throw new Error(`GitHub denied the ID token with ${response.status}`);
   return (await response.json()).value;
 }
 
@@ -35,7 +35,7 @@ async function readDeployKey(): Promise<string> {
 
 const DEPLOY_KEY = await readDeployKey();
 if (env.GITHUB_ACTIONS) {
-  // Tells the runner to hide each line of the key in the log.
+  // Tells the runner to mask each line of the key in the log.
   for (const line of DEPLOY_KEY.match(/[^\r\n]+/g) ?? [])
     console.log(`::add-mask::${line.replaceAll('%', '%25')}`);
 }

@@ -31,12 +31,12 @@ const config = await loadConfig(session, {
   onEvent,
 });
 
-// One pool for the life of the process, while its database user changes.
+// One pool for the life of the process, across credential rotations.
 const user = await new LeaseSet(session, { onEvent }).issue(database(session).leased('orders'));
 const pool = pgPool(pg.Pool, user, config.current.postgres);
 pool.on('error', error => app.log.warn(error.message));
 
-// Fastify answers with `error.status`: a 403 of Vault would tell your caller that they are not allowed.
+// Fastify responds with `error.status`: a 403 of Vault would tell your caller that they are not allowed.
 app.setErrorHandler((error, request, reply) => {
   if (!isVaultError(error)) throw error;
   request.log.error(error);
@@ -52,7 +52,7 @@ await app.listen({ host: process.env.HOST ?? '127.0.0.1', port: Number(process.e
 
 await stopping;
 app.log.info('stopping');
-// Running requests still need their credentials. They get 20 seconds.
+// Requests in flight still need their credentials. They get 20 seconds.
 setTimeout(() => app.server.closeAllConnections(), 20_000).unref();
 await app.close();
 await pool.end();

@@ -6,14 +6,14 @@ interface Env {
   readonly VAULT_SECRET_ID: string;
 }
 
-// Timers and connections end with the request that made them. So keep the key, and not the session.
+// Timers and connections end with the request that created them. So keep the key, and not the session.
 let cached: { key: CryptoKey; untilMs: number } | undefined;
-// Five refused logins lock the role. A new secret_id starts new instances.
-let refusal: unknown;
+// Five rejected logins lock the role. A new secret_id starts new instances.
+let rejection: unknown;
 
 async function webhookKey(env: Env): Promise<CryptoKey> {
   if (cached !== undefined && Date.now() < cached.untilMs) return cached.key;
-  if (refusal) throw refusal;
+  if (rejection) throw rejection;
   const vault = new VaultClient({ address: env.VAULT_ADDR, timeoutMs: 5000, retry: { forMs: 5000 } });
   const login = appRole({ roleId: env.VAULT_ROLE_ID, secretId: env.VAULT_SECRET_ID });
   const session = await openSession(vault, login, { openWithinMs: 10_000 });
@@ -44,7 +44,7 @@ export default {
       );
       return new Response(null, { status: valid ? 204 : 401 });
     } catch (error) {
-      if (isVaultError(error, 'CREDENTIALS_REJECTED')) refusal = error;
+      if (isVaultError(error, 'CREDENTIALS_REJECTED')) rejection = error;
       console.error(String(error));
       return new Response(null, { status: 503 });
     }

@@ -15,7 +15,7 @@ const shared = globalThis as { vaultSecrets?: ReturnType<typeof open> };
 export async function connect() {
   await connection(); // waits for a request, so no secret is read during the build
   shared.vaultSecrets ??= open().catch(error => {
-    // Try again later, but not with refused credentials: five such logins lock the role.
+    // Retry later, but not with rejected credentials: five such logins lock the role.
     if (!isVaultError(error, 'CREDENTIALS_REJECTED')) delete shared.vaultSecrets;
     throw error;
   });
