@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { flavors } from './flavors.ts';
+import { flavorIds, flavors } from './flavors.ts';
 import { lockFolder } from './lock-folder.ts';
 
 const timeout = 60_000;
@@ -90,6 +90,20 @@ it('the server installer installs once for two concurrent runs, and needs no Pyt
   expect(again.stdout).toContain('openbao-2.7.2: already there: OpenBao');
   expect(again.status).toBe(0);
   expect(readdirSync(join(bare.folder, '.servers'))).toEqual(['openbao-2.7.2']);
+});
+
+it('the installer prints no warning while it installs all servers at once', { timeout }, () => {
+  const bare = bareProject();
+  for (const name of ['python3', 'micromamba']) bare.command(name, 'exit 3');
+  const lines = bare.run().stderr.trim().split('\n');
+  expect(lines.map(line => line.split(': NOT INSTALLED')[0])).toEqual(flavorIds);
+});
+
+it('an interrupted installer leaves no lock and no partial installation', { timeout }, () => {
+  const bare = bareProject();
+  bare.command('python3', 'kill -TERM $PPID; exec sleep 30');
+  expect(bare.run('openbao-2.7.2').status).toBe(130);
+  expect(readdirSync(join(bare.folder, '.servers'))).toEqual([]);
 });
 
 it('the installer rejects an unknown server', { timeout }, () => {

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { onExit } from './on-exit.ts';
 import { waitUntil } from './wait-until.ts';
 
 /**
@@ -8,10 +9,6 @@ import { waitUntil } from './wait-until.ts';
  */
 export async function lockFolder(folder: string, onWait: () => void): Promise<() => void> {
   let notified = false;
-  const unlock = (): void => {
-    process.off('exit', unlock);
-    rmSync(folder, { recursive: true, force: true });
-  };
   await waitUntil(
     `${folder} is free`,
     () => {
@@ -31,7 +28,11 @@ export async function lockFolder(folder: string, onWait: () => void): Promise<()
     },
     { timeoutMs: 30 * 60_000, everyMs: 200 },
   );
-  process.once('exit', unlock);
+  const unlock = (): void => {
+    cancelCleanup();
+    rmSync(folder, { recursive: true, force: true });
+  };
+  const cancelCleanup = onExit(unlock);
   return unlock;
 }
 

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { onExit } from './on-exit.ts';
 
 export interface CommandResult {
   /** `undefined` when the command could not be started or a signal ended it. */
@@ -27,17 +28,14 @@ export function run(
     };
     child.stdout.setEncoding('utf8').on('data', append);
     child.stderr.setEncoding('utf8').on('data', append);
-    const killOnExit = (): void => {
-      child.kill('SIGKILL');
-    };
-    process.once('exit', killOnExit);
+    const cancelKill = onExit(() => child.kill('SIGKILL'));
     child.once('error', error => {
-      process.off('exit', killOnExit);
+      cancelKill();
       const missing = 'code' in error && error.code === 'ENOENT';
       resolve({ code: undefined, output: error.message, missing });
     });
     child.once('close', code => {
-      process.off('exit', killOnExit);
+      cancelKill();
       resolve({ code: code ?? undefined, output: output.trim(), missing: false });
     });
   });
