@@ -35,13 +35,7 @@ export function writeReport(findings: Findings): void {
 }
 
 /** The text of REPORT.md. The same findings give the same text. */
-function reportText({
-  score,
-  register,
-  operations,
-  provenance,
-  toleratedBodyLeaves,
-}: Findings): string {
+function reportText({ score, register, operations, provenance, toleratedBodyLeaves }: Findings): string {
   const used = new Set(score.perOperation.map(({ operation }) => operation));
   const not = operations.filter(each => !used.has(nameOf(each)));
   return `# Fidelity of the fake

@@ -11,13 +11,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  compareWithReal,
-  kindsFrom,
-  type ServerKind,
-  serverKinds,
-  startServerUnderTest,
-} from './server-under-test.ts';
+import { compareWithReal, kindsFrom, type ServerKind, startServerUnderTest } from './server-under-test.ts';
 
 const module_ = 'castellan.tests.functional.key_manager.test_vault_key_manager';
 const packages = ['python3-castellan', 'python3-testtools', 'python3-oslotest', 'python3-testscenarios'];

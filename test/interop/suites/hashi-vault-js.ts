@@ -16,7 +16,6 @@ import {
   kindsFrom,
   type ServerKind,
   type ServerUnderTest,
-  serverKinds,
   startServerUnderTest,
 } from './server-under-test.ts';
 

@@ -10,13 +10,7 @@ import { freePort } from '../../servers/free-port.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** What runs as `bao` or `vault`: a real binary from `.servers/`, or the launcher. */
-export const serverKinds = [
-  'fake-bao',
-  'fake-vault',
-  'openbao-2.7.2',
-  'openbao-2.6.2',
-  'vault-1.21.4',
-] as const;
+const serverKinds = ['fake-bao', 'fake-vault', 'openbao-2.7.2', 'openbao-2.6.2', 'vault-1.21.4'] as const;
 export type ServerKind = (typeof serverKinds)[number];
 
 /** The real server that a fake stands for. */
@@ -26,22 +20,17 @@ const realOf: Partial<Record<ServerKind, ServerKind>> = {
 };
 
 /**
- * Prints whether each fake fails the same tests as its real server in this run. A mismatch sets the exit code and
- * returns false.
+ * Prints whether each fake fails the same tests as its real server in this run. A mismatch sets the exit code.
  */
-export function compareWithReal(failed: ReadonlyMap<ServerKind, readonly string[]>): boolean {
-  let all = true;
+export function compareWithReal(failed: ReadonlyMap<ServerKind, readonly string[]>): void {
   for (const [kind, own] of failed) {
     const real = realOf[kind];
     const others = real && failed.get(real);
     if (others === undefined) continue;
     const same = [...own].sort().join('\n') === [...others].sort().join('\n');
     console.log(`${kind}: ${same ? 'exactly' : 'NOT'} what passes on ${real}`);
-    if (same) continue;
-    all = false;
-    process.exitCode = 1;
+    if (!same) process.exitCode = 1;
   }
-  return all;
 }
 
 export interface ServerUnderTest extends AsyncDisposable {

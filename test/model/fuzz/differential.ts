@@ -17,7 +17,7 @@ import fc from 'fast-check';
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 import type { Difference } from '../../fidelity/compare.ts';
 import { allFlavors, type ServerKind, type Step } from '../../fidelity/scenario.ts';
-import { fakeInProcess, type Running, realIdOf, realServer } from '../../fidelity/targets.ts';
+import { fakeInProcess, type Running, realServer } from '../../fidelity/targets.ts';
 import { lifecycleStep, unsealedPreamble } from './lifecycle.ts';
 import { anyStep, preamble } from './operations.ts';
 import { NotServed, Pair } from './pair.ts';
@@ -40,7 +40,7 @@ interface Kind {
 }
 
 const kinds: Readonly<Record<string, Kind>> = {
-  dev: { figure: 'differential fuzz, dev servers', server: 'dev', preamble, anyStep },
+  dev: { server: 'dev', preamble, anyStep },
   raft: {
     server: 'raft',
     preamble: unsealedPreamble,
@@ -217,6 +217,8 @@ async function fuzz(): Promise<void> {
   spare = undefined;
 }
 
+let differences = 0;
+let broken = 0;
 for (flavor of chosen) {
   const started = performance.now();
   known.clear();

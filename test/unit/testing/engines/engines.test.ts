@@ -12,10 +12,18 @@ describe.each(allFlavors)('the engines of a fake %s', flavor => {
   const recording = readRecording(flavor, scenarios);
   const applicable = scenarios.filter(({ flavors }) => flavors.includes(flavor));
 
-  it.each(applicable)('respond like the real server in the recorded request sequence $title', async scenario => {
-    const recorded = recording?.scenarios.get(scenario.file)?.exchanges ?? [];
-    const { exchanges } = await playRenamed(scenario, flavor, fakeInProcess, recording && timeOf(recording));
-    expect(recorded).toHaveLength(exchanges.length);
-    expect(judge(scenario.file, flavor, exchanges, recorded, []).flatMap(describeDifferences)).toEqual([]);
-  });
+  it.each(applicable)(
+    'respond like the real server in the recorded request sequence $title',
+    async scenario => {
+      const recorded = recording?.scenarios.get(scenario.file)?.exchanges ?? [];
+      const { exchanges } = await playRenamed(
+        scenario,
+        flavor,
+        fakeInProcess,
+        recording && timeOf(recording),
+      );
+      expect(recorded).toHaveLength(exchanges.length);
+      expect(judge(scenario.file, flavor, exchanges, recorded, []).flatMap(describeDifferences)).toEqual([]);
+    },
+  );
 });

@@ -56,7 +56,6 @@ export class TestServer {
     this.node = new NodeProcess(world, 'node1', 'http://127.0.0.1:8200');
     nodes.push(this.node);
     const { rootToken } = initialize(this.node, { shares: 1, threshold: 1 });
-    // The recordings come from servers in dev mode, whose root token was made by `create`.
     this.request('POST', 'auth/token/create', { token: rootToken, body: { no_parent: true, id: 'root' } });
     this.rootToken = 'root';
   }
@@ -64,11 +63,10 @@ export class TestServer {
   request(
     method: string,
     target: string,
-    options: { token?: string; body?: unknown; headers?: Readonly<Record<string, string>> } = {},
+    options: { token?: string; body?: unknown } = {},
   ): readonly [status: number, body: unknown] {
     const headers: Record<string, string> = {};
     if (options.token) headers['x-vault-token'] = options.token;
-    for (const [name, value] of Object.entries(options.headers ?? {})) headers[name.toLowerCase()] = value;
     const text = options.body === undefined ? '' : JSON.stringify(options.body);
     const [path = ''] = target.split('?');
     this.node.core.tokens.expire();
