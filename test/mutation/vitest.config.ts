@@ -1,6 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import type { ViteUserConfig } from 'vitest/config';
 
+const root = fileURLToPath(new URL('../..', import.meta.url));
+// Stryker runs tests in threads, where os.homedir() ignores the variables that isolate-user.ts sets.
+Object.assign(process.env, { HOME: root, USERPROFILE: root });
+
 const setupFiles = ['test/support/isolate-user.ts', 'test/support/property-seed.ts'];
 const shared = { isolate: false, restoreMocks: true, unstubEnvs: true, testTimeout: 600_000 };
 
@@ -15,7 +19,7 @@ const include = [
  * failover matrix are too slow to run for each mutant.
  */
 const config: ViteUserConfig = {
-  root: fileURLToPath(new URL('../..', import.meta.url)),
+  root,
   test: {
     projects: [
       { test: { ...shared, name: 'unit', include, setupFiles } },

@@ -1,5 +1,8 @@
 import { spawn } from 'node:child_process';
+import { developerHome } from './developer-home.ts';
 import { onExit } from './on-exit.ts';
+
+const installers = new Set(['go', 'micromamba', 'npm', 'python', 'python3']);
 
 export interface CommandResult {
   /** `undefined` when the command could not be started or a signal ended it. */
@@ -19,7 +22,7 @@ export function run(
   return new Promise(resolve => {
     const child = spawn(command, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...options.env },
+      env: { ...process.env, ...(installers.has(command) && developerHome), ...options.env },
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     });
     let output = '';
