@@ -13,6 +13,8 @@ const include = [
   'test/unit/shamir/*.slow.ts',
   'test/{model/fake,fidelity}/*.{test,slow}.ts',
 ];
+// This test inspects the source text, to which Stryker adds a use of `process`.
+const exclude = ['test/unit/shamir/bundle.test.ts'];
 
 /**
  * The unit and contract tests of `npm test`, and the slow tests of `./shamir` and the fake. The histories and the
@@ -22,7 +24,7 @@ const config: ViteUserConfig = {
   root,
   test: {
     projects: [
-      { test: { ...shared, name: 'unit', include, setupFiles } },
+      { test: { ...shared, name: 'unit', include, exclude, setupFiles } },
       {
         test: {
           ...shared,
