@@ -1,12 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VaultClient } from '../../../src/client.ts';
+import type { VaultClient } from '../../../src/client.ts';
 import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { addNode } from '../../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../../src/lifecycle/members/join-node.ts';
 import { restoreDrill } from '../../../src/lifecycle/snapshots/restore-drill.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
-import { movingClock } from '../../support/moving-clock.ts';
+import { emptyCluster } from '../../support/fake-cluster.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import { abortDuringSleep } from '../seal/abort-during-sleep.ts';
 import { memoryStore } from '../seal/memory-store.ts';
@@ -64,13 +63,8 @@ describe('an abort ends the wait', () => {
     const origin = clusterWithSpare({ nodes: 1 });
     const source = new Uint8Array(await new Response(await origin.vault.raft.snapshot()).arrayBuffer());
     const token = (await origin.vault.auth.token.lookupSelf()).id;
-    const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 2, timing: { restoreMs: 0 } });
-    const clock = movingClock(fake);
-    const nodes = fake.nodes.map(({ id, url: address }) => ({
-      id,
-      vault: new VaultClient({ address, transport: fake.transport, clock }),
-      restart: async () => void fake.restart(id),
-    }));
+    const { fake, clock, allNodes } = emptyCluster({ nodes: 2, timing: { restoreMs: 0 } });
+    const nodes = allNodes().map(node => ({ ...node, restart: async () => void fake.restart(node.id) }));
     const plan = {
       source,
       shares: origin.join.shares,
@@ -87,9 +81,8 @@ describe('an abort ends the wait', () => {
   });
 
   it('of bootstrapCluster between attempts to save the unseal keys, and the keys are still saved', async () => {
-    const fake = createFakeCluster({ nodes: 1 });
-    const clock = movingClock(fake);
-    const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport, clock });
+    const { clock, nodeOf } = emptyCluster({ nodes: 1 });
+    const { vault } = nodeOf('node1');
     const keyStore = memoryStore();
     const save = vi.spyOn(keyStore, 'save').mockRejectedValueOnce(networkError('ECONNRESET'));
     const plan = { init: { secret_shares: 1, secret_threshold: 1 }, keyStore };

@@ -3,11 +3,11 @@
 import { expect, it } from 'vitest';
 import { certificate, pki } from '../../../src/engines/index.ts';
 import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
-import { VaultClient } from '../../../src/index.ts';
 import { bootstrapCluster, openSnapshot, recoverSecrets } from '../../../src/lifecycle/index.ts';
 import { withRootToken } from '../../../src/seal/index.ts';
 import { moveFolder } from '../../../src/secrets/index.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { snapshotOf } from './snapshot-reader/random-tree.ts';
 
@@ -16,18 +16,15 @@ async function behindGateway(
   blocks: (request: TransportRequest) => boolean,
   flavor: FakeFlavor = 'openbao-2.7',
 ) {
-  const cluster = createFakeCluster({ seed: 7, flavor, nodes: 1 });
-  const keys = cluster.initAndUnseal();
+  const { fake, vault: root, connect, token, shares } = unsealedCluster({ seed: 7, flavor, nodes: 1 });
   const blocked: string[] = [];
   const transport: Transport = async request => {
-    if (!blocks(request)) return await cluster.transport(request);
+    if (!blocks(request)) return await fake.transport(request);
     blocked.push(request.path);
     return responseOf(403, '<h1>Forbidden</h1>');
   };
-  const options = { address: cluster.node('node1').url, token: keys.rootToken };
-  const root = new VaultClient({ ...options, transport: cluster.transport });
   await root.sys.mounts.enable('secret', { type: 'kv', options: { version: '2' } });
-  return { root, vault: new VaultClient({ ...options, transport }), keys, blocked };
+  return { root, vault: connect({ transport }), token, shares, blocked };
 }
 
 const reads = (path: string) => (request: TransportRequest) =>
@@ -41,7 +38,7 @@ it.each([
   ['a policy that is not in the plan', 'sys/policies/acl/other'],
   ["the server's configuration", 'sys/config/state'],
 ])('a dry run of bootstrapCluster succeeds if a gateway blocks reading %s', async (_, path) => {
-  const { root, vault, keys, blocked } = await behindGateway(reads(path));
+  const { root, vault, token, blocked } = await behindGateway(reads(path));
   for (const name of ['app', 'other']) await root.sys.policies.write(name, `# old\n${policy}`);
   const plan = {
     ...base,
@@ -50,7 +47,7 @@ it.each([
   };
   const report = await bootstrapCluster([{ id: 'node1', vault }], plan, {
     planOnly: true,
-    token: keys.rootToken,
+    token,
   });
   expect(report.changes).toContainEqual(expect.objectContaining({ kind: 'policy', name: 'app' }));
   expect(report.unplanned).toContainEqual({ kind: 'policy', name: 'other' });
@@ -58,13 +55,9 @@ it.each([
 });
 
 it('bootstrapCluster writes a policy that a gateway blocks it from reading, but its dry run fails', async () => {
-  const { root, vault, keys } = await behindGateway(reads('sys/policies/acl/app'));
+  const { root, vault, token } = await behindGateway(reads('sys/policies/acl/app'));
   const bootstrap = (planOnly: boolean) =>
-    bootstrapCluster(
-      [{ id: 'node1', vault }],
-      { ...base, policies: { app: policy } },
-      { planOnly, token: keys.rootToken },
-    );
+    bootstrapCluster([{ id: 'node1', vault }], { ...base, policies: { app: policy } }, { planOnly, token });
   await expect(bootstrap(true)).rejects.toMatchObject({ code: 'PROTOCOL' });
   await bootstrap(false);
   expect((await root.sys.policies.read('app')).policy).toBe(policy);
@@ -81,9 +74,9 @@ it('moveFolder reports that an empty folder had nothing to move, even if a gatew
 });
 
 it("recoverSecrets succeeds if a gateway blocks reading the KV engine's config endpoint", async () => {
-  const { root, vault, keys, blocked } = await behindGateway(reads('secret/config'));
+  const { root, vault, shares, blocked } = await behindGateway(reads('secret/config'));
   await root.kv('secret').write('app', { colour: 'blue' });
-  const backup = await openSnapshot(await snapshotOf(root), { shares: keys.keys });
+  const backup = await openSnapshot(await snapshotOf(root), { shares });
   await root.kv('secret').deleteMetadata('app');
   await recoverSecrets(vault, backup, { mount: 'secret', path: 'app' });
   expect((await root.kv('secret').get('app')).data).toEqual({ colour: 'blue' });
@@ -91,21 +84,21 @@ it("recoverSecrets succeeds if a gateway blocks reading the KV engine's config e
 });
 
 it('withRootToken generates a root token through sys/generate-root if a gateway blocks sys/generate-root-token', async () => {
-  const { vault, keys, blocked } = await behindGateway(
+  const { vault, shares, blocked } = await behindGateway(
     ({ path }) => path.includes('generate-root-token'),
     'vault-1.21',
   );
   const policies = await withRootToken(
     vault,
-    keys.keys,
+    shares,
     async root => (await root.auth.token.lookupSelf()).policies,
   );
   expect([policies, blocked.length > 0]).toEqual([['root'], true]);
 });
 
 it('withRootToken throws PROTOCOL if a gateway blocks every generate-root route', async () => {
-  const { vault, keys } = await behindGateway(({ path }) => path.includes('generate-root'));
-  await expect(withRootToken(vault, keys.keys, async () => {})).rejects.toMatchObject({ code: 'PROTOCOL' });
+  const { vault, shares } = await behindGateway(({ path }) => path.includes('generate-root'));
+  await expect(withRootToken(vault, shares, async () => {})).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
 it('certificate() falls back to a shorter ttl to stay within the lifetime of the CA if a gateway blocks requests with not_after', async () => {

@@ -1,7 +1,7 @@
-import { VaultClient } from '../../../src/client.ts';
-import type { Transport, TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import { createFakeCluster, type FakeCluster, type FakeClusterOptions } from '../../../src/testing/index.ts';
-import { movingClock } from '../../support/moving-clock.ts';
+import type { VaultClient } from '../../../src/client.ts';
+import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
+import type { FakeCluster, FakeClusterOptions } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { networkError } from '../http/scripted-transport.ts';
 
@@ -29,11 +29,7 @@ export function interceptedCluster(
   options: FakeClusterOptions = {},
   scheme: { readonly shares?: number; readonly threshold?: number } = {},
 ): InterceptedCluster {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 1, ...options });
-  const { keys, rootToken: token } = fake.initAndUnseal(scheme);
-  const [address = '', ...nodes] = fake.nodes.map(node => node.url);
-  const connect = (transport: Transport): VaultClient =>
-    new VaultClient({ address, nodes, token, transport, clock: movingClock(fake) });
+  const { fake, shares: keys, vault: direct, connect } = unsealedCluster({ seed: 1, ...options }, scheme);
   const matches = (route: RegExp, { method, origin, path }: TransportRequest): boolean =>
     route.test(`${method} ${origin}${path}`);
   const requests: TransportRequest[] = [];
@@ -41,11 +37,13 @@ export function interceptedCluster(
   return {
     fake,
     keys,
-    vault: connect(request => {
-      requests.push(request);
-      return transport(request);
+    vault: connect({
+      transport(request) {
+        requests.push(request);
+        return transport(request);
+      },
     }),
-    direct: connect(fake.transport),
+    direct,
     intercept(route, handler, when = () => true) {
       const next = transport;
       let count = 0;

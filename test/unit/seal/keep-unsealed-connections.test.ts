@@ -7,7 +7,7 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { startTcpProxy } from '../../support/tcp-proxy.ts';
 import { patiently } from '../node/loopback.ts';
 
@@ -15,8 +15,7 @@ const intervalMs = 600_000;
 
 /** Watches a node through a TCP proxy. Its interval never ends by itself: `pollAfter` ends it. */
 async function watchedNode({ tls = false, idleMs = 0, viaProxy = true, latencyMs = 0 } = {}) {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1, seed: 1 });
-  const { keys } = fake.initAndUnseal();
+  const { fake, shares } = unsealedCluster({ nodes: 1, seed: 1 });
   const { url, caPem } = await fake.listen({ tls });
   const proxy = await startTcpProxy(url, idleMs);
   let endInterval: (() => void) | undefined;
@@ -40,7 +39,7 @@ async function watchedNode({ tls = false, idleMs = 0, viaProxy = true, latencyMs
   const vault = new VaultClient({ address: viaProxy ? proxy.address : url, transport, clock });
   const events: string[] = [];
   const keeper = keepUnsealed(vault, {
-    shares: keys,
+    shares,
     hold: () => false,
     intervalMs,
     onEvent: event => events.push(event.type === 'held' ? `held: ${event.detail}` : event.type),

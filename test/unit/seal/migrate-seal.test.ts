@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { type MigrateSealOptions, migrateSeal, type SealMigrationPlan } from '../../../src/seal/index.ts';
 import { formatShare } from '../../../src/shamir/share-text.ts';
 import { split } from '../../../src/shamir/split.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
-import { movingClock } from '../../support/moving-clock.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { AbortProbe, unabortedRekeyRequests } from './abort-probe.ts';
@@ -23,8 +22,10 @@ function site(
   size = 3,
   probe = new AbortProbe(),
 ) {
-  const fake = createFakeCluster({ flavor, nodes: size, seed: 1, seal: { type: from } });
-  const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 3, threshold: 2 });
+  const { fake, shares, token, nodeOf } = unsealedCluster(
+    { flavor, nodes: size, seed: 1, seal: { type: from } },
+    { shares: 3, threshold: 2 },
+  );
   const steps: string[] = [];
   const edits: Record<string, Edit> = {};
   const errors: Record<string, (node: string) => readonly [status: number, message: string] | false> = {};
@@ -43,10 +44,7 @@ function site(
       Object.assign(body.data ?? body, edit(id, body.data ?? body));
       return responseOf(body.errors ? 500 : response.status, JSON.stringify(body));
     };
-  const nodes = fake.nodes.map(({ id, url }) => ({
-    id,
-    vault: new VaultClient({ address: url, token, transport: transportOf(id), clock: movingClock(fake) }),
-  }));
+  const nodes = fake.nodes.map(({ id }) => nodeOf(id, { token, transport: transportOf(id) }));
   const restart: SealMigrationPlan['restart'] = ({ id }, { keepPreviousSeal }) => {
     steps.push(keepPreviousSeal ? `${id}+` : id);
     const previousSeal = keepPreviousSeal && from !== 'shamir' ? { type: from } : undefined;

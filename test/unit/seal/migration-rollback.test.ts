@@ -1,19 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { VaultClient } from '../../../src/client.ts';
 import { migrateSeal, unsealNode } from '../../../src/seal/index.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
-import { movingClock } from '../../support/moving-clock.ts';
+import type { FakeFlavor } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 
 type Seal = 'shamir' | 'transit';
 
 function site(flavor: FakeFlavor, first: Seal) {
-  const fake = createFakeCluster({ flavor, seed: 1, seal: { type: first } });
-  const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 5, threshold: 3 });
-  const options = { token, transport: fake.transport, clock: movingClock(fake) };
-  const nodes = fake.nodes.map(({ id, url }) => ({
-    id,
-    vault: new VaultClient({ address: url, ...options }),
-  }));
+  const { fake, shares, token, allNodes } = unsealedCluster({ flavor, seed: 1, seal: { type: first } });
+  const nodes = allNodes({ token });
   /** `before` runs before each restart, and learns whether that configures the transit seal. */
   const migrate = (from: Seal, to: Seal, before: (id: string, hasTransit: boolean) => void = () => {}) =>
     migrateSeal(nodes, {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { rekeyCluster, rotateKeyring, unsealNode } from '../../../src/lifecycle/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { manualClock } from '../http/manual-clock.ts';
 import { scriptedTransport } from '../http/scripted-transport.ts';
@@ -24,13 +25,10 @@ it.each(['openbao-2.7', 'vault-2.0'] as const)(
 );
 
 function withNodeDown() {
-  const fake = createFakeCluster({ nodes: 3, seed: 1 });
-  const { keys: shares, rootToken: token } = fake.initAndUnseal();
-  const [address = '', ...nodes] = fake.nodes.map(({ url }) => url);
-  fake.kill('node3');
-  const connect = (transport = fake.transport) =>
-    new VaultClient({ address, nodes, token, transport, clock: movingClock(fake) });
-  return { fake, shares, connect, downAddress: nodes[1] as string };
+  const cluster = unsealedCluster({ seed: 1 });
+  cluster.fake.kill('node3');
+  const connect = (transport = cluster.fake.transport) => cluster.connect({ transport });
+  return { ...cluster, connect, downAddress: cluster.fake.node('node3').url };
 }
 
 it('rotateKeyring returns the new key term if it is aborted while it waits for the standbys', async () => {

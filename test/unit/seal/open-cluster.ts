@@ -1,8 +1,8 @@
-import { VaultClient } from '../../../src/client.ts';
+import type { VaultClient } from '../../../src/client.ts';
 import type { Clock } from '../../../src/core/clock.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { createFakeCluster, type FakeCluster } from '../../../src/testing/index.ts';
-import { movingClock } from '../../support/moving-clock.ts';
+import type { FakeCluster } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 
 interface OpenCluster {
   readonly fake: FakeCluster;
@@ -13,9 +13,7 @@ interface OpenCluster {
 
 /** An unsealed fake with 3 of 5 shares, and a root client whose requests pass through `wrap`. */
 export function openCluster(wrap = (transport: Transport): Transport => transport): OpenCluster {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 1 });
-  const { keys, rootToken: token } = fake.initAndUnseal({ shares: 5, threshold: 3 });
-  const [address = '', ...nodes] = fake.nodes.map(node => node.url);
-  const options = { token, transport: wrap(fake.transport), clock: movingClock(fake) };
-  return { fake, keys, options, vault: new VaultClient({ address, nodes, ...options }) };
+  const { fake, shares: keys, token, clock, connect } = unsealedCluster({ seed: 1 });
+  const options = { token, transport: wrap(fake.transport), clock };
+  return { fake, keys, options, vault: connect(options) };
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VaultClient } from '../../../src/client.ts';
 import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
 import {
   generateRootToken,
@@ -10,9 +9,8 @@ import {
   rekeyCluster,
 } from '../../../src/seal/index.ts';
 import { readKeyGeneration } from '../../../src/seal/key-generation/read-key-generation.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
-import { movingClock } from '../../support/moving-clock.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
@@ -246,16 +244,7 @@ it('keepUnsealed leaves a node sealed when the "hold" callback throws', async ()
 });
 
 it('after a rekey of recovery shares, nextSteps says that the old shares cannot decrypt a backup without the KMS key', async () => {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 1, seal: { type: 'transit' } });
-  const { keys: shares, rootToken: token } = fake.initAndUnseal();
-  const [address = '', ...nodes] = fake.nodes.map(node => node.url);
-  const vault = new VaultClient({
-    address,
-    nodes,
-    token,
-    transport: fake.transport,
-    clock: movingClock(fake),
-  });
+  const { vault, shares } = unsealedCluster({ seed: 1, seal: { type: 'transit' } });
   const plan = { secret_shares: 3, secret_threshold: 2, shares, keyStore: memoryStore() };
   expect((await rekeyCluster(vault, plan)).nextSteps).toContainEqual(
     expect.stringContaining('Without the KMS key the old recovery shares cannot decrypt any backup'),

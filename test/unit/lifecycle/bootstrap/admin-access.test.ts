@@ -8,8 +8,9 @@ import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstra
 import { KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
 import { generateRootToken } from '../../../../src/seal/index.ts';
 import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
 const init = { secret_shares: 3, secret_threshold: 2 };
@@ -46,12 +47,7 @@ function administrator(): (policy: string) => Partial<BootstrapPlan> {
 }
 
 it('bootstrapCluster without a token for an initialized auto-unseal cluster suggests wiping the data only if no recovery keys were stored', async () => {
-  const fake = createFakeCluster({ seal: { type: 'transit' } });
-  const vault = new VaultClient({
-    address: fake.nodes[0]?.url ?? '',
-    transport: fake.transport,
-    clock: movingClock(fake),
-  });
+  const { vault } = emptyCluster({ seal: { type: 'transit' } }).nodeOf('node1');
   const recovery = { recovery_shares: 3, recovery_threshold: 2 };
   const keys = await vault.sys.init(recovery);
   const messageFor = async (plan: Partial<BootstrapPlan>) =>

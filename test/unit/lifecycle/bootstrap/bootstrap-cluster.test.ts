@@ -1,12 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { ClusterNode } from '../../../../src/cluster/cluster-node.ts';
+import { systemClock } from '../../../../src/core/clock.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import {
   type BootstrapEvent,
   bootstrapCluster,
 } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
-import { createFakeCluster, createFakeVault, type FakeCluster } from '../../../../src/testing/index.ts';
+import { createFakeVault, type FakeCluster } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -85,18 +87,13 @@ it('bootstrapCluster retries a node whose first request hangs', async () => {
 
 describe('bootstrapCluster on a running cluster', () => {
   const finished = (): { fake: FakeCluster; nodes: ClusterNode[]; posts: Set<string>; token: string } => {
-    const fake = createFakeCluster({ nodes: 3 });
+    const { fake, token, allNodes } = unsealedCluster();
     const posts = new Set<string>();
     const transport: Transport = request => {
       if (request.method === 'POST') posts.add(request.origin);
       return fake.transport(request);
     };
-    const { rootToken: token } = fake.initAndUnseal();
-    const retry = { attempts: 1 };
-    const nodes = fake.nodes.map(({ id, url }) => ({
-      id,
-      vault: new VaultClient({ address: url, transport, retry }),
-    }));
+    const nodes = allNodes({ transport, clock: systemClock, retry: { attempts: 1 } });
     return { fake, nodes, posts, token };
   };
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import type { ClusterNode } from '../../../../src/cluster/cluster-node.ts';
+import { systemClock } from '../../../../src/core/clock.ts';
 import {
   type BootstrapOptions,
   bootstrapCluster,
@@ -9,8 +9,9 @@ import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstra
 import { KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
 import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
 import type { InitResult } from '../../../../src/sys/routes.ts';
-import { createFakeCluster, type FakeCluster } from '../../../../src/testing/index.ts';
+import type { FakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -37,12 +38,8 @@ const init = { secret_shares: 3, secret_threshold: 2 };
 const autopilot = { server_stabilization_time: '1s' };
 
 function servers(count = 3): { fake: FakeCluster; nodes: ClusterNode[] } {
-  const fake = createFakeCluster({ nodes: count });
-  const nodes = fake.nodes.map(({ id, url }) => ({
-    id,
-    vault: new VaultClient({ address: url, transport: fake.transport }),
-  }));
-  return { fake, nodes };
+  const { fake, allNodes } = emptyCluster({ nodes: count });
+  return { fake, nodes: allNodes({ clock: systemClock }) };
 }
 
 async function run(

@@ -1,4 +1,4 @@
-import { VaultClient } from '../../../../src/client.ts';
+import type { VaultClient } from '../../../../src/client.ts';
 import type { ClusterNode } from '../../../../src/cluster/cluster-node.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import {
@@ -8,13 +8,8 @@ import {
 } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
 import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
-import {
-  createFakeCluster,
-  type FakeCluster,
-  type FakeClusterOptions,
-  type FakeFlavor,
-} from '../../../../src/testing/index.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import type { FakeCluster, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 
 export const init = { secret_shares: 3, secret_threshold: 2 } as const;
 
@@ -44,7 +39,7 @@ export function emptyServers(options: FakeClusterOptions<FakeFlavor> = {}): Serv
     electionMs: 200,
     heartbeatMs: 200,
   };
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1, timing, ...options });
+  const { fake, nodeOf } = emptyCluster({ nodes: 1, timing, ...options });
   const sent: TransportRequest[] = [];
   const edits = new Map<string, Parameters<Servers['edit']>[1]>();
   const transportOf =
@@ -58,11 +53,9 @@ export function emptyServers(options: FakeClusterOptions<FakeFlavor> = {}): Serv
       change(body, id);
       return { ...response, header: name => response.header(name), text: async () => JSON.stringify(body) };
     };
-  const shared = { clock: movingClock(fake), retry: { attempts: 1 } };
-  const nodes = fake.nodes.map(({ id, url }) => ({
-    id,
-    vault: new VaultClient({ ...shared, address: url, transport: transportOf(id) }),
-  }));
+  const nodes = fake.nodes.map(({ id }) =>
+    nodeOf(id, { transport: transportOf(id), retry: { attempts: 1 } }),
+  );
   return {
     fake,
     nodes,

@@ -1,15 +1,10 @@
-import { VaultClient } from '../../../../src/client.ts';
+import type { VaultClient } from '../../../../src/client.ts';
 import type { ClusterNode } from '../../../../src/cluster/cluster-node.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import type { AutopilotState, RaftConfiguration } from '../../../../src/raft/routes.ts';
 import type { HaNode, Leader, SealStatus } from '../../../../src/sys/routes.ts';
-import {
-  createFakeCluster,
-  type FakeCluster,
-  type FakeClusterOptions,
-  type FakeFlavor,
-} from '../../../../src/testing/index.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import type { FakeCluster, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 /** The bodies of the responses that a test can edit, by the end of their path. */
 interface Bodies {
@@ -45,8 +40,7 @@ export interface ClusterWithSpare {
 export function clusterWithSpare(options: FakeClusterOptions<FakeFlavor> = {}): ClusterWithSpare {
   // Short intervals save polls.
   const timing = { autopilotMs: 500, joinUnsealMs: 200, firstReportMs: 200, ...options.timing };
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3, ...options, timing });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const { fake, shares, connect, nodeOf } = unsealedCluster({ ...options, timing });
   const sent: TransportRequest[] = [];
   const edits = new Map<string, (body: never, request: TransportRequest) => unknown>();
   const transport: Transport = async request => {
@@ -58,19 +52,14 @@ export function clusterWithSpare(options: FakeClusterOptions<FakeFlavor> = {}): 
     await change(body as never, request);
     return { ...response, header: name => response.header(name), text: async () => JSON.stringify(body) };
   };
-  const shared = { transport, clock: movingClock(fake), retry: { attempts: 1 } };
-  const [address = '', ...nodes] = fake.nodes.map(({ url }) => url);
-  const nodeOf = (id: string): ClusterNode => ({
-    id,
-    vault: new VaultClient({ ...shared, address: fake.node(id).url }),
-  });
+  const shared = { transport, retry: { attempts: 1 } };
   return {
     fake,
-    vault: new VaultClient({ ...shared, address, nodes, token }),
-    node: nodeOf(fake.add().id),
+    vault: connect(shared),
+    node: nodeOf(fake.add().id, shared),
     join: { shares },
     sent,
-    nodeOf,
+    nodeOf: id => nodeOf(id, shared),
     writes: () => sent.filter(({ method }) => method !== 'GET').map(({ path }) => path.replace(/.*\//, '')),
     edit: (path, change) => void edits.set(path, change),
   };

@@ -8,9 +8,9 @@ import { findMember, findMemberAmong } from '../../../../src/lifecycle/members/f
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import type { RaftServer } from '../../../../src/raft/routes.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
 
@@ -26,7 +26,7 @@ function pods(
   intercept = (next: Transport): Transport => next,
   flavor: FakeFlavor = 'openbao-2.7',
 ) {
-  const fake = createFakeCluster({ flavor, nodes: count });
+  const { fake, nodeOf } = emptyCluster({ flavor, nodes: count });
   const translate: Transport = async request => {
     let { body } = request;
     for (const [index, { id }] of fake.nodes.entries())
@@ -42,10 +42,10 @@ function pods(
         .replaceAll(clusterAddress, `vault-${index}.vault-internal:8201`);
     return { ...responseOf(response.status, text), header: name => response.header(name) };
   };
-  const options = { transport: intercept(translate), clock: movingClock(fake) };
+  const transport = intercept(translate);
   const pod = (index: number, id = `vault-${index}`): ClusterNode => ({
     id,
-    vault: new VaultClient({ ...options, address: fake.nodes[index]?.url ?? '' }),
+    vault: nodeOf(`node${index + 1}`, { transport }).vault,
   });
   const initialize = () => {
     const { rootToken: token, keys: shares } = fake.initAndUnseal();

@@ -1,18 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { type JoinPlan, joinNode } from '../../../../src/lifecycle/members/join-node.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
 
 /** The fake has no TLS, so for `failingMs` the transport responds as a node that does not trust the leader. */
 function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7', copiedId?: string) {
-  const fake = createFakeCluster({ flavor, nodes: 1 });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
-  const { id, url: address } = fake.add();
+  const { fake, shares, connect, nodeOf } = unsealedCluster({ flavor, nodes: 1 });
   const leader = fake.node('node1').url;
   const startedMs = fake.clock.now();
   const elapsedMs = (): number => fake.clock.now() - startedMs;
@@ -35,17 +32,16 @@ function withFailingJoin(failingMs: number, flavor: FakeFlavor = 'openbao-2.7', 
     return fake.transport({ ...request, body: JSON.stringify({ leader_api_addr: leader }) });
   };
   const probe = new AbortProbe();
-  const options = { transport: probe.wrap(transport), clock: movingClock(fake) };
-  const member = new VaultClient({ ...options, address: leader, token });
-  const node = { id, vault: new VaultClient({ ...options, address }) };
+  const options = { transport: probe.wrap(transport) };
+  const member = connect(options);
+  const node = nodeOf(fake.add().id, options);
   return {
     fake,
     elapsedMs,
     probe,
     join: (plan: Partial<JoinPlan> = {}) =>
       joinNode(node, { member, shares, ...plan }, { signal: probe.signal }),
-    retryJoin: () =>
-      new VaultClient({ address, transport: fake.transport }).raft.join({ leader_api_addr: leader }),
+    retryJoin: () => nodeOf(node.id).vault.raft.join({ leader_api_addr: leader }),
   };
 }
 

@@ -6,9 +6,9 @@ import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
-import { createFakeCluster, createFakeVault, type FakeCluster } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 /** Behaves like a frozen node: it accepts the request and never responds. */
 function hang({ timeoutMs, signal }: TransportRequest): Promise<never> {
@@ -19,27 +19,9 @@ function hang({ timeoutMs, signal }: TransportRequest): Promise<never> {
   });
 }
 
-function fourNodes(): {
-  fake: FakeCluster;
-  root: VaultClient;
-  rootToken: string;
-  keys: readonly string[];
-} {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 4 });
-  const { rootToken, keys } = fake.initAndUnseal();
-  const root = new VaultClient({
-    address: fake.node('node1').url,
-    nodes: fake.nodes.map(({ url }) => url),
-    transport: fake.transport,
-    clock: movingClock(fake),
-    token: rootToken,
-  });
-  return { fake, root, rootToken, keys };
-}
-
 describe('removeNode with a newly elected leader', () => {
   it('waits for the leader to hear from the other voters, and then removes the dead node', async () => {
-    const { fake, root } = fourNodes();
+    const { fake, vault: root } = unsealedCluster({ nodes: 4 });
     const dead = fake.leader()?.id as string;
     fake.kill(dead);
     fake.clock.advanceUntil(() => fake.leader() !== undefined);
@@ -49,7 +31,7 @@ describe('removeNode with a newly elected leader', () => {
   });
 
   it('rejects removing a healthy voter while the old leader is dead', async () => {
-    const { fake, root } = fourNodes();
+    const { fake, vault: root } = unsealedCluster({ nodes: 4 });
     const dead = fake.leader()?.id as string;
     fake.kill(dead);
     fake.clock.advanceUntil(() => fake.leader() !== undefined);
@@ -62,7 +44,7 @@ describe('removeNode with a newly elected leader', () => {
 });
 
 it('removeNode protects the quorum if a voter is down but autopilot still reports it as healthy', async () => {
-  const { fake, root } = fourNodes();
+  const { fake, vault: root } = unsealedCluster({ nodes: 4 });
   const leader = fake.leader()?.id;
   const [first, second, third] = fake.nodes.filter(({ id }) => id !== leader).map(({ id }) => id) as string[];
   await removeNode(root, first as string);
@@ -78,14 +60,10 @@ describe('removeNode during a leader change', () => {
     [503, 'there is briefly no leader'],
     [500, 'the old leader is a leaderless standby'],
   ])('succeeds despite %i responses after the removal, when %s', async status => {
-    const { fake, root, rootToken } = fourNodes();
+    const { fake, vault: root, connect } = unsealedCluster({ nodes: 4 });
     const watched = { method: 'GET', path: '/v1/sys/storage/raft/configuration' };
     let fault: { readonly struck: number } | undefined;
-    const failing = new VaultClient({
-      address: fake.node('node1').url,
-      nodes: root.nodes,
-      clock: root.clock,
-      token: rootToken,
+    const failing = connect({
       transport: async request => {
         const response = await fake.transport(request);
         if (request.path.endsWith('/remove-peer'))
@@ -107,14 +85,10 @@ describe('removeNode during a leader change', () => {
   });
 
   it('succeeds if the leader steps down right after the removal', async () => {
-    const { fake, root, rootToken } = fourNodes();
+    const { fake, connect } = unsealedCluster({ nodes: 4 });
     const seen: string[] = [];
     const transport = fake.transport;
-    const moving = new VaultClient({
-      address: fake.node('node1').url,
-      nodes: root.nodes,
-      clock: root.clock,
-      token: rootToken,
+    const moving = connect({
       transport: async request => {
         const response = await transport(request);
         if (request.path.endsWith('/remove-peer')) {
@@ -129,7 +103,7 @@ describe('removeNode during a leader change', () => {
   });
 
   it('succeeds if the leader freezes right after the removal and another node takes over', async () => {
-    const { fake, root, rootToken } = fourNodes();
+    const { fake, vault: root, token } = unsealedCluster({ nodes: 4 });
     const transport = fake.transport;
     let paused = '';
     const hanging: Transport = async request => {
@@ -145,7 +119,7 @@ describe('removeNode during a leader change', () => {
     const vault = new VaultClient({
       address: fake.node('node1').url,
       nodes: root.nodes,
-      token: rootToken,
+      token,
       transport: hanging,
     });
     vi.useFakeTimers();
@@ -161,15 +135,14 @@ describe('removeNode during a leader change', () => {
   });
 
   it('can be run again if the leader dies during the removal', async () => {
-    const { fake, root, rootToken } = fourNodes();
+    const { fake, vault: root, connect } = unsealedCluster({ nodes: 4 });
     const { leader } = await currentLeader(root);
     const old = leader === 'node4' ? 'node3' : 'node4';
     const dies: Transport = async request => {
       if (request.path.endsWith('/remove-peer') && fake.leader()?.id === leader) fake.kill(leader);
       return await fake.transport(request);
     };
-    const [address = '', ...nodes] = root.nodes;
-    const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: dies });
+    const vault = connect({ transport: dies });
     const error = await failure(removeNode(vault, old));
     expect(error.code).toBe('NETWORK');
     expect(error.message).toMatch(
@@ -182,7 +155,7 @@ describe('removeNode during a leader change', () => {
   });
 
   it('fails if the remove-peer request itself is rejected', async () => {
-    const { fake, root } = fourNodes();
+    const { fake, vault: root } = unsealedCluster({ nodes: 4 });
     fake.faults.on({ path: '/v1/sys/storage/raft/remove-peer' }).respond(503, { errors: ['no leader'] });
     await expect(removeNode(root, 'node4')).rejects.toMatchObject({ code: 'SERVER_ERROR' });
   });
@@ -190,13 +163,13 @@ describe('removeNode during a leader change', () => {
 
 describe('an interrupted replaceNode', () => {
   it('resumes when the new node is a member and the old node was not removed yet', async () => {
-    const { fake, root, keys } = fourNodes();
+    const { fake, vault: root, shares } = unsealedCluster({ nodes: 4 });
     const fresh = fake.add();
     const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const change = {
       oldId: old,
       node: { id: fresh.id, vault: root.withNodes([fresh.url]) },
-      join: { shares: keys },
+      join: { shares },
     };
     const path = '/v1/sys/storage/raft/remove-peer';
     fake.faults
@@ -213,14 +186,10 @@ describe('an interrupted replaceNode', () => {
   });
 
   it('fails, and says that the new node has joined, if the old node has become the leader meanwhile', async () => {
-    const { fake, root, rootToken, keys } = fourNodes();
+    const { fake, vault: root, connect, shares } = unsealedCluster({ nodes: 4 });
     const fresh = fake.add();
     const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
-    const vault = new VaultClient({
-      address: root.nodes[0] as string,
-      nodes: root.nodes.slice(1),
-      clock: root.clock,
-      token: rootToken,
+    const vault = connect({
       transport: async request => {
         const response = await fake.transport(request);
         if (!request.path.endsWith('/raft/configuration') || fake.node(fresh.id).sealed) return response;
@@ -232,7 +201,7 @@ describe('an interrupted replaceNode', () => {
       },
     });
     const node = { id: fresh.id, vault: root.withNodes([fresh.url]) };
-    const error = await failure(replaceNode(vault, { oldId: old, node, join: { shares: keys } }));
+    const error = await failure(replaceNode(vault, { oldId: old, node, join: { shares } }));
     expect(error.code).toBe('QUORUM_AT_RISK');
     expect(error.message).toContain(
       `"stepDown: true"). ${fresh.id} has joined, and ${old} is still a member`,
@@ -240,11 +209,11 @@ describe('an interrupted replaceNode', () => {
   });
 
   it('rejects an oldId that is not a member, even after a replacement, because it may be mistyped', async () => {
-    const { fake, root, keys } = fourNodes();
+    const { fake, vault: root, shares } = unsealedCluster({ nodes: 4 });
     const fresh = fake.add();
     const node = { id: fresh.id, vault: root.withNodes([fresh.url]) };
     const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
-    const replace = (oldId: string) => replaceNode(root, { oldId, node, join: { shares: keys } });
+    const replace = (oldId: string) => replaceNode(root, { oldId, node, join: { shares } });
     const mistyped = await failure(replace('nod4'));
     expect(mistyped.message).toMatch(
       /^oldId: there is no member nod4; there are (node\d at \S+:\d+(, |$)){4}$/,
@@ -260,19 +229,18 @@ describe('an interrupted replaceNode', () => {
   });
 
   it('continues automatically if the leader dies while the new node joins', async () => {
-    const { fake, root, rootToken, keys } = fourNodes();
+    const { fake, vault: root, connect, shares } = unsealedCluster({ nodes: 4 });
     const fresh = fake.add();
     const { leader } = await currentLeader(root);
     const dies: Transport = async request => {
       if (request.path.endsWith('/raft/join') && fake.leader()?.id === leader) fake.kill(leader);
       return await fake.transport(request);
     };
-    const [address = '', ...nodes] = root.nodes;
-    const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: dies });
+    const vault = connect({ transport: dies });
     const node = { id: fresh.id, vault: vault.withNodes([fresh.url]) };
     const { changed } = await replaceNode(
       vault,
-      { oldId: leader, node, join: { shares: keys } },
+      { oldId: leader, node, join: { shares } },
       { stepDown: true },
     );
     expect(changed).toBe(true);
@@ -283,7 +251,7 @@ describe('an interrupted replaceNode', () => {
   });
 
   it("finds the new node if it has become the leader, although it is not among the client's nodes", async () => {
-    const { fake, root, rootToken, keys } = fourNodes();
+    const { fake, vault: root, connect, shares } = unsealedCluster({ nodes: 4 });
     const fresh = fake.add();
     const old = (await currentLeader(root)).leader === 'node4' ? 'node3' : 'node4';
     const leads: Transport = async request => {
@@ -295,15 +263,14 @@ describe('an interrupted replaceNode', () => {
       }
       return response;
     };
-    const [address = '', ...nodes] = root.nodes;
-    const vault = new VaultClient({ address, nodes, clock: root.clock, token: rootToken, transport: leads });
+    const vault = connect({ transport: leads });
     const node = { id: fresh.id, vault: vault.withNodes([fresh.url]) };
-    expect((await replaceNode(vault, { oldId: old, node, join: { shares: keys } })).changed).toBe(true);
+    expect((await replaceNode(vault, { oldId: old, node, join: { shares } })).changed).toBe(true);
     expect(fake.leader()?.id).toBe(fresh.id);
   });
 
   it('rejects a new node that has the same ID as the old node', async () => {
-    const { root } = fourNodes();
+    const { vault: root } = unsealedCluster({ nodes: 4 });
     const node = { id: 'node4', vault: root.withNode(root.nodes[3] as string) };
     const error = await failure(replaceNode(root, { oldId: 'node4', node, join: {} }));
     expect(error.message).toMatch(/^node.id: is node4, that of the old one/);
@@ -313,7 +280,7 @@ describe('an interrupted replaceNode', () => {
 
 describe('removeNode with autopilot disabled', () => {
   it('still detects a dead voter, and rejects removing a healthy voter until the dead one is removed', async () => {
-    const { fake, root } = fourNodes();
+    const { fake, vault: root } = unsealedCluster({ nodes: 4 });
     await removeNode(root, 'node4');
     const path = '/v1/sys/storage/raft/autopilot/state';
     fake.faults.on({ method: 'GET', path }).respond(404, { errors: [] });
@@ -333,7 +300,7 @@ describe('removeNode with autopilot disabled', () => {
 
 describe('removeNode with stepDown', () => {
   it('does not step the leader down if the client knows no other node', async () => {
-    const { fake, root } = fourNodes();
+    const { fake, vault: root } = unsealedCluster({ nodes: 4 });
     const { address, leader } = await currentLeader(root);
     const alone = root.withNode(address);
     const error = await failure(removeNode(alone, leader, { stepDown: true }));
@@ -353,7 +320,7 @@ async function currentLeader(root: VaultClient): Promise<{ address: string; lead
 }
 
 it('removeNode checks the quorum again after a step-down, and keeps the old leader if a voter died meanwhile', async () => {
-  const { fake, root } = fourNodes();
+  const { fake, vault: root } = unsealedCluster({ nodes: 4 });
   const { leader } = await currentLeader(root);
   const [spare = '', dying = ''] = fake.nodes.map(({ id }) => id).filter(id => id !== leader);
   await removeNode(root, spare);
@@ -368,9 +335,9 @@ it('removeNode checks the quorum again after a step-down, and keeps the old lead
 
 describe('a membership change', () => {
   function withSpare() {
-    const { fake, root, keys } = fourNodes();
+    const { fake, vault: root, shares } = unsealedCluster({ nodes: 4 });
     const { id, url } = fake.add();
-    return { fake, root, node: { id, vault: root.withNodes([url]) }, join: { shares: keys } };
+    return { fake, root, node: { id, vault: root.withNodes([url]) }, join: { shares } };
   }
 
   it.each([true, 'true'])('sends only reads with planOnly: %j', async value => {

@@ -7,16 +7,16 @@ import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
 
 /** Three members and an empty fourth server. `intercept` stands between every client and the fake. */
 function withNewcomer(flavor: FakeFlavor, intercept = (next: Transport): Transport => next) {
-  const fake = createFakeCluster({ flavor, nodes: 3 });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
-  const options = { transport: intercept(fake.transport), clock: movingClock(fake) };
-  const vault = new VaultClient({ ...options, address: fake.node('node1').url, token });
-  const newcomer = new VaultClient({ ...options, address: fake.add().url });
+  const { fake, token, shares, nodeOf } = unsealedCluster({ flavor });
+  const transport = intercept(fake.transport);
+  const { vault } = nodeOf('node1', { transport, token });
+  const newcomer = nodeOf(fake.add().id, { transport }).vault;
   return { fake, vault, newcomer, shares };
 }
 

@@ -1,14 +1,12 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { demoteNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 const advice = expect.stringMatching(/node4 is not a permanent non-voter.*"demoteNode"/);
 const unchecked = expect.stringMatching(/could not check that node4 is a permanent non-voter.*"demoteNode"/);
@@ -16,16 +14,14 @@ const denied = () => Response.json({ errors: ['permission denied'] }, { status: 
 
 /** Three members and an empty node4. Each of `states` is the response to one read of the autopilot state. */
 function setup() {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3 });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const { fake, token, shares, nodeOf } = unsealedCluster();
   const states: Response[] = [];
   const transport: Transport = request => {
     const response = request.path.endsWith('autopilot/state') ? states.shift() : undefined;
     return (response ? fetchTransport(async () => response) : fake.transport)(request);
   };
-  const options = { transport, clock: movingClock(fake) };
-  const vault = new VaultClient({ ...options, address: fake.node('node1').url, token });
-  const node = { id: 'node4', vault: new VaultClient({ ...options, address: fake.add().url }) };
+  const { vault } = nodeOf('node1', { transport, token });
+  const node = nodeOf(fake.add().id, { transport });
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const joinAsVoter = () => joinNode(node, { member: vault, shares });

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
+import type { VaultClient } from '../../../../src/client.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
@@ -8,19 +8,17 @@ import { promoteNode } from '../../../../src/lifecycle/members/change-member.ts'
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import { unsealNode } from '../../../../src/seal/unseal-node.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 /** Three members of one version, led by node1, and an empty node4 of another. `blocked` paths are denied. */
 function withNewNode(flavor: FakeFlavor, ofNewNode: FakeFlavor, blocked?: RegExp) {
-  const fake = createFakeCluster({ flavor, nodes: 3 });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const { fake, token, shares, ...cluster } = unsealedCluster({ flavor });
   fake.restart(fake.add().id, { flavor: ofNewNode });
   const deny = fetchTransport(async () => Response.json({ errors: ['permission denied'] }, { status: 403 }));
   const transport: Transport = request => (blocked?.test(request.path) ? deny : fake.transport)(request);
-  const options = { transport, clock: movingClock(fake) };
-  const nodeOf = (id: string) => ({ id, vault: new VaultClient({ ...options, address: fake.node(id).url }) });
+  const nodeOf = (id: string) => cluster.nodeOf(id, { transport });
   const at = (id: string): VaultClient => nodeOf(id).vault.withToken(token);
   const bootstrap = (planOnly: boolean) =>
     bootstrapCluster(

@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { removeNode } from '../../../../src/lifecycle/members/change-member.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 interface Scenario {
   /** How many reads of autopilot's state after the removal still list node4, as a non-voter. */
@@ -21,8 +19,7 @@ interface Scenario {
 
 /** The fake's autopilot is never stale, so the transport adds node4 to the responses of three nodes. */
 function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, gateway, noState }: Scenario) {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 3 });
-  const { rootToken: token } = fake.initAndUnseal();
+  const { fake, connect } = unsealedCluster();
   if (noState) fake.faults.on({ path: '/v1/sys/storage/raft/autopilot/state' }).respond(404, { errors: [] });
   const node4 = { listed: true, voter };
   /** The requests from the first removal on. */
@@ -54,9 +51,7 @@ function withStaleAutopilot({ staleReads, promotedAtRead, voter = false, gateway
       text: async () => JSON.stringify(body),
     };
   };
-  const [address = '', ...nodes] = fake.nodes.map(({ url }) => url);
-  const vault = new VaultClient({ address, nodes, transport, clock: movingClock(fake), token });
-  return { vault, node4, requests, count };
+  return { vault: connect({ transport }), node4, requests, count };
 }
 
 describe('removeNode for a non-voter that autopilot may still promote', () => {

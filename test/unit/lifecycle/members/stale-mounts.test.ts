@@ -1,19 +1,17 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { addNode as add } from '../../../../src/lifecycle/members/add-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 /** The fake's new nodes are never stale, so `respond` can replace the response to a request for a list of mounts. */
 function withNewcomer(
   respond: (url: URL, isNewcomer: boolean) => Response | undefined,
   flavor: FakeFlavor = 'openbao-2.7',
 ) {
-  const fake = createFakeCluster({ flavor, nodes: 3 });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
+  const { fake, token, shares, nodeOf } = unsealedCluster({ flavor });
   const { id, url: address } = fake.add();
   const lists: string[] = [];
   const transport: Transport = request => {
@@ -23,10 +21,8 @@ function withNewcomer(
     const response = respond(url, url.origin === address);
     return response ? fetchTransport(async () => response)(request) : fake.transport(request);
   };
-  const options = { transport, clock: movingClock(fake) };
-  const vault = new VaultClient({ ...options, address: fake.node('node1').url, token });
-  const node = { id, vault: new VaultClient({ ...options, address }) };
-  return { vault, node, join: { shares }, lists };
+  const { vault } = nodeOf('node1', { transport, token });
+  return { vault, node: nodeOf(id, { transport }), join: { shares }, lists };
 }
 
 /** Returns the warnings of `addNode`. */

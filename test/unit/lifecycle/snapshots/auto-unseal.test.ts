@@ -1,25 +1,16 @@
 import { expect, it } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import { restoreDrill } from '../../../../src/lifecycle/snapshots/restore-drill.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { rehearseShares } from '../../../../src/seal/shares/rehearse-shares.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 import { MemoryStore } from '../memory-store.ts';
 
-function server(seed: number) {
-  const fake = createFakeCluster({ seed, nodes: 1, seal: { type: 'transit' } });
-  const vault = new VaultClient({
-    address: fake.node('node1').url,
-    transport: fake.transport,
-    clock: movingClock(fake),
-  });
-  return { fake, vault };
-}
+const server = (seed: number) =>
+  emptyCluster({ seed, nodes: 1, seal: { type: 'transit' }, timing: { restoreMs: 0 } });
 
 async function backedUp(seed: number) {
-  const { vault } = server(seed);
+  const { vault } = server(seed).nodeOf('node1');
   const { recovery_keys: shares, root_token: token } = await vault.sys.init({
     recovery_shares: 3,
     recovery_threshold: 2,
@@ -55,8 +46,8 @@ it('restoreSnapshot reports the valid recovery shares as "unknown" if the token 
 it("restoreDrill with auto-unseal restarts the server, accepts the snapshot's recovery shares or none, and rejects other shares", async () => {
   const { source, token, shares } = await backedUp(1);
   const drill = (given: typeof shares) => {
-    const { fake, vault } = server(3);
-    const nodes = [{ id: 'node1', vault, restart: async () => void fake.restart('node1') }];
+    const { fake, nodeOf } = server(3);
+    const nodes = [{ ...nodeOf('node1'), restart: async () => void fake.restart('node1') }];
     return restoreDrill({
       source,
       shares: given,

@@ -13,6 +13,7 @@ import {
   type FakeClusterOptions,
 } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { emptyCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
 import { MemoryStore } from '../memory-store.ts';
@@ -59,12 +60,13 @@ const transit: FakeClusterOptions = { seal: { type: 'transit' } };
 
 /** Returns the plan of a drill for a new cluster that has one key share, except for its servers. */
 async function planFor(options: FakeClusterOptions): Promise<Omit<RestoreDrillPlan, 'start'>> {
-  const origin = createFakeCluster({ seed: 1, nodes: 1, ...options });
-  const { rootToken: token, keys } = origin.initAndUnseal({ shares: 1, threshold: 1 });
-  const vault = new VaultClient({ address: origin.node('node1').url, transport: origin.transport, token });
+  const { vault, token, shares } = unsealedCluster(
+    { seed: 1, nodes: 1, ...options },
+    { shares: 1, threshold: 1 },
+  );
   return {
     source: new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer()),
-    shares: options.seal === undefined ? keys : undefined,
+    shares: options.seal === undefined ? shares : undefined,
     login: node => node.withToken(token),
     canary: async () => true,
   };
@@ -74,10 +76,13 @@ const [shamirPlan, transitPlan] = await Promise.all([planFor({}), planFor(transi
 
 /** Returns an empty server, and a function that runs a drill on it. */
 function sandboxFor(plan: Omit<RestoreDrillPlan, 'start'>, fakeOptions: FakeClusterOptions = {}) {
-  const fake = createFakeCluster({ seed: 2, nodes: 1, timing: { restoreMs: 0 }, ...fakeOptions });
-  const clock = movingClock(fake);
-  const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport, clock });
-  const node = { id: 'node1', vault, restart: vi.fn(async () => void fake.restart('node1')) };
+  const { fake, clock, nodeOf } = emptyCluster({
+    seed: 2,
+    nodes: 1,
+    timing: { restoreMs: 0 },
+    ...fakeOptions,
+  });
+  const node = { ...nodeOf('node1'), restart: vi.fn(async () => void fake.restart('node1')) };
   const stop = vi.fn(async () => {});
   const drill = (options: RestoreDrillOptions = {}) =>
     restoreDrill({ ...plan, start: async () => ({ nodes: [node], stop }) }, { clock, ...options });

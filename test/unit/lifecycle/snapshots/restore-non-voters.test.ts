@@ -1,11 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
 import { demoteNode, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
 import { findRoleChanges } from '../../../../src/lifecycle/snapshots/role-changes.ts';
 import { snapshotEntries, writeSnapshot } from '../../../../src/raft/archive/index.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { clusterWith, skippingClock, smallSnapshot } from './small-snapshots.ts';
 
@@ -17,19 +15,13 @@ const promotes = (ids: string) =>
 
 /** The fake stores no list of non-voters, so `listing` returns its snapshot with this record added. */
 async function setup() {
-  const cluster = createFakeCluster({ flavor: 'openbao-2.7', seed: 3 });
-  const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
+  const { fake: cluster, shares, connect } = unsealedCluster({ seed: 3 }, { shares: 1, threshold: 1 });
   cluster.elect('node1');
   const hurry = setInterval(() => cluster.clock.advance(100), 1);
   onTestFinished(() => clearInterval(hurry));
-  const nodes = cluster.nodes.map(({ url }) => url) as [string, ...string[]];
   const sent: string[] = [];
   const denied: string[] = [];
-  const vault = new VaultClient({
-    address: nodes[0],
-    nodes,
-    token,
-    clock: movingClock(cluster),
+  const vault = connect({
     transport: async request => {
       const route = `${request.method} ${request.path}`;
       sent.push(route);
@@ -40,7 +32,9 @@ async function setup() {
   });
   const listing = async (text: string) => {
     const entries = [{ key: record, value: Buffer.from(text) as Uint8Array }];
-    for await (const entry of snapshotEntries(await vault.withNode(nodes[0]).raft.snapshot()))
+    for await (const entry of snapshotEntries(
+      await vault.withNode(cluster.node('node1').url).raft.snapshot(),
+    ))
       entries.push(entry);
     const stream = writeSnapshot({
       flavor: 'openbao-2.7',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
+import type { VaultClient } from '../../../../src/client.ts';
 import type { Clock } from '../../../../src/core/clock.ts';
 import { VaultError } from '../../../../src/core/errors.ts';
 import { linkSession } from '../../../../src/core/session-link.ts';
@@ -7,13 +7,9 @@ import type { Transport } from '../../../../src/http/transport.ts';
 import { findLeader, type RestoreSnapshotOptions, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
 import { openSession, tokenMethod } from '../../../../src/session/index.ts';
 import { userpass } from '../../../../src/session/methods/index.ts';
-import {
-  createFakeCluster,
-  type FakeClusterOptions,
-  type FakeFlavor,
-} from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
 
 const transit = { seal: { type: 'transit' } } as const;
@@ -21,10 +17,9 @@ const transit = { seal: { type: 'transit' } } as const;
 /** Returns a cluster that is led by node1, and has lost the policy `canary` since its snapshot. */
 async function setup(options: FakeClusterOptions<FakeFlavor> = {}) {
   const timing = { restoreMs: 0, leaseMs: 0 };
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: 3, timing, ...options });
-  const { keys: shares, rootToken: token } = fake.initAndUnseal({ shares: 3, threshold: 2 });
+  const cluster = unsealedCluster({ seed: 3, timing, ...options }, { shares: 3, threshold: 2 });
+  const { fake, shares, token, clock: moving } = cluster;
   fake.elect('node1');
-  const moving = movingClock(fake);
   // The long timers of a session must not move the time.
   const clock: Clock = {
     ...moving,
@@ -39,7 +34,7 @@ async function setup(options: FakeClusterOptions<FakeFlavor> = {}) {
   };
   const urls = fake.nodes.map(({ url }) => url);
   const client = (nodes = urls, through = transport) =>
-    new VaultClient({ address: nodes[0] as string, nodes, token, clock, transport: through });
+    cluster.connect({ address: nodes[0] as string, nodes, clock, transport: through });
   const vault = client();
   const save = async () =>
     new Uint8Array(await new Response(await (await findLeader(vault)).raft.snapshot()).arrayBuffer());

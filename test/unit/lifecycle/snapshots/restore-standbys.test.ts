@@ -1,19 +1,19 @@
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { VaultClient, type VaultClientOptions } from '../../../../src/client.ts';
+import type { VaultClient, VaultClientOptions } from '../../../../src/client.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
 import { rekeyCluster, restoreSnapshot, rotateKeyring, unsealNode } from '../../../../src/lifecycle/index.ts';
 import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
-import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { AbortProbe, unabortedRekeyRequests } from '../../seal/abort-probe.ts';
 
 /** A cluster of OpenBao that node1 leads, and a snapshot of it. `intercept` may respond in place of a node. */
 async function backedUp(options: FakeClusterOptions = {}) {
-  const cluster = createFakeCluster({ seed: 3, ...options });
-  const { keys: shares, rootToken: token } = cluster.initAndUnseal({ shares: 3, threshold: 2 });
+  const running = unsealedCluster({ seed: 3, ...options }, { shares: 3, threshold: 2 });
+  const { fake: cluster, shares } = running;
   cluster.elect('node1');
   const hurry = setInterval(() => cluster.clock.advance(100), 1);
   onTestFinished(() => clearInterval(hurry));
@@ -29,14 +29,7 @@ async function backedUp(options: FakeClusterOptions = {}) {
       if (request.method !== 'GET') sent.push(request.path);
       return (await intercept?.(request)) ?? (await cluster.transport(request));
     };
-    return new VaultClient({
-      address: urls[0],
-      nodes: urls,
-      token,
-      transport,
-      clock: movingClock(cluster),
-      ...more,
-    });
+    return running.connect({ transport, ...more });
   };
   const vault = connect();
   const save = async (): Promise<Uint8Array> =>

@@ -1,15 +1,15 @@
 import { expect } from 'vitest';
 import { type Clock, systemClock } from '../../../../src/core/clock.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { appRole, VaultClient } from '../../../../src/index.ts';
+import { appRole, type VaultClient } from '../../../../src/index.ts';
 import { upgradeCluster } from '../../../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import type {
   UpgradeOptions,
   UpgradePlan,
   UpgradeReport,
 } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';
-import { createFakeCluster, type FakeCluster } from '../../../../src/testing/index.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import type { FakeCluster } from '../../../../src/testing/index.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { prepareUpgrader } from './upgrader.ts';
 
@@ -51,18 +51,21 @@ export async function oldFake({
   seal = 'shamir',
 }: Shape = {}): Promise<OldFake> {
   const { from, flavor, to } = products[product];
-  const fake = createFakeCluster({ flavor: from, nodes, seal: { type: seal }, seed: 1 });
+  const {
+    fake,
+    clock: moving,
+    nodeOf,
+  } = emptyCluster({ flavor: from, nodes, seal: { type: seal }, seed: 1 });
   fake.clock.freeze();
   const { keys, rootToken } = fake.initAndUnseal({ shares: 3, threshold: 2 });
-  const moving = movingClock(fake);
   // Polls move the time. The long timers of a session must not.
   const clock: Clock = {
     ...moving,
     schedule: (ms, callback) => (ms <= 5000 ? moving : systemClock).schedule(Math.max(ms, 2000), callback),
   };
-  const [address = '', ...others] = fake.nodes.map(({ url }) => url);
+  const others = fake.nodes.slice(1).map(({ url }) => url);
   const client = (token: string, transport = fake.transport) =>
-    new VaultClient({ address, nodes: others, token, transport, clock, random: () => 0.5 });
+    nodeOf('node1', { nodes: others, token, transport, clock, random: () => 0.5 }).vault;
   const root = client(rootToken);
   const { token, admin } = await prepareUpgrader(root);
   const states = () =>

@@ -1,11 +1,10 @@
 /** The fake stands in for Vault Enterprise and OpenBao 2.3, with rewritten responses. */
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { VaultClient } from '../../../../src/index.ts';
+import type { VaultClient } from '../../../../src/index.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { movingClock } from '../../../support/moving-clock.ts';
+import { emptyCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { type OldFake, oldFake, rewriting } from './old-fake.ts';
 
@@ -137,13 +136,9 @@ describe('upgradeCluster on OpenBao 2.3, which reports its auto-unseal type as "
 });
 
 it('bootstrapCluster sends no key share to nodes with auto-unseal whose seal type OpenBao 2.3 reports as "shamir"', async () => {
-  const fake = createFakeCluster({ seed: 7, seal: { type: 'transit' } });
+  const { fake, allNodes } = emptyCluster({ seed: 7, seal: { type: 'transit' } });
   const transport = rewriting(fake.transport, text => text.replace('"type":"transit"', '"type":"shamir"'));
-  const clock = movingClock(fake);
-  const nodes = fake.nodes.map(({ id, url }) => ({
-    id,
-    vault: new VaultClient({ address: url, transport, clock }),
-  }));
+  const nodes = allNodes({ transport });
   const report = await bootstrapCluster(nodes, {
     init: { recovery_shares: 1, recovery_threshold: 1 },
     onKeys() {},

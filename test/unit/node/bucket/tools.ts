@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { VaultClient } from '../../../../src/client.ts';
+import { systemClock } from '../../../../src/core/clock.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
 import type { BackupStore } from '../../../../src/lifecycle/backups/backup-store.ts';
 import type { SnapshotFacts, SnapshotWriting } from '../../../../src/lifecycle/snapshots/snapshot-sink.ts';
@@ -9,7 +9,7 @@ import type { BackupBucketOptions } from '../../../../src/node/bucket/bucket-opt
 import { listPages } from '../../../../src/node/bucket/list-pages.ts';
 import { elementsOf } from '../../../../src/node/bucket/xml.ts';
 import { nodeTransport } from '../../../../src/node/transport/node-transport.ts';
-import { createFakeCluster, type FakeCluster } from '../../../../src/testing/index.ts';
+import { type UnsealedCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
 import { bytesOf } from './s3-stand-in.ts';
 
 export const partBytes: number = 5 << 20;
@@ -81,14 +81,8 @@ export function connectionReset(): Error {
   return Object.assign(new Error('reset'), { code: 'ECONNRESET' });
 }
 
-export function runningVault(): {
-  fake: FakeCluster;
-  vault: VaultClient;
-  token: string;
-  shares: readonly string[];
-} {
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1 });
-  const { rootToken: token, keys: shares } = fake.initAndUnseal();
-  const vault = new VaultClient({ address: fake.node('node1').url, transport: fake.transport, token });
-  return { fake, vault, token, shares };
+/** One node whose client is on real time, as the stores and schedules are. */
+export function runningVault(): UnsealedCluster {
+  const cluster = unsealedCluster({ nodes: 1 });
+  return { ...cluster, vault: cluster.connect({ clock: systemClock }) };
 }

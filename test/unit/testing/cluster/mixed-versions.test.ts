@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
-import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { fromOpenbao26, fromVault121, type Site } from './mixed-versions.ts';
 
 function start(options: FakeClusterOptions) {
-  const cluster = createFakeCluster({ seed: 3, now: () => Date.UTC(2030, 0, 1), ...options });
-  const { rootToken, keys } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
+  const fakeOptions = { seed: 3, now: () => Date.UTC(2030, 0, 1), ...options };
+  const { fake: cluster, token, shares } = unsealedCluster(fakeOptions, { shares: 1, threshold: 1 });
   const site: Site = {
-    token: rootToken,
-    key: keys[0] as string,
+    token,
+    key: shares[0] as string,
     fetchOf: id => cluster.node(id).fetch,
     restart: async (id, flavor) => cluster.restart(id, { flavor }),
     passTime: async ms => cluster.clock.advance(ms),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 interface Reply {
   readonly status: number;
@@ -9,8 +10,7 @@ interface Reply {
 
 /** A cluster with a frozen clock. `node1` is the active node. */
 function cluster(options: FakeClusterOptions = {}) {
-  const fake = createFakeCluster({ seed: 5, ...options });
-  const { rootToken } = fake.initAndUnseal();
+  const { fake, token } = unsealedCluster({ seed: 5, ...options });
   fake.seed({ mounts: { kv: 'kv', kv2: 'kv-v2' }, kv: { 'kv/a': { n: 0 } } });
   fake.clock.advance('10s');
   fake.clock.freeze();
@@ -23,7 +23,7 @@ function cluster(options: FakeClusterOptions = {}) {
     const [method = '', path] = request.split(' ');
     const response = await fake.node(node).fetch(`/v1/${path}`, {
       method,
-      headers: { 'X-Vault-Token': rootToken, 'Content-Type': 'application/json', ...headers },
+      headers: { 'X-Vault-Token': token, 'Content-Type': 'application/json', ...headers },
       ...(body !== undefined && { body: JSON.stringify(body) }),
     });
     const text = await response.text();

@@ -1,18 +1,14 @@
 import { expect, it } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
+import { systemClock } from '../../../../src/core/clock.ts';
 import { database } from '../../../../src/engines/database/index.ts';
-import { createFakeCluster, type DatabaseUserChange } from '../../../../src/testing/index.ts';
+import type { DatabaseUserChange } from '../../../../src/testing/index.ts';
 import { postgresConnection } from '../../../servers/start-postgres.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 async function setUp(namespace?: string) {
-  const fake = createFakeCluster({ nodes: 3, now: () => Date.UTC(2030, 0, 1) });
-  const options = {
-    address: fake.node('node1').url,
-    transport: fake.transport,
-    token: fake.initAndUnseal().rootToken,
-  };
-  if (namespace) await new VaultClient(options).send({ route: `POST /sys/namespaces/${namespace}` });
-  const root = new VaultClient({ ...options, namespace });
+  const { fake, token, vault, nodeOf } = unsealedCluster({ now: () => Date.UTC(2030, 0, 1) });
+  if (namespace) await vault.send({ route: `POST /sys/namespaces/${namespace}` });
+  const root = nodeOf('node1', { token, namespace, clock: systemClock }).vault;
   await root.sys.mounts.enable('database', { type: 'database' });
   const db = database(root);
   await db.writeConnection('pg', { ...postgresConnection('127.0.0.1:0'), allowed_roles: ['*'] });
@@ -24,7 +20,7 @@ async function setUp(namespace?: string) {
   await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '2h' });
   const changes: DatabaseUserChange[] = [];
   fake.onDatabaseUser(change => changes.push(change));
-  return { fake, root, db, changes, token: options.token };
+  return { fake, root, db, changes, token };
 }
 
 it("database users expire and static passwords rotate on the fake's clock", async () => {
