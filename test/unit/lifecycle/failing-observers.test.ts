@@ -38,7 +38,7 @@ describe.each([
   });
 
   it('does not interrupt unsealNode, saveSnapshot or restoreSnapshot', async () => {
-    const fake = createFakeVault({ state: 'sealed', storage: 'raft' });
+    const fake = createFakeVault({ state: 'sealed', storage: 'raft', timing: { restoreMs: 0 } });
     const vault = new VaultClient({
       address: fake.url,
       transport: fake.transport,

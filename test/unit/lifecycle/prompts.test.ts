@@ -171,7 +171,7 @@ async function run(
   onPrompt: (cluster: ClusterWithSpare) => unknown,
   obstruct?: (cluster: ClusterWithSpare) => unknown,
 ) {
-  const cluster = clusterWithSpare();
+  const cluster = clusterWithSpare({ timing: { restoreMs: 0 } });
   await denied('nothing')(cluster);
   await obstruct?.(cluster);
   const { client_token: token } = await cluster.vault.auth.token.create({ policies: ['operator'] });
