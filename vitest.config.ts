@@ -46,7 +46,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       projects: projects().map(({ test }) => ({ test: { ...test, experimental: { fsModuleCache: true } } })),
       sequence: { sequencer: LongFirstSequencer },
       reporters: [
-        'default',
+        mode === 'test' ? './test/support/quiet-reporter.ts' : 'default',
         './test/servers/vitest/not-run-reporter.ts',
         './test/support/summary-reporter.ts',
       ],

@@ -98,7 +98,7 @@ it('a rerun of rekeyCluster finishes a pending rekey only once enough key stores
   const { vault, keys } = openCluster();
   const [first, second] = [memoryStore(), Object.assign(memoryStore(), { name: 'second' })];
   await leaveWaiting(vault, keys, first);
-  const plan = { ...scheme, shares: keys, keyStore: keyStores([first, second]) };
+  const plan = { ...scheme, shares: keys, keyStore: keyStores([first, second], { onProblem() {} }) };
   second.fails = 'before';
   expect((await failure(rekeyCluster(vault, plan))).code).toBe('KEYS_NOT_HANDED_OVER');
   second.fails = undefined;

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { VaultError } from '../../../../src/core/errors.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError } from '../../../../src/seal/stores/key-store.ts';
 import { type KeyStoreProblem, keyStores } from '../../../../src/seal/stores/key-stores.ts';
@@ -8,6 +8,8 @@ import { failure, failureOf } from '../../../support/failure.ts';
 
 const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'canary-root' };
 const never = (): Promise<never> => new Promise(() => {});
+
+beforeEach(() => void vi.spyOn(process, 'emitWarning').mockImplementation(() => {}));
 
 /** An in-memory store. `broken` overrides its methods. */
 function memory(

@@ -119,7 +119,7 @@ it('bootstrapCluster does not retry a failed "onKeys" callback that is a plain f
 
 it('keyStores clears keepsRootToken if only a store that drops the root token saved the keys', async () => {
   const envelopes = { ...flaky([], { name: 'envelopes' }), keepsRootToken: false };
-  const both = keyStores([envelopes, flaky([new Error('full')])], { atLeast: 1, clock });
+  const both = keyStores([envelopes, flaky([new Error('full')])], { atLeast: 1, clock, onProblem() {} });
   expect(both.keepsRootToken).toBe(true);
   await both.save(keys);
   expect(both.keepsRootToken).toBe(false);

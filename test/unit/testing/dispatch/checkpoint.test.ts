@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { send } from '../send.ts';
 
@@ -78,6 +78,7 @@ describe('resetting a fake to a checkpoint from mark()', () => {
     vault.audit.clear();
     await send(vault, 'GET sys/mounts');
     expect(vault.audit.lines({ device: 'first' })).toHaveLength(2);
+    vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     expect(vault.audit.lines({ device: 'second' })).toEqual([]);
   });
 });
