@@ -21,12 +21,14 @@ let ofTheDay: AuditLogEntry[];
 beforeAll(async () => {
   subject = await startReady({ allowApiAudit: true });
   day = await busyDay(subject.root);
-  ofTheDay = await entriesOf(() => day.play(40));
+  ofTheDay = await entriesOf(() => day.play(40), 0);
 });
 afterAll(() => subject.stop());
 
-async function entriesOf(work: () => Promise<unknown>): Promise<AuditLogEntry[]> {
-  const before = subject.auditLog().length;
+async function entriesOf(
+  work: () => Promise<unknown>,
+  before = subject.auditLog().length,
+): Promise<AuditLogEntry[]> {
   await work();
   const log = readAuditLog(Buffer.from(subject.auditLog().slice(before)));
   const entries = await all(log);
