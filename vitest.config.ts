@@ -17,7 +17,7 @@ const defaultFake: TargetId = 'fake-openbao-2.7';
  * chooses the real servers.
  */
 const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = {
-  test: () => [unitProject(), contractProject(defaultFake, 'leader')].map(isolated),
+  test: () => [unitProject(), contractProject(defaultFake, 'leader')],
   slow: () => [
     slowProject(),
     ...fakeTargets.filter(id => id !== defaultFake).map(id => contractProject(id, 'leader')),
@@ -42,8 +42,14 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
   if (mode === 'live' || mode === 'long') process.env['VAULT_LIFECYCLE_SERVERS'] ??= 'all';
   return {
     test: {
-      // Without the cache, each project compiles all sources again.
-      projects: projects().map(({ test }) => ({ test: { ...test, experimental: { fsModuleCache: true } } })),
+      projects: projects().map(({ test }) => ({
+        test: {
+          ...test,
+          setupFiles: ['test/support/isolate-user.ts', test?.setupFiles ?? []].flat(),
+          // Without the cache, each project compiles all sources again.
+          experimental: { fsModuleCache: true },
+        },
+      })),
       sequence: { sequencer: LongFirstSequencer },
       reporters: [
         mode === 'test' ? './test/support/quiet-reporter.ts' : 'default',
@@ -55,11 +61,6 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
 };
 
 export default config;
-
-/** The other modes install programs and packages, for which they need the developer's home directory. */
-function isolated({ test }: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
-  return { test: { ...test, setupFiles: ['test/support/isolate-user.ts', test?.setupFiles ?? []].flat() } };
-}
 
 function unitProject(): TestProjectInlineConfiguration {
   return {
