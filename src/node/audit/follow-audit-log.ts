@@ -90,7 +90,7 @@ export function followAuditLog(path: string, options: FollowAuditLogOptions = {}
       }
     } catch (error) {
       const { syscall, path: failed = path } = error as NodeJS.ErrnoException;
-      throw syscall === undefined ? error : unreadable(redactPath(failed), error);
+      throw syscall === undefined ? error : unreadable(failed, redactPath(failed), error);
     }
   }
 

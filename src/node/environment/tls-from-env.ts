@@ -99,7 +99,7 @@ function certificatesBelow(folder: string, variable: string): readonly string[] 
         warn(`${variable}: ${name} has a damaged certificate, which is ignored; replace the file`);
     }
   } catch (error) {
-    throw error instanceof InvalidInputError ? error : unreadable(variable, error);
+    throw error instanceof InvalidInputError ? error : unreadable(folder, variable, error);
   }
   if (found.size > 0) return [...found];
   throw new InvalidInputError(variable, 'names a folder without a PEM certificate');

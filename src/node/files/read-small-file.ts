@@ -16,7 +16,7 @@ export async function readSmallFile(path: string, where: string, maxBytes: numbe
     // `end` is inclusive, so this reads one byte more than the limit, which reveals a file that is too large.
     for await (const chunk of createReadStream(path, { end: maxBytes })) chunks.push(chunk as Buffer);
   } catch (error) {
-    throw unreadable(where, error);
+    throw unreadable(path, where, error);
   }
   return checkSize(Buffer.concat(chunks), where, maxBytes);
 }
@@ -37,7 +37,7 @@ export function readSmallFileSync(path: string, where: string, maxBytes: number)
       closeSync(file);
     }
   } catch (error) {
-    throw unreadable(where, error);
+    throw unreadable(path, where, error);
   }
   return checkSize(bytes.subarray(0, length), where, maxBytes);
 }
@@ -55,11 +55,12 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /** The error for a file that cannot be read. */
-export function unreadable(where: string, error: unknown): InvalidInputError {
+export function unreadable(path: string, where: string, error: unknown): InvalidInputError {
   const cause = withoutPath(error);
   const { message: code } = cause;
   const reason = reasons[code] ?? `cannot be read: ${code}`;
-  const stray = code === 'ENOENT' ? strayProblem(Object(error).path) : undefined;
+  // On Windows, `error.path` is absolute, which hides the quotes around the given path.
+  const stray = code === 'ENOENT' ? strayProblem(path) : undefined;
   return new InvalidInputError(where, stray === undefined ? reason : `${reason}; the path ${stray}`, {
     cause,
   });

@@ -19,7 +19,7 @@ export async function readSettledFile(path: string, maxBytes: number): Promise<s
   const where = redactPath(path);
   const statFile = () =>
     stat(path).catch((error: unknown) => {
-      throw unreadable(where, error);
+      throw unreadable(path, where, error);
     });
   for (let retries = 0; ; retries++) {
     const before = await statFile();

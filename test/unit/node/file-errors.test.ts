@@ -1,9 +1,10 @@
 import fs, { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { fromEnv, holderFiles, keyFile, secretIdFile } from '../../../src/node/index.ts';
+import { needsSymlinks } from '../../support/needs-program.ts';
 
 const keys = JSON.stringify({ keys: [`${'5a'.repeat(32)}01`] });
 let folder: string;
@@ -26,7 +27,8 @@ function failWith(method: 'readdir' | 'link' | 'unlink', code: string): void {
   syncBuiltinESMExports();
 }
 
-it('keyFile does not call the target of a link missing if it cannot be accessed', async () => {
+it('keyFile does not call the target of a link missing if it cannot be accessed', async context => {
+  needsSymlinks(context);
   symlinkSync(path, path);
   await expect(keyFile(path)).rejects.toThrow('ELOOP');
 });
@@ -81,6 +83,22 @@ it('fromEnv says why it cannot read a file in VAULT_CAPATH', () => {
     'VAULT_CAPATH: permission denied',
   );
 });
+
+it.each([
+  ['VAULT_CACERT', 'openSync'],
+  ['VAULT_CAPATH', 'readdirSync'],
+] as const)(
+  'fromEnv names the quotes around %s if Node reports an absolute path, as on Windows',
+  (name, method) => {
+    vi.spyOn(fs, method).mockImplementation((given: unknown) => {
+      throw Object.assign(new Error('ENOENT'), { code: 'ENOENT', path: resolve(String(given)) });
+    });
+    syncBuiltinESMExports();
+    const read = (value: string) => () => fromEnv({ VAULT_ADDR: 'https://vault.invalid', [name]: value });
+    expect(read('"ca"')).toThrow('quotes');
+    expect(read('ca')).toThrow(/no such file$/);
+  },
+);
 
 it('keyFile warns of a damaged mark, but not of a missing one', async () => {
   writeFileSync(path, keys);
