@@ -1,11 +1,12 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openSession, Secret, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { cliToken, fromEnv, tokenFile } from '../../../src/node/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { needsPosix } from '../../support/needs-program.ts';
 
 const canary = 'canary-4f1d';
 
@@ -15,7 +16,7 @@ function userWith(files: Record<string, string> = {}): { HOME: string; PATH: str
   onTestFinished(() => rmSync(HOME, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(HOME, name)), { recursive: true });
-    writeFileSync(join(HOME, name), text.replaceAll('@', HOME), { mode: 0o755 });
+    writeFileSync(join(HOME, name), text.replaceAll('@', HOME.replaceAll(sep, '/')), { mode: 0o755 });
   }
   return { HOME, PATH: process.env['PATH'] };
 }
@@ -32,7 +33,7 @@ function logIn(source: ReturnType<typeof cliToken>, fake = createFakeVault()) {
 }
 
 describe('cliToken', () => {
-  it.each<[string, Record<string, string>, Record<string, string>, string | undefined]>([
+  it.for<[string, Record<string, string>, Record<string, string>, string | undefined]>([
     ['VAULT_TOKEN, without reading the configuration', { '.vault': '{' }, { VAULT_TOKEN: 'v' }, 'v'],
     ['BAO_TOKEN before VAULT_TOKEN', {}, { VAULT_TOKEN: 'v', BAO_TOKEN: 'b' }, 'b'],
     ['the helper if VAULT_TOKEN is empty', {}, { VAULT_TOKEN: '' }, 'helper'],
@@ -46,38 +47,43 @@ describe('cliToken', () => {
     ['the file if token_helper is empty', { '.vault': 'token_helper = ""' }, {}, 'file'],
     ['no token if the helper has none', withHelper(''), {}, undefined],
     ['a helper that also prints a warning', withHelper('echo warning >&2; echo t'), {}, 't'],
-  ])('uses %s', async (_, files, variables, expected) => {
+  ])('uses %s', async ([, files, variables, expected], context) => {
+    if (expected === 'helper' || 'helper' in files) needsPosix(context, 'shell scripts');
     const user = userWith({ ...withHelper('echo helper'), ...files });
     expect((await cliToken({ ...user, ...variables }).get())?.reveal()).toBe(expected);
   });
 
-  it('replaces a world-readable file with one of mode 0600, and erases it idempotently', async () => {
+  it('replaces a world-readable file with one of mode 0600, and erases it idempotently', async context => {
     const user = userWith({ '.vault-token': 'old' });
     const token = cliToken(user);
     await token.store(new Secret(canary));
-    expect(statSync(join(user.HOME, '.vault-token')).mode & 0o777).toBe(0o600);
+    const { mode } = statSync(join(user.HOME, '.vault-token'));
     await expect(token.store('')).rejects.toMatchObject({ code: 'INVALID_INPUT' });
     await expect(token.erase({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'ABORTED' });
     expect((await token.get())?.reveal()).toBe(canary);
     await token.erase();
     await token.erase();
     expect([await token.get(), readdirSync(user.HOME)]).toEqual([undefined, []]);
+    needsPosix(context, 'file modes');
+    expect(mode & 0o777).toBe(0o600);
   });
 
   it('leaves no copy of a token that it cannot store', async () => {
     const user = userWith({ '.vault-token/file': '' });
-    await expect(cliToken(user).store(canary)).rejects.toThrow('.vault-token: cannot be written: EISDIR');
+    const code = process.platform === 'win32' ? 'EPERM' : 'EISDIR';
+    await expect(cliToken(user).store(canary)).rejects.toThrow(`.vault-token: cannot be written: ${code}`);
     expect(readdirSync(user.HOME)).toEqual(['.vault-token']);
   });
 
-  it('gives the helper the token only on stdin, and the address under both names', async () => {
+  it('gives the helper the token only on stdin, and the address under both names', async context => {
+    needsPosix(context, 'shell scripts');
     const user = userWith(withHelper('env > "@/env"; (echo $* $VAULT_ADDR $BAO_ADDR; cat) > "@/log"'));
     await cliToken({ ...user, BAO_ADDR: 'b', VAULT_ADDR: 'v' }).store(canary);
     expect(readFileSync(join(user.HOME, 'log'), 'utf8')).toBe(`store b b\n${canary}`);
     expect(readFileSync(join(user.HOME, 'env'), 'utf8')).not.toContain(canary);
   });
 
-  it.each([
+  it.for<[string, Record<string, string>, string]>([
     ['a helper that fails', withHelper(`echo ${canary}; echo ${canary} >&2; exit 3`), 'exit code 3'],
     ['a helper that is killed', withHelper('kill $$'), 'failed with SIGTERM'],
     ['a missing helper', { '.vault': config }, 'cannot be started (ENOENT)'],
@@ -85,31 +91,39 @@ describe('cliToken', () => {
     ['a helper that is only on PATH', { '.vault': 'token_helper = "true"' }, 'absolute path'],
     ['a misspelled key', { '.bao': 'tokenhelper = "@/helper"' }, '~/.bao: is not a valid'],
     ['a token in place of the configuration', { '.vault': canary }, '~/.vault: is not a valid'],
-  ])('reports %s without the token, and does not fall back to the file', async (_, files, message) => {
-    const user = userWith({ ...files, '.vault-token': 'file' });
-    const token = cliToken(user);
-    for (const call of [token.get, () => token.store(canary), token.erase, () => logIn(token)]) {
-      const error = await call().catch(error => error);
-      expect(error.message).toContain(message);
-      expect(inspect(error, { depth: 9 })).not.toContain(canary);
-    }
-    expect(readFileSync(join(user.HOME, '.vault-token'), 'utf8')).toBe('file');
-  });
+  ])(
+    'reports %s without the token, and does not fall back to the file',
+    async ([, files, message], context) => {
+      if ('helper' in files) needsPosix(context, 'shell scripts');
+      if (message.includes('ENOTDIR')) needsPosix(context, 'error codes');
+      const user = userWith({ ...files, '.vault-token': 'file' });
+      const token = cliToken(user);
+      for (const call of [token.get, () => token.store(canary), token.erase, () => logIn(token)]) {
+        const error = await call().catch(error => error);
+        expect(error.message).toContain(message);
+        expect(inspect(error, { depth: 9 })).not.toContain(canary);
+      }
+      expect(readFileSync(join(user.HOME, '.vault-token'), 'utf8')).toBe('file');
+    },
+  );
 
-  it.each([
+  it.for<[string, string, string]>([
     ['never ends', 'exec yes', 'more than 64 kB'],
     ['has several lines', 'echo unlocked; echo t', 'the token from token helper'],
-  ])('rejects output that %s', async (_, script, message) => {
+  ])('rejects output that %s', async ([, script, message], context) => {
+    needsPosix(context, 'shell scripts');
     await expect(cliToken(userWith(withHelper(script))).get()).rejects.toThrow(message);
   });
 
-  it('names a helper that hangs, also in a session', async () => {
+  it('names a helper that hangs, also in a session', async context => {
+    needsPosix(context, 'shell scripts');
     const token = cliToken(userWith(withHelper('exec sleep 60')), { timeoutMs: 20 });
     await expect(token.get()).rejects.toMatchObject({ code: 'TIMEOUT' });
     await expect(logIn(token)).rejects.toThrow('helper get" did not finish within 20 ms');
   });
 
-  it('kills the helper when the call is aborted', async () => {
+  it('kills the helper when the call is aborted', async context => {
+    needsPosix(context, 'shell scripts');
     const user = userWith(withHelper('trap "" TERM; echo $$ > "@/p"; mv "@/p" "@/pid"; exec sleep 60'));
     const controller = new AbortController();
     const getting = cliToken(user).get({ signal: controller.signal });
@@ -131,7 +145,7 @@ describe('cliToken', () => {
 it('fromEnv and tokenFile run no token helper, and tokenFile ignores VAULT_TOKEN', async () => {
   const user = userWith(withHelper('touch "@/ran"; echo helper'));
   onTestFinished(() => void vi.unstubAllEnvs());
-  vi.stubEnv('VAULT_TOKEN', 'variable').stubEnv('HOME', user.HOME);
+  vi.stubEnv('VAULT_TOKEN', 'variable').stubEnv('HOME', user.HOME).stubEnv('USERPROFILE', user.HOME);
   expect(fromEnv({ ...user, VAULT_ADDR: 'http://127.0.0.1:8200' }).token).toBeUndefined();
   expect(await tokenFile(join(user.HOME, '.vault-token')).read({} as never)).toBe('file');
   expect(readdirSync(user.HOME)).not.toContain('ran');

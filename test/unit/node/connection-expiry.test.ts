@@ -3,6 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';
 import { type NodeTransportOptions, nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { needsProc } from '../../support/needs-program.ts';
 import { bodyOf, loopback } from './loopback.ts';
 import { transports } from './transports.ts';
 
@@ -131,7 +132,8 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     expect(await send()).not.toBe(first);
   });
 
-  test.runIf(process.platform === 'linux')('the kernel runs TCP keep-alive on a TLS connection', async () => {
+  test('the kernel runs TCP keep-alive on a TLS connection', async context => {
+    needsProc(context);
     const port = (await (await connect()).send()).toString(16).toUpperCase().padStart(4, '0');
     // Local and remote address, the state "established", the queues, and the kind of timer.
     const line = new RegExp(`: \\w+:${port} \\S+ 01 \\S+ (\\d+):`);

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { reveal, type Secret } from '../../../src/core/secret.ts';
 import { secretIdFile, tokenFile } from '../../../src/node/logins/credential-file.ts';
 import { failure } from '../../support/failure.ts';
+import { needsPosix } from '../../support/needs-program.ts';
 import { putSettled } from './put-settled.ts';
 import { shown } from './shown.ts';
 
@@ -74,7 +75,8 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
     await new Promise(resolve => setTimeout(resolve, 100));
     expect(changes).toBe(0);
     await writeFile(`${path}.new`, 'two');
-    await rename(`${path}.new`, path);
+    // Windows cannot replace a file at the moment when the watcher polls it.
+    await vi.waitFor(() => rename(`${path}.new`, path), 20_000);
     for (let waits = 0; changes === 0 && waits < 100; waits++) {
       await new Promise(resolve => setTimeout(resolve, 20));
     }
@@ -106,15 +108,13 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
     expect(await read(source)).toBe('two');
   });
 
-  it.skipIf(process.platform === 'win32')(
-    'that is a named pipe throws instead of blocking if it is read when no login needs it',
-    async () => {
-      execFileSync('mkfifo', [path]);
-      await expect(secretIdFile(path).read({ ...context, isOptional: true })).rejects.toThrow(
-        'a pipe is read only',
-      );
-    },
-  );
+  it('that is a named pipe throws instead of blocking if it is read when no login needs it', async context => {
+    needsPosix(context, 'named pipes');
+    execFileSync('mkfifo', [path]);
+    await expect(secretIdFile(path).read({ ...context, isOptional: true })).rejects.toThrow(
+      'a pipe is read only',
+    );
+  });
 
   it.each([
     ['a byte order mark', Buffer.from('\uFEFFhvs.one\r\n')],

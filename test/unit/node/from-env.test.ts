@@ -9,6 +9,7 @@ import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
+import { needsPosix, needsSymlinks } from '../../support/needs-program.ts';
 import { loopback } from './loopback.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'env-'));
@@ -121,7 +122,7 @@ describe('fromEnv precedence', () => {
   });
 });
 
-test.each([
+test.for<[NodeJS.ProcessEnv, string]>([
   [{ VAULT_ADDR: undefined }, 'BAO_ADDR or VAULT_ADDR: must be set to the address of the server'],
   [{ VAULT_ADDR: 'vault.example:8200' }, 'VAULT_ADDR: is not a URL'],
   [{ BAO_ADDR: 'https://CANARY@vault.example' }, 'BAO_ADDR: must not contain a user name'],
@@ -174,13 +175,15 @@ test.each([
   [{ VAULT_CLIENT_TIMEOUT: '-5s' }, 'VAULT_CLIENT_TIMEOUT: must not be negative'],
   [{ BAO_MAX_RETRIES: '-1' }, 'BAO_MAX_RETRIES: must be a whole number'],
   [{ BAO_MAX_RETRIES: '1.5' }, 'BAO_MAX_RETRIES: must be a whole number'],
-])('fromEnv rejects %o, and names the variable but not its value', async (change, message) => {
+])('fromEnv rejects %o, and names the variable but not its value', async ([change, message], context) => {
+  if (change['VAULT_CACERT'] === '/dev/zero') needsPosix(context, 'devices');
   const error = await failure((async () => fromEnv({ ...address, ...change }))());
   expect(error.message).toContain(message);
   expect(inspect(error)).not.toContain('CANARY');
 });
 
-test('VAULT_CAPATH loads every certificate in the folder, following Kubernetes symlinks', () => {
+test('VAULT_CAPATH loads every certificate in the folder, following Kubernetes symlinks', context => {
+  needsSymlinks(context);
   const mount = join(folder, 'mount');
   mkdirSync(join(mount, '..data'), { recursive: true });
   writeFileSync(join(mount, '..data', 'ca.crt'), caPem);

@@ -13,6 +13,7 @@ import {
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
 import { failureOf } from '../../support/failure.ts';
+import { needsPosix } from '../../support/needs-program.ts';
 import { testChunkTimeouts } from '../http/chunk-timeouts.ts';
 import { bodyOf, heldBack, loopback, patiently, rawLoopback, stopTime, whileTimePasses } from './loopback.ts';
 import { transports } from './transports.ts';
@@ -117,18 +118,23 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     });
 
     test('are all reused by a second burst of 300 requests with maxSockets: 300, and a maxSockets below 1 is rejected', async () => {
-      const { origin, sockets } = await loopback((_request, response) => {
+      const { origin, server, sockets } = await loopback((_request, response) => {
         waiting.push(response);
         if (waiting.length === 300) for (const one of waiting.splice(0)) one.end('ok');
       });
       const waiting: ServerResponse[] = [];
       const transport = nodeTransport({ maxSockets: 300 });
-      for (let round = 0; round < 2; round++) {
-        await Promise.all(
-          Array.from({ length: 300 }, async () => (await transport({ ...get, origin })).text()),
-        );
-        await delay(20);
+      server.keepAliveTimeout = 0;
+      const read = async (): Promise<string> => (await transport({ ...get, origin })).text();
+      // The connections are opened one by one, because the listen backlog of macOS holds only 128.
+      const first: Promise<string>[] = [];
+      while (first.length < 300) {
+        first.push(read());
+        await once(server, 'request');
       }
+      await Promise.all(first);
+      await delay(20);
+      await Promise.all(Array.from({ length: 300 }, read));
       expect(sockets).toHaveLength(300);
       for (const maxSockets of [0, Number.NaN])
         expect(() => nodeTransport({ maxSockets })).toThrow('maxSockets: must be 1 or more');
@@ -163,7 +169,8 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   });
 
   describe('a unix socket', () => {
-    test('is supported as an origin', async () => {
+    test('is supported as an origin', async context => {
+      needsPosix(context, 'local sockets');
       const folder = await mkdtemp(join(tmpdir(), 'sock-'));
       onTestFinished(() => rm(folder, { recursive: true }));
       const { origin } = await loopback((request, response) => response.end(request.headers.host), {

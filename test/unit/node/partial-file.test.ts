@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';
 import { partialPath } from '../../../src/node/files/partial-file.ts';
 import { fileSink } from '../../../src/node/files/snapshot-file.ts';
-import { notRunNote } from '../../support/needs-program.ts';
+import { needsProc } from '../../support/needs-program.ts';
 
 let folder: string;
 let path: string;
@@ -60,8 +60,7 @@ test.for<[string, string, number, boolean]>([
   ['from an earlier release is removed after 20 idle minutes', 'h5t-mxusg5uu-0', 20, false],
   ['from an earlier process with the same pid is removed', 'started', 0, false],
 ])('when a fileSink is opened, a partial file %s', async ([, run, silentMinutes, stays], context) => {
-  if (run === 'started' && !existsSync('/proc/self/stat'))
-    context.skip(`${notRunNote}/proc, for the start time of a process`);
+  if (run === 'started') needsProc(context);
   const own = basename(partialPath(path));
   const [before, after] = own.split(/-\d+-(?=[0-9a-f]{8}\.partial)/) as [string, string];
   const name = run === 'started' ? `${before}-1-${after}` : `.daily.snap.${run}.partial`;

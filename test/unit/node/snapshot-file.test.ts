@@ -19,10 +19,11 @@ import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapsh
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { SnapshotFacts, SnapshotWriting } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';
+import { partialPath } from '../../../src/node/files/partial-file.ts';
 import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
 import { spool } from '../../../src/node/files/spool.ts';
 import { failure } from '../../support/failure.ts';
-import { notRun } from '../../support/needs-program.ts';
+import { needsPosix, needsSymlinks, notRun } from '../../support/needs-program.ts';
 import { archive, pieces, reusing, ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
 import { withoutLinks } from './without-links.ts';
 
@@ -66,13 +67,14 @@ function tinyDisk(): string | undefined {
 }
 
 describe('fileSink', () => {
-  it('writes the snapshot with mode 0600 and leaves no other file', async () => {
+  it('writes the snapshot with mode 0600 and leaves no other file', async context => {
     const path = join(folder, 'raft.snap');
     const saved = await saveSnapshot(new ScriptedCluster('leader').client(), fileSink(path));
     expect(saved.path).toBe(path);
     expect(readFileSync(path).equals(archive)).toBe(true);
-    expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(readdirSync(folder)).toEqual(['raft.snap']);
+    needsPosix(context, 'file modes');
+    expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
   it('writes to a partial file until the snapshot is verified', async () => {
@@ -107,20 +109,28 @@ describe('fileSink', () => {
     expect(readdirSync(folder)).toEqual(['raft.snap']);
   });
 
-  it.each([
+  it.for<[string, (place: string) => string, string]>([
     ['a directory', (place: string) => place, 'is a directory; give the name of a file in it'],
     ['in a missing folder', (place: string) => join(place, 'no', 'x.snap'), 'ENOENT, it does not exist'],
-    ['below a file', (place: string) => join(place, 'file', 'x.snap'), 'ENOTDIR'],
+    [
+      'below a file',
+      (place: string) => join(place, 'file', 'x.snap'),
+      process.platform === 'win32' ? 'ENOENT' : 'ENOTDIR',
+    ],
     ['a dangling symlink', (place: string) => join(place, 'link'), 'already exists'],
     ['a new name with a trailing slash', (place: string) => join(place, 'new/'), 'must name a file'],
     ['empty', () => '', 'must name a file'],
-  ])('rejects a path that is %s', async (_, pathIn, words) => {
+  ])('rejects a path that is %s', async ([what, pathIn, words], context) => {
     writeFileSync(join(folder, 'file'), '');
-    symlinkSync(join(folder, 'stick', 'x.snap'), join(folder, 'link'));
+    if (what === 'a dangling symlink') {
+      needsSymlinks(context);
+      symlinkSync(join(folder, 'stick', 'x.snap'), join(folder, 'link'));
+    }
+    const before = readdirSync(folder);
     const error = await failure(fileSink(pathIn(folder)).open());
     expect(error.code).toBe('INVALID_INPUT');
     expect(error.message).toContain(words);
-    expect(readdirSync(folder)).toEqual(['file', 'link']);
+    expect(readdirSync(folder)).toEqual(before);
   });
 
   it('reports ENOSPC when the disk fills up, and frees the space', async context => {
@@ -331,14 +341,16 @@ describe('fileSource', () => {
 });
 
 describe('spool, which buffers a snapshot stream on disk,', () => {
-  it('lets a stream be read several times, from a temporary file that is already unlinked', async () => {
+  it('lets a stream be read several times, from a temporary file that is already unlinked', async context => {
     const stream = new Blob([archive as Uint8Array<ArrayBuffer>]).stream();
     await using spooled = await spool(stream, { folder });
-    expect(readdirSync(folder)).toEqual([]);
+    const listed = readdirSync(folder);
     expect(spooled.bytes).toBe(archive.length);
     const cluster = new ScriptedCluster('leader');
     expect((await restoreSnapshot(cluster.client(), spooled.open)).state).toBe('applied');
     expect((await bytesOf(spooled.open())).equals(archive)).toBe(true);
+    needsPosix(context, 'deletion of open files');
+    expect(listed).toEqual([]);
   });
 
   it('stores the correct bytes if the stream reuses one buffer for all chunks', async () => {
@@ -423,7 +435,8 @@ describe('backupFolder', () => {
 
   it('sweep() deletes the partial file of a dead process once it is older than the given age', async () => {
     const store = backupFolder(join(folder, 'a', 'b'));
-    await put('dead.snap', archive);
+    mkdirSync(join(folder, 'a', 'b'), { recursive: true });
+    writeFileSync(partialPath(join(folder, 'a', 'b', 'dead.snap')), archive);
     expect(await store.sweep?.(60_000)).toEqual([]);
     await new Promise(resolve => setTimeout(resolve, 20));
     expect(await store.sweep?.(10)).toEqual([expect.stringMatching(/^\.dead\.snap\..+\.partial$/)]);

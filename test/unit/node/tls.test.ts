@@ -85,6 +85,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
 
     test('must be passed as tls.ca even with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
+      vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
       vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
       try {
         await expect(read(origin)).rejects.toMatchObject({ code: expect.stringMatching(/UNABLE_TO_VERIFY/) });

@@ -6,10 +6,12 @@ import { expect, it, vi } from 'vitest';
 import { Secret } from '../../../../src/index.ts';
 import { certificateFiles } from '../../../../src/node/certificates/index.ts';
 import { writeVersion } from '../../../../src/node/certificates/write-version.ts';
+import { needsPosix } from '../../../support/needs-program.ts';
 import { onFake } from './on-fake.ts';
 import { workshop } from './tools.ts';
 
-it('certificateFiles replaces certificate and key atomically, writes keys with mode 0600 and removes old keys', async () => {
+it('certificateFiles replaces certificate and key atomically, writes keys with mode 0600 and removes old keys', async context => {
+  needsPosix(context, 'replacement of symbolic links');
   const tls = await (await onFake()).open();
   const { folder, read } = workshop();
   writeFileSync(join(folder, 'notes'), 'mine');
@@ -29,7 +31,8 @@ it('certificateFiles replaces certificate and key atomically, writes keys with m
   expect(readdirSync(folder).sort().slice(2)).toEqual(['current', 'notes']);
 });
 
-it('certificateFiles calls onError and retries when a file write or the "reload" callback fails', async () => {
+it('certificateFiles calls onError and retries when a file write or the "reload" callback fails', async context => {
+  needsPosix(context, 'replacement of symbolic links');
   const tls = await (await onFake()).open();
   const folder = join(workshop().folder, 'tls');
   const [reload, onError] = [vi.fn(), vi.fn()];
@@ -57,7 +60,8 @@ it('certificateFiles rejects a key that does not match the certificate, and does
   expect(readdirSync(folder)).toEqual(['current']);
 });
 
-it('certificateFiles reports a failed reload and an expired certificate in health(), and stops writing on abort', async () => {
+it('certificateFiles reports a failed reload and an expired certificate in health(), and stops writing on abort', async context => {
+  needsPosix(context, 'replacement of symbolic links');
   const tls = await (await onFake()).open();
   const stop = new AbortController();
   const types: string[] = [];

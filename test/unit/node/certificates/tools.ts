@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get, type RequestOptions } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
-import { tmpdir } from 'node:os';
+import { EOL, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
@@ -44,7 +44,10 @@ export function workshop(): Workshop {
     run(command, files = {}) {
       for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
       const [program = '', ...words] = command.split(' ').map(word => (word === '""' ? '' : word));
-      return execFileSync(program, words, { cwd: folder, encoding: 'utf8', stdio: 'pipe' });
+      return execFileSync(program, words, { cwd: folder, encoding: 'utf8', stdio: 'pipe' }).replaceAll(
+        EOL,
+        '\n',
+      );
     },
   };
 }

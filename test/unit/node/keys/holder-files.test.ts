@@ -20,7 +20,7 @@ import { readHolderList } from '../../../../src/node/keys/holder-list.ts';
 import type { AgeHolder } from '../../../../src/node/keys/holders.ts';
 import { shareFiles } from '../../../../src/node/keys/share-files.ts';
 import { failure } from '../../../support/failure.ts';
-import { needsProgram } from '../../../support/needs-program.ts';
+import { needsPosix, needsProgram, notRun } from '../../../support/needs-program.ts';
 import { AgeKey } from './age/age-tool.ts';
 import { openAge, readIdentity } from './age/open-age.ts';
 
@@ -70,15 +70,13 @@ const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 const openWith = (at: number, text: string): string =>
   openAge(Buffer.from(text), readIdentity(pairs[at]?.[0] ?? '', 'test')).toString();
 
-it('holderFiles writes each holder a share that only they can decrypt, and a letter of instructions', async () => {
+it('holderFiles writes each holder a share that only they can decrypt, and a letter of instructions', async context => {
   const store = holderFiles(folder, holders, options);
   expect(store.init).toEqual({ secret_shares: 3, secret_threshold: 2 });
   await store.prepare();
   expect(readdirSync(parent)).toEqual([]);
   await store.save(keys);
   expect(readdirSync(folder).sort()).toEqual(files);
-  expect(statSync(join(folder, 'key-share-Alice.age')).mode & 0o777).toBe(0o600);
-  expect(statSync(folder).mode & 0o777).toBe(0o700);
   for (const [at, name] of ['Alice', 'Bob-O-Neil', 'carol'].entries()) {
     const sealed = read(`key-share-${name}.age`);
     const letter = read(`key-share-${name}.txt`);
@@ -100,6 +98,9 @@ it('holderFiles writes each holder a share that only they can decrypt, and a let
   expect(list.checks?.['Alice']).toBe(mac.digest('hex').slice(0, 16));
   writeFileSync(join(folder, 'holders.json'), '{"threshold": 2');
   await expect(readHolderList(join(folder, 'holders.json'))).rejects.toThrow('is not a list of holders');
+  needsPosix(context, 'file modes');
+  expect(statSync(join(folder, 'key-share-Alice.age')).mode & 0o777).toBe(0o600);
+  expect(statSync(folder).mode & 0o777).toBe(0o700);
 });
 
 it("the command in a holder's instruction letter decrypts their share", async context => {
@@ -261,7 +262,9 @@ it('holderFiles treats two holder names as distinct if a vowel sign differs, but
   expect(() => holderFiles(folder, named('Zo\u00eb', 'Zoe\u0308'), options)).toThrow('has the same name');
 });
 
-it('holderFiles prepare() rejects a holder name that is too long for the file system', async () => {
+it('holderFiles prepare() rejects a holder name that is too long for the file system', async context => {
+  // The file systems of macOS and Windows count characters, and accept this name.
+  if (process.platform !== 'linux') notRun(context, 'file names of at most 255 bytes');
   const name = '長'.repeat(90);
   const rootTokenTo = { name, age: pairs[3]?.[1] ?? '' };
   for (const store of [

@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { keyFile } from '../../../../src/node/keys/key-file.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
+import { needsPosix, needsSymlinks } from '../../../support/needs-program.ts';
 import { killedAfter } from './killed-disk.ts';
 
 const keysOf = (byte: string) => ({ keys: [1, 2].map(x => `${byte.repeat(32)}0${x}`) });
@@ -36,17 +37,19 @@ async function saved(name: string, byte = '5a') {
   return store;
 }
 
-it('keyFile keeps the keys if the process is killed at any point while saveMark writes key metadata', async () => {
+it('keyFile keeps the keys if the process is killed at any point while saveMark writes key metadata', async context => {
   const store = await saved('keys');
   for (let limit = 0; (await store.loadMark?.()) === undefined; limit++) {
     await killedAfter(limit, async () => await store.saveMark?.(mark));
     expect(await (await keyFile(store.name)).load()).toMatchObject(keysOf('5a'));
     expect(readdirSync(folder)).toEqual(['keys']);
   }
+  needsPosix(context, 'file modes');
   expect(statSync(store.name).mode & 0o777).toBe(0o600);
 });
 
-it('keyFile writes key metadata (saveMark) through a symlink without replacing the link', async () => {
+it('keyFile writes key metadata (saveMark) through a symlink without replacing the link', async context => {
+  needsSymlinks(context);
   const store = await saved('keys');
   const link = join(folder, 'link');
   symlinkSync(store.name, link);

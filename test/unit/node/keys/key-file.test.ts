@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { keyFile } from '../../../../src/node/keys/key-file.ts';
 import { failure } from '../../../support/failure.ts';
+import { needsPosix, needsSymlinks } from '../../../support/needs-program.ts';
 import { withoutLinks } from '../without-links.ts';
 
 let folder: string;
@@ -25,7 +26,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const keys = { keys: ['aa', 'bb'], keys_base64: ['qg==', 'uw=='], root_token: 'r' };
 const others = { ...keys, root_token: 'other' };
 
-it('keyFile writes the full init response atomically with mode 0600', async () => {
+it('keyFile writes the full init response atomically with mode 0600', async context => {
   const path = join(folder, 'keys.json');
   const store = await keyFile(path);
   expect(readdirSync(folder)).toEqual([]);
@@ -34,6 +35,7 @@ it('keyFile writes the full init response atomically with mode 0600', async () =
   await store(keys);
   expect(readdirSync(folder)).toEqual(['keys.json']);
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
+  needsPosix(context, 'file modes');
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
@@ -84,7 +86,8 @@ it('keyFile throws on opening if its folder does not exist', async () => {
   await expect(keyFile(join(folder, 'none', 'keys.json'))).rejects.toThrow('cannot be written: ENOENT');
 });
 
-it('keyFile throws on opening if the path is a dangling symlink or not a file', async () => {
+it('keyFile throws on opening if the path is a dangling symlink or not a file', async context => {
+  needsSymlinks(context);
   const path = join(folder, 'keys.json');
   symlinkSync(join(folder, 'stick', 'keys.json'), path);
   await expect(keyFile(path)).rejects.toThrow('is a link whose target does not exist; is its disk mounted?');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { storedShares, unsealNode } from '../../../../src/lifecycle/index.ts';
 import { keyFile, shareFiles } from '../../../../src/node/keys/index.ts';
+import { needsSymlinks } from '../../../support/needs-program.ts';
 import { openCluster } from '../../seal/open-cluster.ts';
 import { runProgram } from './manual-program.ts';
 
@@ -26,7 +27,8 @@ it('the unseal example in the manual unseals a node with share files mounted as 
   expect((await vault.sys.sealStatus()).sealed).toBe(false);
 });
 
-it('keyFile reads a secret through the links of a Kubernetes volume, and writes nothing beside it', async () => {
+it('keyFile reads a secret through the links of a Kubernetes volume, and writes nothing beside it', async context => {
+  needsSymlinks(context);
   const { vault, keys, folder } = sealedNode();
   mkdirSync(join(folder, '..2026'));
   writeFileSync(join(folder, '..2026/keys.json'), JSON.stringify({ keys }), { mode: 0o444 });

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it, type TestContext } from 'vitest';
 import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
 import { failure } from '../../../support/failure.ts';
-import { needsProgram } from '../../../support/needs-program.ts';
+import { needsPosix, needsProgram } from '../../../support/needs-program.ts';
 import { runOnTerminal, type Session, type Step } from './terminal.ts';
 
 const share = (at: number): string => `${createHash('sha256').update(`${at}`).digest('hex')}0${at}`;
@@ -16,6 +16,7 @@ async function onTerminal(
   args: readonly string[],
   ...steps: readonly Step[]
 ): Promise<Session> {
+  needsPosix(context, 'terminals');
   needsProgram(context, 'python3');
   const command = [process.execPath, '--import', 'tsx', here('prompt-program.ts'), ...args];
   return await runOnTerminal(command, ...steps);

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
+import { needsPosix } from '../../../support/needs-program.ts';
 import { type Launched, launcherIn } from './launched.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
@@ -66,7 +67,7 @@ describe('the vault-fake launcher', () => {
 });
 
 describe('server -dev', () => {
-  test('prints the startup lines that test tools wait for, and serves requests', async () => {
+  test('prints the startup lines that test tools wait for, and serves requests', async context => {
     const launched = await serve('vault', [
       '-dev',
       '-dev-root-token-id=root',
@@ -88,6 +89,7 @@ describe('server -dev', () => {
     });
     expect(Object.keys((await mounts.json()).data)).toContain('secret/');
     expect(readFileSync(join(folder, '.vault-token'), 'utf8')).toBe('root');
+    needsPosix(context, 'file modes');
     expect(statSync(join(folder, '.vault-token')).mode & 0o777).toBe(0o600);
   });
 
@@ -265,7 +267,7 @@ describe('server -config', () => {
     expect(table).toMatch(/\nHA Mode +active\n$/);
   });
 
-  test('writes the audit log to the file_path of an audit stanza', async () => {
+  test('writes the audit log to the file_path of an audit stanza', async context => {
     const path = join(folder, 'audit.log');
     const config = file(
       'audit.hcl',
@@ -289,6 +291,7 @@ describe('server -config', () => {
       .split('\n')
       .map(line => JSON.parse(line));
     expect(lines.at(-1)).toMatchObject({ type: 'response', request: { path: 'sys/mounts' } });
+    needsPosix(context, 'file modes');
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
