@@ -12,7 +12,7 @@ import { movingClock } from './moving-clock.ts';
 
 /** A fake cluster and its clients, which use the fake's transport and `clock` unless `options` has others. */
 export interface EmptyCluster<F extends FakeFlavor = Flavor> {
-  readonly fake: FakeCluster<F>;
+  readonly fake: FakeCluster<Flavor | F>;
   /** Waiting on this clock advances the fake's time, and takes no real time. */
   readonly clock: Clock;
   /** Returns a node with a client that knows only its address, and has no token. */
