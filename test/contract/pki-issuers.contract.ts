@@ -236,3 +236,53 @@ it('pki tidy removes an expired issuer, unless it is the default', async context
   await node.eventually('tidy has finished', async () => (await read('tidy-status'))['state'] === 'Finished');
   expect(await list('issuers')).toEqual([kept]);
 });
+
+it('pki lists its keys, of which the first is the default even without an issuer', async () => {
+  const { root, mount, write, list, generateRoot } = await mountEmpty();
+  expect(await list('keys')).toEqual([]);
+  const { key_id: first = '' } = await write('intermediate/generate/internal', {
+    key_type: 'ec',
+    key_name: 'first',
+  });
+  const { key_id: second = '' } = await generateRoot('one');
+  expect((await root.list(`${mount}/keys`))?.data).toEqual({
+    keys: [first, second].sort(),
+    key_info: {
+      [first]: { is_default: true, key_name: 'first' },
+      [second]: { is_default: false, key_name: '' },
+    },
+  });
+});
+
+it('pki signs a new CRL at crl/rotate, which needs a token', async () => {
+  const { node, mount, read, generateRoot } = await mountEmpty();
+  expect(await read('crl/rotate')).toEqual({ success: true });
+  await generateRoot('one');
+  const before = await read('cert/crl');
+  await expect(node.vault.read(`${mount}/crl/rotate`)).rejects.toMatchObject({ status: 403 });
+  expect(await read('cert/crl')).toEqual(before);
+  expect(await read('crl/rotate')).toEqual({ success: true });
+  await node.eventually(
+    'the CRL is new',
+    async () => (await read('cert/crl'))['certificate'] !== before['certificate'],
+  );
+});
+
+it('pki deletes all issuers and keys at DELETE root, which needs sudo, and keeps roles and certificates', async () => {
+  const { root, mount, engine, write, list, generateRoot } = await mountEmpty();
+  const named = { common_name: 'one', issuer_name: 'one', key_name: 'one', key_type: 'ec', ttl: '100h' };
+  await write('root/generate/internal', named);
+  await generateRoot('two');
+  await root.write(`sys/policies/acl/${mount}`, {
+    policy: `path "${mount}/*" { capabilities = ["delete"] }`,
+  });
+  const token = (await root.write('auth/token/create', { policies: [mount] }))?.auth?.client_token as string;
+  await responseError('PERMISSION_DENIED', root.withToken(token).delete(`${mount}/root`));
+
+  await root.delete(`${mount}/root`);
+  expect([await list('issuers'), await list('keys')]).toEqual([[], []]);
+  expect(await list('certs')).toHaveLength(2);
+  await expect(engine.issue('web', request)).rejects.toThrow('no default issuer');
+  await write('root/generate/internal', named);
+  expect(issuerName((await write('issue/web', request))['certificate'])).toBe('CN=one');
+});

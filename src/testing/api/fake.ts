@@ -43,9 +43,9 @@ import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
  * - `identity`: all except `oidc`, `mfa/method/duo`, `mfa/method/okta`, `mfa/method/pingid`.
  * - `transit`: all except `derive-key`, `keys/+/csr`, `keys/+/set-certificate`.
  * - `pki`: `ca`, `ca_chain`, `cert`, `certs`, `config/ca`, `config/issuers`, `config/urls`, `crl`,
- *   `intermediate/generate`, `intermediate/set-signed`, `issue`, `issuer`, `issuers`, `revoke`, `roles`,
- *   `root/generate`, `root/sign-intermediate`, `sign`, `tidy`, `tidy-status`; except `cert/delta-crl`,
- *   `cert/+/raw`, `certs/detailed`, `crl/delta`, `crl/rotate`, `crl/rotate-delta`, `issuer/+/acme`,
+ *   `intermediate/generate`, `intermediate/set-signed`, `issue`, `issuer`, `issuers`, `LIST keys`, `revoke`,
+ *   `roles`, `DELETE root`, `root/generate`, `root/sign-intermediate`, `sign`, `tidy`, `tidy-status`; except
+ *   `cert/delta-crl`, `cert/+/raw`, `certs/detailed`, `crl/delta`, `crl/rotate-delta`, `issuer/+/acme`,
  *   `issuer/+/crl/delta`, `issuer/+/resign-crls`, `issuer/+/revoke`, `issuer/+/roles`,
  *   `issuer/+/sign-revocation-list`, `issuer/+/sign-self-issued`, `issuer/+/sign-verbatim`, `PATCH roles`,
  *   `roles/+/acme`.

@@ -1,6 +1,7 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Storage } from '../storage/storage.ts';
+import type { Json } from '../wire/json.ts';
 
 export const pageFields = { after: 'string', limit: 'int' } as const;
 
@@ -13,6 +14,18 @@ export function listPage(
   // An empty list has no `keys`. That is only visible when a warning prevents the 404.
   if (!call.core.facts.openbao) return { data: keys.length > 0 ? { keys } : {}, ...ignored(call.input) };
   return { data: { keys: pageOf(keys, after, limit) } };
+}
+
+/** The same with `key_info`. */
+export function listPageWithInfo(
+  call: Call<{ readonly after?: string; readonly limit?: number }>,
+  keys: readonly string[],
+  infoOf: (key: string) => Json,
+): LogicalResponse {
+  const { after = '', limit = 0 } = call.input;
+  const shown = call.core.facts.openbao ? pageOf(keys, after, limit) : keys;
+  const key_info = Object.fromEntries(shown.map(key => [key, infoOf(key)]));
+  return { ...listPage(call, keys), ...(shown.length > 0 && { data: { keys: shown, key_info } }) };
 }
 
 /** The keys after `after`, at most `limit`. 0 or less: no limit. */

@@ -20,6 +20,21 @@ export function objectId(hex: string): Buffer {
   return der(0x06, Buffer.from(hex, 'hex'));
 }
 
+/** An object identifier as text, such as `2.5.4.3`. */
+export function dottedId(value: Buffer): string {
+  const arcs: number[] = [];
+  let arc = 0;
+  for (const byte of contentOf(value)) {
+    arc = arc * 128 + (byte & 0x7f);
+    if (byte >= 0x80) continue;
+    arcs.push(arc);
+    arc = 0;
+  }
+  const [firstTwo = 0, ...rest] = arcs;
+  const first = Math.min(2, Math.floor(firstTwo / 40));
+  return [first, firstTwo - first * 40, ...rest].join('.');
+}
+
 /** RFC 5280 wants years of two digits until 2049, and of four after that. */
 export function time(ms: number): Buffer {
   const digits = `${new Date(ms).toISOString().replaceAll(/\D/g, '').slice(0, 14)}Z`;

@@ -1,13 +1,12 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto';
-import { childAt, childrenOf, contentOf, der, integer, objectId, sequence, time } from './der.ts';
+import { childAt, contentOf, der, integer, objectId, sequence, time } from './der.ts';
 import {
-  alternativeNamesId,
   authorityKeyId,
+  extensionRequestId,
   findExtension,
   subjectKeyId,
   subjectKeyIdId,
 } from './extensions.ts';
-import { type AlternativeNames, readCommonName, readGeneralNames, readUserIds } from './names.ts';
 import { fromPem, toPem } from './pem.ts';
 
 export interface Signer {
@@ -25,14 +24,6 @@ export interface CertificateContent {
   readonly notAfterMs: number;
   readonly extensions: readonly Buffer[];
 }
-
-export interface SigningRequest extends AlternativeNames {
-  readonly commonName: string;
-  readonly userIds: readonly string[];
-  readonly publicKey: KeyObject;
-}
-
-const extensionRequest = objectId('2a864886f70d01090e');
 
 /** The signer behind an authority's certificate and key. */
 export function signerOf(certificatePem: string, keyPem: string): Signer {
@@ -78,21 +69,11 @@ export function writeCrl(
 
 export function writeSigningRequest({ name, key }: Signer, extensions: readonly Buffer[]): string {
   const attributes =
-    extensions.length === 0 ? [] : [sequence(extensionRequest, der(0x31, sequence(...extensions)))];
+    extensions.length === 0
+      ? []
+      : [sequence(objectId(extensionRequestId), der(0x31, sequence(...extensions)))];
   const publicKey = createPublicKey(key).export({ type: 'spki', format: 'der' });
   return signed('CERTIFICATE REQUEST', key, [integer(0), name, publicKey, der(0xa0, ...attributes)]);
-}
-
-/** Throws if the bytes are no signing request. Does not check the signature. */
-export function readSigningRequest(bytes: Buffer): SigningRequest {
-  const attribute = childrenOf(childAt(bytes, 0, 3)).find(each => childAt(each, 0).equals(extensionRequest));
-  const names = attribute && findExtension(childAt(attribute, 1, 0), alternativeNamesId);
-  return {
-    ...readGeneralNames(names === undefined ? [] : childrenOf(names)),
-    commonName: readCommonName(childAt(bytes, 0, 1)),
-    userIds: readUserIds(childAt(bytes, 0, 1)),
-    publicKey: createPublicKey({ key: childAt(bytes, 0, 2), type: 'spki', format: 'der' }),
-  };
 }
 
 interface Algorithm {

@@ -6,7 +6,8 @@ import { type AlternativeNames, generalNames, uriName } from './names.ts';
 
 export const alternativeNamesId = '551d11';
 export const subjectKeyIdId = '551d0e';
-const basicConstraintsId = '551d13';
+export const extensionRequestId = '2a864886f70d01090e';
+export const basicConstraintsId = '551d13';
 const keyUsageId = '551d0f';
 
 const yes = der(0x01, Buffer.from([0xff]));

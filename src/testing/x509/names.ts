@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { childAt, childrenOf, contentOf, der, objectId, sequence } from './der.ts';
+import { der, objectId, sequence } from './der.ts';
 
 /** In the order in which Go writes them. */
 const attributes = {
@@ -11,8 +11,9 @@ const attributes = {
   organization: '55040a',
   ou: '55040b',
 };
-const commonNameId = '550403';
-const userIdId = '0992268993f22c640101';
+export const commonNameId = '550403';
+export const serialNumberId = '550405';
+export const userIdId = '0992268993f22c640101';
 
 export type SubjectParts = { readonly [Name in keyof typeof attributes]?: readonly string[] };
 
@@ -23,11 +24,11 @@ export interface AlternativeNames {
   readonly uris: readonly string[];
 }
 
-const tags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
+export const tags = { other: 0xa0, email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 } as const;
 
 export function distinguishedName(
   commonName: string,
-  parts: SubjectParts = {},
+  parts: SubjectParts & { readonly serialNumber?: string } = {},
   userIds: readonly string[] = [],
 ): Buffer {
   const set = (id: string, values: readonly string[] = []): Buffer[] => {
@@ -40,27 +41,13 @@ export function distinguishedName(
   return sequence(
     ...others,
     ...set(commonNameId, [commonName]),
+    ...set(serialNumberId, [parts.serialNumber ?? '']),
     ...userIds.flatMap(id => set(userIdId, [id])),
   );
 }
 
 function directoryString(text: string): Buffer {
   return der(/^[A-Za-z0-9 '()+,./:=?-]*$/.test(text) ? 0x13 : 0x0c, Buffer.from(text));
-}
-
-function readAttribute(name: Buffer, id: string): string[] {
-  return childrenOf(name)
-    .flatMap(childrenOf)
-    .filter(pair => childAt(pair, 0).equals(objectId(id)))
-    .map(pair => contentOf(childAt(pair, 1)).toString());
-}
-
-export function readCommonName(name: Buffer): string {
-  return readAttribute(name, commonNameId)[0] ?? '';
-}
-
-export function readUserIds(name: Buffer): string[] {
-  return readAttribute(name, userIdId);
 }
 
 export function uriName(uri: string): Buffer {
@@ -74,17 +61,6 @@ export function generalNames({ names, ips, uris }: AlternativeNames): Buffer[] {
     ...ips.map(ip => der(tags.ip, addressBytes(ip))),
     ...uris.map(uriName),
   ];
-}
-
-export function readGeneralNames(values: readonly Buffer[]): AlternativeNames {
-  const tagged = (tag: number): Buffer[] => values.filter(value => value[0] === tag).map(contentOf);
-  return {
-    names: [...tagged(tags.dns), ...tagged(tags.email)].map(String),
-    ips: tagged(tags.ip).map(ip =>
-      ip.length === 4 ? ip.join('.') : ip.toString('hex').replaceAll(/.{4}(?!$)/g, '$&:'),
-    ),
-    uris: tagged(tags.uri).map(String),
-  };
 }
 
 function addressBytes(address: string): Buffer {

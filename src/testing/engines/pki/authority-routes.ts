@@ -13,17 +13,16 @@ import { algorithmName, type Signer, writeCertificate, writeSigningRequest } fro
 import { alternativeNames, basicConstraints, keyUsage, maxPathLengthOf } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
 import {
-  checkAnyKey,
   checkHashBits,
   checkKeyType,
   checkRequest,
   endOf,
   namesOf,
-  readCsr,
   requestFields,
 } from './certificate-request.ts';
 import { certificateData, encoded, expiryMsOf, keyData, serialOf } from './certificate-response.ts';
 import { checkConstraints, checkIssuerName, checkNewName, checkNotBefore } from './check-authority.ts';
+import { checkKey, checkSignature, readCsr } from './check-csr.ts';
 import { crlProblems, crlWarnings, rebuildCrls } from './crl.ts';
 import {
   chainOf,
@@ -34,6 +33,7 @@ import {
   signingIssuer,
   urlExtensions,
 } from './issuers.ts';
+import { saveKey } from './keys.ts';
 import { subjectFields } from './pki-role.ts';
 import { urlWarnings } from './url-routes.ts';
 
@@ -99,8 +99,7 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
   // A request that is rejected later must not use up the name of its key.
   namesOf(call, input.common_name ?? '');
   endOf(call);
-  storage.put(`key/${keyId}`, pem);
-  if (input.key_name) storage.put(`key-name/${input.key_name.trim()}`, keyId);
+  saveKey(storage, keyId, pem, input.key_name);
   const signer = { name: distinguishedName(input.common_name ?? '', input), key: createPrivateKey(pem) };
   return { keyId, signer, exported: type === 'exported' ? pem : undefined };
 }
@@ -138,6 +137,7 @@ function certify(
   commonName: string,
   publicKey: KeyObject,
   issuer?: Issuer,
+  serialNumber = '',
 ): { pem: string; warnings: string[] } {
   const { input, core, storage } = call;
   const { notAfterMs, warnings } = endOf(call);
@@ -147,7 +147,7 @@ function certify(
   const maxPathLength = pathLength(call, issuer);
   const issuerEndsMs = issuer ? expiryMsOf(issuer.pem) : Number.POSITIVE_INFINITY;
   const outlives = Math.floor(notAfterMs / 1000) * 1000 > issuerEndsMs;
-  const subject = distinguishedName(commonName, input);
+  const subject = distinguishedName(commonName, { ...input, serialNumber });
   const pem = writeCertificate(signer, {
     serial: core.random.bytes(20),
     subject,
@@ -227,13 +227,15 @@ function signIntermediate(
   if (reference === '') throw errorResponse('missing issuer reference');
   const issuer = signingIssuer(storage, reference);
   const csr = readCsr(input.csr);
-  checkAnyKey(csr);
+  checkKey(csr);
+  checkSignature(csr);
   const { pem, warnings } = certify(
     call,
     issuer.signer,
     input.common_name || csr.commonName,
     csr.publicKey,
     issuer,
+    csr.serialNumber,
   );
   const chain = chainOf(storage, issuer);
   const ca_chain = [pem, ...chain].map(each => encoded(input, each));

@@ -11,10 +11,7 @@ import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { timeProblem } from '../../wire/time-problem.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { urlProblem } from '../../wire/url-problem.ts';
-import { readSigningRequest, type SigningRequest } from '../../x509/documents.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { structProblem } from '../../x509/parse-problems.ts';
-import { pemBlocks } from '../../x509/pem.ts';
 
 export const requestFields = {
   common_name: 'string',
@@ -62,25 +59,6 @@ export function checkHashBits(keyType: string, bits: number, { openbao }: Facts)
     throw errorResponse(`unsupported hash signature algorithm${openbao ? '' : ' for keyType rsa'}: ${bits}`);
 }
 
-/** Applies where no role demands a type of key. */
-export function checkAnyKey({ publicKey }: SigningRequest): void {
-  if ((publicKey.asymmetricKeyDetails?.modulusLength ?? 2048) < 2048)
-    throw errorResponse('RSA keys < 2048 bits are unsafe and not supported');
-}
-
-export function readCsr(pem = ''): SigningRequest {
-  if (pem === '') throw errorResponse('"csr" is empty');
-  const [block] = pemBlocks(pem);
-  if (block === undefined) throw errorResponse('csr contains no data');
-  const problem = structProblem(block.bytes, ['certificateRequest', 'tbsCertificateRequest']);
-  if (problem !== undefined) throw errorResponse(`certificate request could not be parsed: ${problem}`);
-  try {
-    return readSigningRequest(block.bytes);
-  } catch {
-    throw errorResponse('certificate request could not be parsed: asn1: syntax error');
-  }
-}
-
 function toAscii(name: string): string {
   return /^[ -~]*$/.test(name) ? name : domainToASCII(name);
 }
@@ -99,12 +77,15 @@ export function hasEmptyLabel(host: string, { flavor }: Facts): boolean {
 }
 
 /** DNS limits a name to 253 characters, and each of its labels to 63. */
-function isTooLong(host: string): boolean {
+export function isTooLong(host: string): boolean {
   const ascii = toAscii(host).replace(/\.$/, '');
   return ascii.length > 253 || ascii.split('.').some(label => label.length > 63);
 }
 
-/** The alternative names of a request, or of its CSR. Servers drop those that are neither host nor email address. */
+/**
+ * The alternative names of a request, or of its CSR. Servers drop a name that is neither a host nor an email address,
+ * unless it is a SAN of the CSR.
+ */
 export function namesOf(
   { input, core }: Call<RequestInput>,
   commonName: string,
@@ -119,12 +100,12 @@ export function namesOf(
   };
   const wrong = ips.find(ip => !isIP(ip));
   if (wrong !== undefined) throw errorResponse(`the value "${wrong}" is not a valid IP address`);
-  const uri = csr ? undefined : uris.find(urlProblem);
+  const uri = uris.find(urlProblem);
   if (uri !== undefined)
     throw errorResponse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];
-  const all = csr ? [...names, ...own] : [...own, ...names];
-  const invalid = (csr ? own : all).find(
+  const all = csr ? own : [...own, ...names];
+  const invalid = all.find(
     name => !name.includes('@') && (hasEmptyLabel(name, core.facts) || isTooLong(name)),
   );
   if (invalid !== undefined)
@@ -135,7 +116,11 @@ export function namesOf(
     throw errorResponse(
       `subject alternate name ${dropped} is not a valid DNS name and cannot be included as a SAN`,
     );
-  const kept = [...all.filter(isHost).map(toAscii), ...all.filter(name => name.includes('@'))];
+  const kept = [
+    ...(csr?.names ?? []),
+    ...all.filter(isHost).map(toAscii),
+    ...all.filter(name => name.includes('@')),
+  ];
   const foreign = kept.find(name => /\P{ASCII}/u.test(name));
   if (foreign !== undefined)
     throw multiErrorResponse(

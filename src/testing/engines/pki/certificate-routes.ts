@@ -6,7 +6,7 @@ import { errorResponse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/pem.ts';
 import { listPage, pageFields, pageOf } from '../list-page.ts';
 import { authorityOf } from './certificate-response.ts';
-import { findCrl, type Revocation, rejectMissingCrl } from './crl.ts';
+import { crlWarnings, findCrl, type Revocation, rebuildCrls, rejectMissingCrl } from './crl.ts';
 import { chainOf, findIssuer, noKeyFor, noSuchIssuer } from './issuers.ts';
 import { revocationTimes, revoke, storedSerial } from './revocation.ts';
 
@@ -74,6 +74,13 @@ export const certificateRoutes: RouteTable = endpoints({
   'GET /{+pki}/ca_chain': download('ca_chain', 'pem', 'application/pkix-cert'),
   'GET /{+pki}/crl': download('crl', 'der', 'application/pkix-crl'),
   'GET /{+pki}/crl/pem': download('crl', 'pem', 'application/x-pem-file'),
+  'GET /{+pki}/crl/rotate': {
+    fields: {},
+    run({ storage, core }) {
+      rebuildCrls(storage, core.now());
+      return { data: { success: true }, warnings: crlWarnings(storage) };
+    },
+  },
   'GET /{+pki}/cert/{serial}': {
     fields: {},
     unauthenticated: true,

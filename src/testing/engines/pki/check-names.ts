@@ -2,7 +2,7 @@ import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { hasEmptyLabel, isHostname } from './certificate-request.ts';
+import { hasEmptyLabel, isHostname, isTooLong } from './certificate-request.ts';
 import type { Role } from './pki-role.ts';
 
 export interface RequestedNames extends AlternativeNames {
@@ -50,11 +50,17 @@ export function checkUserIds({ allowed_user_ids: allowed }: Role, userIds: reado
   if (wrong !== undefined) throw errorResponse(`user_id ${wrong} is not allowed by this role`);
 }
 
+/** The text on each side of a wildcard must be a valid label by itself. */
+function isValidHost(host: string, facts: Facts): boolean {
+  return isHostname(host.replace(/(?<!-)\*(?!-)/, 'x')) && !hasEmptyLabel(host, facts) && !isTooLong(host);
+}
+
 function allows(role: Role, name: string, facts: Facts): boolean {
   const host = name.slice(name.indexOf('@') + 1);
-  if (host.includes('*') && (!role.allow_wildcard_certificates || host !== name)) return false;
-  if (role.enforce_hostnames && !isHostname(host.replace(/^([^.*]*)\*/, '$1x'))) return false;
-  if (role.enforce_hostnames && hasEmptyLabel(host, facts)) return false;
+  if (host.includes('@')) return false;
+  const isWildcard = host === name && /^[^.*]*\*[^*]*$/.test(host);
+  if (host.includes('*') && !(isWildcard && role.allow_wildcard_certificates)) return false;
+  if (role.enforce_hostnames && !isValidHost(host, facts)) return false;
   if (role.allow_any_name) return true;
   const isBelow = (domain: string): boolean => role.allow_subdomains && host.endsWith(`.${domain}`);
   if (role.allow_localhost && ['localhost', 'localdomain'].some(local => host === local || isBelow(local)))

@@ -17,6 +17,7 @@ import {
   issuersConfig,
   saveIssuer,
 } from './issuers.ts';
+import { saveKey } from './keys.ts';
 import { readCertificate, readPrivateKey } from './read-blocks.ts';
 import { urlWarnings } from './url-routes.ts';
 
@@ -81,7 +82,7 @@ function importKey({ storage, core }: Place, key: KeyObject): Imported {
   const known = findKey(storage, createPublicKey(key));
   if (known !== undefined) return { id: known, isNew: false };
   const id = core.random.uuid();
-  storage.put(`key/${id}`, key.export({ type: 'pkcs8', format: 'pem' }).toString());
+  saveKey(storage, id, key.export({ type: 'pkcs8', format: 'pem' }).toString());
   for (const issuer of allIssuers(storage)) {
     if (issuer.keyId === '' && findKey(storage, new X509Certificate(issuer.pem).publicKey) === id)
       saveIssuer(storage, { ...issuer, keyId: id });

@@ -8,21 +8,21 @@ import { openbao } from '../../engine-parts/settings.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { goTime } from '../../wire/go-time.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
-import { type SigningRequest, writeCertificate } from '../../x509/documents.ts';
+import { writeCertificate } from '../../x509/documents.ts';
 import { alternativeNames, basicConstraints, extendedKeyUsage, keyUsage } from '../../x509/extensions.ts';
 import { distinguishedName } from '../../x509/names.ts';
+import type { SigningRequest } from '../../x509/signing-request.ts';
 import {
-  checkAnyKey,
   checkKeyType,
   checkRequest,
   endOf,
   namesOf,
   type RequestInput,
-  readCsr,
   requestFields,
 } from './certificate-request.ts';
 import { authorityOf, certificateData, expiryMsOf, serialOf } from './certificate-response.ts';
 import { checkNotBefore } from './check-authority.ts';
+import { checkCsrNames, checkKey, checkSignature, readCsr } from './check-csr.ts';
 import { checkNames, checkUserIds, type RequestedNames } from './check-names.ts';
 import { chainOf, type Issuer, signingIssuer, urlExtensions } from './issuers.ts';
 import { type Role, usableRole } from './pki-role.ts';
@@ -30,6 +30,9 @@ import { type Role, usableRole } from './pki-role.ts';
 const leafFields = { ...requestFields, issuer_ref: 'string', user_ids: 'comma-strings' } as const;
 const issueFields = { ...leafFields, key_type: 'string', key_bits: 'int' } as const;
 const signFields = { ...leafFields, csr: 'string' } as const;
+
+const ignoredConstraints =
+  'specified CSR contained a Basic Constraints extension that was ignored during issuance';
 
 /** An issuer in the path replaces that of the role. Servers ignore an `issuer_ref` in the body. */
 function roleAt(call: Call<unknown, { readonly role: string; readonly issuer_ref?: string }>): Role {
@@ -57,9 +60,11 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
   const issuer = signingIssuer(storage, role.issuer_ref);
   const requested = requestedNames(call, role, csr);
   checkNames(role, requested, core.facts);
+  if (csr) checkCsrNames(csr, role);
   const userIds = input.user_ids?.length ? input.user_ids : (csr?.userIds ?? []);
   checkUserIds(role, userIds);
-  const { notAfterMs: requestedMs, warnings } = endOf(call, role);
+  const { notAfterMs: requestedMs, warnings: aboutTtl } = endOf(call, role);
+  const warnings = csr?.hasBasicConstraints ? [...aboutTtl, ignoredConstraints] : aboutTtl;
   const notAfterMs = expiryWithin(issuer, requestedMs);
   const ttl = Math.max(1, Math.round((notAfterMs - core.now()) / 1000));
   const notBeforeMs = core.now() - (role.not_before_duration || 30) * 1000;
@@ -72,6 +77,7 @@ function issue(call: Call<InputOf<typeof leafFields>>, role: Role, csr?: Signing
   checkNotBefore(issuer, notBeforeMs, core.facts);
   if (!openbao && call.request.data['cert_metadata'] !== undefined)
     throw multiErrorResponse('certificate metadata is only supported on Vault Enterprise');
+  if (csr) checkSignature(csr);
   const key = csr ? undefined : newPrivateKey(role, core.random);
   const subject = distinguishedName(requested.commonName, role, userIds);
   const pem = writeCertificate(issuer.signer, {
@@ -139,17 +145,6 @@ function usageOf(role: Role): Buffer[] {
   ];
 }
 
-function checkKey(role: Role, { publicKey }: SigningRequest): void {
-  if (role.key_type !== publicKey.asymmetricKeyType)
-    throw errorResponse(`role requires keys of type ${role.key_type}`);
-  const { modulusLength, namedCurve = '' } = publicKey.asymmetricKeyDetails ?? {};
-  const bits = modulusLength ?? Number(/\d{3}/.exec(namedCurve)?.[0] ?? role.key_bits);
-  if (bits < role.key_bits)
-    throw errorResponse(
-      `role requires a minimum of a ${role.key_bits}-bit key, but CSR's key is ${bits} bits`,
-    );
-}
-
 const issueEndpoint: EndpointSpec<'{role}', typeof issueFields> = {
   fields: issueFields,
   fieldsOnly: { key_type: openbao, key_bits: openbao },
@@ -175,8 +170,7 @@ const signEndpoint: EndpointSpec<'{role}', typeof signFields> = {
   run(call) {
     const role = roleAt(call);
     const csr = readCsr(call.input.csr);
-    if (role.key_type === 'any') checkAnyKey(csr);
-    else checkKey(role, csr);
+    checkKey(csr, role);
     return issue(call, role, csr);
   },
 };

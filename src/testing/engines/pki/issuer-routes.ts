@@ -7,7 +7,7 @@ import type { Facts } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { fromPem } from '../../x509/pem.ts';
-import { listPage, pageFields, pageOf } from '../list-page.ts';
+import { listPageWithInfo, pageFields } from '../list-page.ts';
 import { serialOf } from './certificate-response.ts';
 import { crlWarnings, findCrl, rebuildCrls, rejectMissingCrl } from './crl.ts';
 import { keylessDefault } from './import-issuers.ts';
@@ -24,6 +24,7 @@ import {
   saveIssuer,
   usagesOf,
 } from './issuers.ts';
+import { deleteKeys, listKeys } from './keys.ts';
 import type { Role } from './pki-role.ts';
 import { issuerFields, patchedIssuer, writtenIssuer } from './update-issuer.ts';
 
@@ -102,6 +103,17 @@ function remove({ storage, params, core }: IssuerCall): LogicalResponse {
   return { data: null, warnings: [...warnings, ...crlWarnings(storage)] };
 }
 
+function removeAll({ storage }: Call<unknown>): LogicalResponse {
+  for (const issuer of allIssuers(storage)) removeIssuer(storage, issuer);
+  deleteKeys(storage);
+  return {
+    data: null,
+    warnings: [
+      'DELETE /root deletes all keys and issuers; prefer the new DELETE /key/:key_ref and DELETE /issuer/:issuer_ref for finer granularity, unless removal of all keys and issuers is desired.',
+    ],
+  };
+}
+
 function certificateAt(call: IssuerCall): string {
   return `${issuerAt(call, errorResponse).pem}\n`;
 }
@@ -127,30 +139,25 @@ function download(
 }
 
 function listIssuers(call: Call<{ readonly after?: string; readonly limit?: number }>): LogicalResponse {
-  const { storage, input, core } = call;
+  const { storage } = call;
   const ids = allIssuers(storage)
     .map(({ id }) => id)
     .sort();
-  const shown = core.facts.openbao ? pageOf(ids, input.after ?? '', input.limit ?? 0) : ids;
-  const details = allIssuers(storage)
-    .filter(({ id }) => shown.includes(id))
-    .map(({ id, name, keyId, pem }) => [
-      id,
-      {
-        is_default: id === issuersConfig(storage).default,
-        issuer_name: name,
-        key_id: keyId,
-        serial_number: serialOf(pem),
-      },
-    ]);
-  const page = listPage(call, ids);
-  return shown.length === 0
-    ? page
-    : { ...page, data: { keys: shown, key_info: Object.fromEntries(details) } };
+  return listPageWithInfo(call, ids, id => {
+    const { name, keyId, pem } = findIssuer(storage, id) as Issuer;
+    return {
+      is_default: id === issuersConfig(storage).default,
+      issuer_name: name,
+      key_id: keyId,
+      serial_number: serialOf(pem),
+    };
+  });
 }
 
 export const issuerRoutes: RouteTable = endpoints({
   'LIST /{+pki}/issuers': { fields: pageFields, unauthenticated: true, run: listIssuers },
+  'LIST /{+pki}/keys': { fields: pageFields, run: listKeys },
+  'DELETE /{+pki}/root': { fields: {}, sudo: true, run: removeAll },
   'GET /{+pki}/issuer/{issuer_ref}': {
     fields: {},
     run: call => ({ data: issuerData(call.storage, issuerAt(call), call.core.facts) }),

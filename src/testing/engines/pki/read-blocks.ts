@@ -3,8 +3,7 @@ import { parseCertificate } from '../../engine-parts/certificates-in.ts';
 import { parsePrivateKey } from '../../engine-parts/key-pair.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { certificateProblem, structProblem } from '../../x509/parse-problems.ts';
-
-const curves = ['secp224r1', 'prime256v1', 'secp384r1', 'secp521r1'];
+import { curves } from '../../x509/signing-request.ts';
 
 /** Returns the certificate in the bytes of a PEM block, or the reason that a server gives for rejecting them. */
 export function readCertificate(bytes: Buffer): X509Certificate | string {
