@@ -140,10 +140,12 @@ export function checkShares(
  * - As Vault 2, a rekey and root token generation always need a token, because there is no
  *   `enable_unauthenticated_access`. A role's `alias_metadata` and an alias's `external_id` and `issuer` are
  *   unsupported.
+ * - Raft storage rejects a value above 1 MiB, the default `max_entry_size`, which only the configuration file
+ *   of `vault-fake` can change. Servers also count up to a few hundred bytes of overhead. The fake does not
+ *   limit `seed`, identities, Vault's mount table, or a record that grows by small writes other than patches.
  * - PKI issues real certificates, with generated or imported issuers, and like a server rejects PEM with
  *   damaged line breaks. It ignores `signature_bits`, `add_basic_constraints` and constraints on IP
- *   addresses, email and URIs. It checks no CSR's signature. `tidy` follows the fake's clock, and has
- *   finished when it responds.
+ *   addresses, email and URIs. `tidy` follows the fake's clock, and has finished when it responds.
  * - Unlike Vault, PKI does not verify an imported chain's name constraints, path lengths or critical
  *   extensions when it issues. Vault 1.21.4 and 2.0 also reject a certificate that would be valid before its
  *   issuer, as in a new CA's first 30 seconds; only the flavor `vault-2.0` does so.

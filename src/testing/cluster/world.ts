@@ -128,6 +128,8 @@ export interface World {
   readonly random: Random;
   readonly timing: Timing;
   readonly storageType: StorageType;
+  /** Raft's `max_entry_size`. */
+  readonly maxEntryBytes: number;
   readonly disableStandbyReads: boolean;
   readonly unsafeAllowApiAudit: boolean;
   /** Whether the web interface is on. */

@@ -79,6 +79,7 @@ export class Harness implements World {
   readonly unsafeAllowApiAudit: boolean;
   readonly ui: boolean;
   readonly diagnostics: Diagnostics;
+  maxEntryBytes: number = 1024 * 1024;
   readonly engines: EngineCatalog = engineCatalog;
   readonly stubs: Map<string, Engine> = new Map();
   readonly databaseListeners: Set<DatabaseListener> = new Set();

@@ -24,6 +24,7 @@ import { checkAccess } from './check-access.ts';
 import { checkTarget } from './check-target.ts';
 import { issueTokenAndLease, withoutEmptyKeys, wrap } from './complete-response.ts';
 import { wantedIndex } from './consistency-headers.ts';
+import { withEntryLimit } from './entry-limit.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
 import { helpHit } from './help/path-help.ts';
 import { LogicalExchange, unmounted } from './logical-exchange.ts';
@@ -149,7 +150,9 @@ export function serveLogical(
   }
   try {
     const isFaulty = node.isActive && node.world.faults.onStorage;
-    return isFaulty ? onFaultyStorage(node, () => respond(exchange)) : respond(exchange);
+    return withEntryLimit(exchange, () =>
+      isFaulty ? onFaultyStorage(node, () => respond(exchange)) : respond(exchange),
+    );
   } catch (error) {
     // Go's stack grows on demand, so a real server handles nesting that overflows Node's stack.
     if (error instanceof RangeError)

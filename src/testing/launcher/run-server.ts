@@ -4,6 +4,7 @@ import { createFakeVault, type FakeVault } from '../api/fake-vault.ts';
 import type { StorageType } from '../cluster/world.ts';
 import type { ServerConfig } from '../server-config/index.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
+import { checkClusterAddress } from './check-cluster-address.ts';
 import { writeClusterJson } from './cluster-json.ts';
 import { slowDown } from './dev-latency.ts';
 import { type DevTls, makeDevTls } from './dev-tls.ts';
@@ -35,7 +36,10 @@ export async function runServer(args: readonly string[], facts: Facts, io: Launc
   let code: number;
   try {
     for (const warning of options.warnings) log.line('warn', warning);
-    if (!threeNode) checkStorage(options, facts);
+    if (!threeNode) {
+      checkStorage(options, facts);
+      checkClusterAddress(options, facts, io);
+    }
     code = await (threeNode
       ? runThreeNodes(options, facts, io, log)
       : runOne(options, facts, io, log, level));
@@ -63,9 +67,6 @@ function checkStorage({ config, dev }: ServerOptions, facts: Facts): void {
   }
   if (dev || storage?.type !== 'raft') return;
   if (!facts.openbao && config.disableMlock === undefined) throw new LauncherProblem(`${mlockText}\n`);
-  if (config.clusterAddress === undefined) {
-    throw new LauncherProblem('cluster address must be set when using raft storage');
-  }
 }
 
 async function runOne(
@@ -84,6 +85,8 @@ async function runOne(
   }
   warnOfIgnoredSettings(config, storage, log);
   const fake = makeFake(options, facts, storage, io);
+  // `createFakeVault` has no option for this setting.
+  if (config.storage?.maxEntryBytes) fake['world'].maxEntryBytes = config.storage.maxEntryBytes;
   followFake(fake, log, io);
   if (config.apiAddress === undefined) {
     log.line(

@@ -30,6 +30,7 @@ export function readServerConfig(text: string, facts: Facts): ServerConfig {
     ...present('storage', storage && readStorage(storage, facts)),
     ...present('apiAddress', string('api_addr')),
     ...present('clusterAddress', string('cluster_addr')),
+    ...present('disableClustering', boolOf(lastOf(items, 'disable_clustering'), 'disable_clustering')),
     ...present('logLevel', string('log_level')),
     ...present('logFormat', string('log_format')),
     ...present('pidFile', string('pid_file')),
@@ -85,6 +86,10 @@ function readStorage(item: HclItem, facts: Facts): ConfiguredStorage {
     type,
     retryJoin: fields.some(field => nameOf(field) === 'retry_join'),
     ...present('path', textOf(lastOf(fields, 'path'), 'path')),
+    ...present(
+      'maxEntryBytes',
+      Number(textOf(lastOf(fields, 'max_entry_size'), 'max_entry_size')) || undefined,
+    ),
     ...present('nodeId', textOf(lastOf(fields, 'node_id'), 'node_id')),
   };
 }

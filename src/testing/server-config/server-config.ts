@@ -8,6 +8,7 @@ export interface ServerConfig {
   readonly audit: readonly DeclaredAudit[];
   readonly apiAddress?: string;
   readonly clusterAddress?: string;
+  readonly disableClustering?: boolean;
   /** Seconds. */
   readonly defaultLeaseTtl?: number;
   readonly maxLeaseTtl?: number;
@@ -29,6 +30,7 @@ export interface ConfiguredStorage {
   readonly type: StorageType;
   readonly path?: string;
   readonly nodeId?: string;
+  readonly maxEntryBytes?: number;
   readonly retryJoin: boolean;
 }
 

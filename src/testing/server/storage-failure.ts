@@ -6,11 +6,11 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 /** Thrown when a write to the storage fails. The client sees different errors, depending on what was written. */
 export class StorageFailure {
-  readonly #mode: StorageFaultMode;
+  readonly #mode: StorageFaultMode | 'too-large';
   readonly #what: { readonly key: string; readonly text: string; readonly isLog: boolean };
 
   constructor(
-    mode: StorageFaultMode,
+    mode: StorageFaultMode | 'too-large',
     what: { readonly key: string; readonly text: string; readonly isLog: boolean },
   ) {
     this.#mode = mode;
@@ -23,13 +23,18 @@ export class StorageFailure {
     { requestLine, openbao }: { readonly requestLine: string; readonly openbao: boolean },
   ): ErrorResponse {
     const { key, text, isLog } = this.#what;
-    const wording = wordings.find(one => one.of.test(written) && (one.key?.test(key) ?? true));
+    const known = this.#mode === 'too-large' ? [...sizeWordings, ...wordings] : wordings;
+    const wording = known.find(one => one.of.test(written) && (one.key?.test(key) ?? true));
     if (wording === undefined) throw this.unsupported(requestLine);
     return wording.toError(text, { openbao, isLog });
   }
 
   unsupported(requestLine: string): UnsupportedByFake {
-    return new UnsupportedByFake(`${requestLine} on a disk that is ${this.#mode}`);
+    const cause =
+      this.#mode === 'too-large'
+        ? "with a value above raft's max_entry_size"
+        : `on a disk that is ${this.#mode}`;
+    return new UnsupportedByFake(`${requestLine} ${cause}`);
   }
 }
 
@@ -77,6 +82,15 @@ interface Wording {
 const plain: Wording['toError'] = text => multiErrorResponse(text);
 
 const login = /^(create|update) (userpass\/login\/[^/]+|approle\/login)$/;
+
+/** A broken disk fails the first write of a request, whereas the value that is too large may come later. */
+const sizeWordings: readonly Wording[] = [
+  { of: /^update system\/wrapping\/wrap$/, toError: () => errorResponse('internal error', 500) },
+  {
+    of: /^(create|update) token\/create$/,
+    toError: text => errorResponse(`failed to persist entry: ${text}`),
+  },
+];
 
 /** Observed with raft on OpenBao 2.7.2 and Vault 1.21.0, and with files on OpenBao 2.6.2. */
 const wordings: readonly Wording[] = [

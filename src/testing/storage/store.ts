@@ -37,6 +37,8 @@ export class Store implements CoreStore {
   writes = 0;
   /** Called before each write. If it throws, the write is not done. */
   beforeWrite: ((key: string, change: 'put' | 'delete') => void) | undefined;
+  /** Called before each put. If it throws, the value is not stored. */
+  checkValue: ((key: string, value: Json) => void) | undefined;
   /** Called after each write, with the value before it. */
   afterWrite: ((key: string, before: Json | undefined) => void) | undefined;
 
@@ -45,6 +47,7 @@ export class Store implements CoreStore {
   }
 
   put(key: string, value: Json): void {
+    this.checkValue?.(key, value);
     this.beforeWrite?.(key, 'put');
     const bucket = this.#writable(bucketOf(key));
     const before = bucket.map.get(key);

@@ -19,9 +19,9 @@ export async function collectContractTests(checkout: string, subpaths: Subpaths)
       await load(`src/${types.replace('.d.ts', '.ts')}`),
     );
 
-  // That test calls the inside of the `vault-fake` command, so it could only test the checkout's own code.
+  // Those tests call the inside of the `vault-fake` command, so they could only test the checkout's own code.
   const tests = readdirSync(join(checkout, 'test/contract')).filter(
-    name => name.endsWith('.contract.ts') && name !== 'decode-command.contract.ts',
+    name => name.endsWith('.contract.ts') && !name.endsWith('-command.contract.ts'),
   );
   const needed = new Set([...tests, 'setup.ts'].map(name => `test/contract/${name}`));
   const files: Record<string, string> = {};
