@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { needsPosix, needsSymlinks } from '../../../support/needs-program.ts';
 import { launcherIn } from './launched.ts';
 
 const folder = mkdtempSync(join(tmpdir(), "it's $a folder-"));
@@ -13,7 +14,8 @@ const standIn = join(folder, 'launcher.cjs');
 writeFileSync(standIn, 'console.log([process.env.VAULT_FAKE_FLAVOR, ...process.argv.slice(2)].join())');
 const link = (...args: string[]) => run(`..${standIn}`, ['link', ...args]);
 
-test('vault-fake link is idempotent, and writes vault and bao scripts that pass on their flavor and arguments', async () => {
+test('vault-fake link is idempotent, and writes vault and bao scripts that pass on their flavor and arguments', async context => {
+  needsPosix(context, 'shell scripts');
   const bin = join(folder, 'test/bin');
   await link(bin);
   expect(await link(bin)).toEqual([0, `${bin}/vault: vault-1.21\n${bin}/bao: openbao-2.7\n`]);
@@ -22,10 +24,11 @@ test('vault-fake link is idempotent, and writes vault and bao scripts that pass 
   expect(String(execFileSync(join(bin, 'bao'), { env }))).toBe('openbao-2.6\n');
 });
 
-test.each([
+test.for<[string, (path: string) => void]>([
   ['file', (path: string) => writeFileSync(path, 'the real one')],
   ['link', (path: string) => symlinkSync(standIn, path)],
-])('vault-fake link writes nothing if a %s named bao already exists', async (_, make) => {
+])('vault-fake link writes nothing if a %s named bao already exists', async ([kind, make], context) => {
+  if (kind === 'link') needsSymlinks(context);
   const bao = join(mkdtempSync(join(folder, 'bin-')), 'bao');
   make(bao);
   const before = readFileSync(bao);
@@ -37,10 +40,11 @@ test.each([
   expect(existsSync(join(bao, '../vault'))).toBe(false);
 });
 
-test('vault-fake link exits with 1 unless its only argument is a folder', async () => {
+test('vault-fake link exits with 1 unless its only argument is a folder', async context => {
   for (const args of [[], ['--help'], ['a', 'b']]) {
     expect(await link(...args)).toEqual([1, expect.stringContaining('link takes one folder')]);
   }
+  needsPosix(context, 'error codes');
   expect(await link(standIn)).toEqual([1, `vault-fake: write ${standIn}: ENOTDIR\n`]);
 });
 

@@ -3,13 +3,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { launcherCommand, linkLauncher } from '../../../interop/suites/server-under-test.ts';
+import { needsPosix, needsSymlinks } from '../../../support/needs-program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
 let bin = '';
-beforeAll(async () => {
-  bin = await linkLauncher(folder);
+beforeEach(async context => {
+  needsSymlinks(context);
+  bin ||= await linkLauncher(folder);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -32,13 +34,15 @@ describe('the vault-fake launcher as a process', () => {
     expect((await promisify(execFile)(node, [script, 'version'])).stdout).toMatch(line);
   });
 
-  test.each(['SIGINT', 'SIGTERM'] as const)('exits with 0 on %s', async signal => {
+  test.for(['SIGINT', 'SIGTERM'] as const)('exits with 0 on %s', async (signal, context) => {
+    needsPosix(context, 'signals');
     expect(await endedBy(signal, '-dev', '-dev-listen-address=127.0.0.1:0')).toBe(0);
   });
 
-  test.skipIf(process.platform === 'win32').each(['SIGUSR1', 'SIGUSR2'] as const)(
+  test.for(['SIGUSR1', 'SIGUSR2'] as const)(
     'neither exits nor opens a debugger on %s',
-    async signal => {
+    async (signal, context) => {
+      needsPosix(context, 'signals');
       const [node, script] = launcherCommand(bin, 'bao');
       const child = spawn(node, [script, 'server', '-dev', '-dev-listen-address=127.0.0.1:0'], {
         env: { ...process.env, HOME: folder },
@@ -64,7 +68,8 @@ describe('the vault-fake launcher as a process', () => {
     },
   );
 
-  test('runs with a configuration that has no listeners', async () => {
+  test('runs with a configuration that has no listeners', async context => {
+    needsPosix(context, 'signals');
     const config = join(folder, 'none.hcl');
     writeFileSync(config, 'storage "inmem" {}');
     expect(await endedBy('SIGTERM', `-config=${config}`)).toBe(0);

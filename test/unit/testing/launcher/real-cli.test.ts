@@ -3,15 +3,19 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { linkLauncher } from '../../../interop/suites/server-under-test.ts';
+import { needsPosix } from '../../../support/needs-program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'real-cli-'));
 const at = (...names: string[]) => join(folder, ...names);
 afterAll(() => rmSync(folder, { recursive: true }));
 
+beforeEach(context => needsPosix(context, 'shell scripts'));
+
 // `bin` has symbolic links to the fake, and `linked` and `again` the scripts of `link`.
 beforeAll(async () => {
+  if (process.platform === 'win32') return;
   const launcher = join(await linkLauncher(folder), 'vault-fake.mjs');
   for (const name of ['linked', 'again']) execFileSync(process.execPath, [launcher, 'link', at(name)]);
   for (const name of ['node', 'real', 'plain', 'folder/vault']) mkdirSync(at(name), { recursive: true });

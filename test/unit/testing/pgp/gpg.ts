@@ -4,14 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach } from 'vitest';
-import { needsProgram } from '../../../support/needs-program.ts';
+import { needsPosix, needsProgram } from '../../../support/needs-program.ts';
 
 const run = promisify(execFile);
 const quiet = ['--batch', '--quiet', '--no-tty', '--pinentry-mode', 'loopback', '--passphrase', ''];
 
 /** Skips every test of a file if gpg is not installed, and reports that. */
 export function skipWithoutGpg(): void {
-  beforeEach(({ skip }) => needsProgram({ skip }, 'gpg'));
+  beforeEach(({ skip }) => {
+    // The gpg of Git for Windows takes a home directory with a drive letter for a relative path.
+    needsPosix({ skip }, 'paths for gpg');
+    needsProgram({ skip }, 'gpg');
+  });
 }
 
 /** GnuPG with a temporary home directory, isolated from the machine's keys. */
