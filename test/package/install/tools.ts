@@ -64,7 +64,10 @@ export const packages: Readonly<Record<Tool, readonly string[]>> = {
   playwright: ['playwright-core@1.65.2'],
 };
 
-const cache = join(process.env['XDG_CACHE_HOME'] || join(developerHome.HOME, '.cache'), 'vault-lifecycle-tools');
+const cache = join(
+  process.env['XDG_CACHE_HOME'] || join(developerHome.HOME, '.cache'),
+  'vault-lifecycle-tools',
+);
 
 /** Returns a folder outside the checkout whose `node_modules` has the tool. Later runs find it there. */
 export async function installTool(tool: Tool): Promise<string> {
