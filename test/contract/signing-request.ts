@@ -4,12 +4,18 @@ import { toPem } from '../../src/testing/x509/pem.ts';
 
 // CSRs are assembled here because OpenSSL does not write the malformed ones.
 
+type Algorithm =
+  | `ecdsa-sha${1 | 224 | 256 | 384 | 512}`
+  | `rsa-${'md5' | `sha${1 | 256 | 384 | 512}` | 'pss' | 'pss-long-salt'}`
+  | 'ed25519'
+  | 'ed448';
+
 export interface CsrParts {
   readonly subject?: readonly Buffer[];
   readonly sans?: readonly Buffer[];
   readonly extensions?: readonly Buffer[];
   readonly keys?: KeyPairKeyObjectResult;
-  readonly algorithm?: keyof typeof algorithms;
+  readonly algorithm?: Algorithm;
   readonly hasWrongSignature?: boolean;
 }
 
