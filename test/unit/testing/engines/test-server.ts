@@ -32,6 +32,7 @@ export class TestServer {
       random: seededRandom(flavor),
       timing: defaultTiming,
       storageType: 'inmem',
+      maxEntryBytes: 1024 * 1024,
       disableStandbyReads: false,
       unsafeAllowApiAudit: false,
       ui: true,
