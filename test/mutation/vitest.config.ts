@@ -13,8 +13,8 @@ const include = [
   'test/unit/shamir/*.slow.ts',
   'test/{model/fake,fidelity}/*.{test,slow}.ts',
 ];
-// This test inspects the source text, to which Stryker adds a use of `process`.
-const exclude = ['test/unit/shamir/bundle.test.ts'];
+// These tests inspect the source text and count its branches, and Stryker's instrumentation changes both.
+const exclude = ['test/unit/shamir/{bundle.test,data-independence.slow}.ts'];
 
 /**
  * The unit and contract tests of `npm test`, and the slow tests of `./shamir` and the fake. The histories and the
