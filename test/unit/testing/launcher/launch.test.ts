@@ -132,7 +132,7 @@ describe('server -dev', () => {
       '-dev-tls-san=vault.internal',
       '-dev-listen-address=127.0.0.1:0',
     ]);
-    expect(launched.out()).toContain(`    $ export BAO_CACERT='${certs}/vault-ca.pem'\n`);
+    expect(launched.out()).toContain(`    $ export BAO_CACERT='${join(certs, 'vault-ca.pem')}'\n`);
     const ca = readFileSync(join(certs, 'vault-ca.pem'));
     for (const servername of ['vault.internal', 'localhost']) {
       const status = await new Promise((resolve, reject) => {
@@ -274,7 +274,7 @@ describe('server -config', () => {
       `
       storage "inmem" {}
       ${listener}
-      audit "file" "log" { options { file_path = "${path}" } }
+      audit "file" "log" { options { file_path = ${JSON.stringify(path)} } }
     `,
     );
     const launched = await serve('bao', [`-config=${config}`]);
