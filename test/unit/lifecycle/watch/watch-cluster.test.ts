@@ -1,4 +1,4 @@
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
@@ -88,7 +88,7 @@ describe('watchCluster', () => {
       polls += 1;
       if (polls % 10 === 0) {
         collectGarbage();
-        heaps.push(process.memoryUsage().heapUsed);
+        heaps.push(getHeapStatistics().used_heap_size);
       }
       if (polls === 40) stop.abort();
     };

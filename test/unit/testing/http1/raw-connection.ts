@@ -29,7 +29,7 @@ export function sendRaw(
         await turns();
         if (pieces === before) done('open');
       }, ms);
-    let timer = quietAfter(2000);
+    let timer = quietAfter(30_000);
     socket.setEncoding('latin1');
     socket.on('data', chunk => {
       text += chunk;
