@@ -108,8 +108,10 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
     expect(await read(source)).toBe('two');
   });
 
-  it('that is a named pipe throws instead of blocking if it is read when no login needs it', async context => {
-    needsPosix(context, 'named pipes');
+  it('that is a named pipe throws instead of blocking if it is read when no login needs it', async ({
+    skip,
+  }) => {
+    needsPosix({ skip }, 'named pipes');
     execFileSync('mkfifo', [path]);
     await expect(secretIdFile(path).read({ ...context, isOptional: true })).rejects.toThrow(
       'a pipe is read only',
