@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../src/index.ts';
 import { unsealNode } from '../../src/lifecycle/index.ts';
-import { createFakeCluster } from '../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../src/testing/index.ts';
 
 it.each(['openbao-2.7', 'vault-1.21'] as const)(
   'a seeded %s keeps its released ids after a snapshot',
@@ -19,6 +19,17 @@ it.each(['openbao-2.7', 'vault-1.21'] as const)(
     expect((await vault.auth.token.create()).accessor.slice(-6)).toBe('dGfVcS');
   },
 );
+
+it('a seeded fake keeps its released ids after a snapshot that has a PKI key', async () => {
+  const fake = createFakeVault({ seed: 1, storage: 'raft' });
+  const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+  await vault.write('sys/mounts/pki', { type: 'pki' });
+  await vault.write('pki/root/generate/internal', { common_name: 'a', key_type: 'ec' });
+  await vault.auth.token.create();
+  await new Response(await vault.raft.snapshot()).arrayBuffer();
+  // What 0.5.0 gave for the same requests.
+  expect((await vault.auth.token.create()).accessor.slice(-6)).toBe('Wwh2I8');
+});
 
 it('the answers with which joinNode checks a node_id shift no seeded id', async () => {
   const accessorAfter = async (answers: number): Promise<string> => {

@@ -4,10 +4,12 @@ import type { Storage } from '../../storage/storage.ts';
 import { listPageWithInfo } from '../list-page.ts';
 import { findIssuer } from './issuers.ts';
 
+/** PEM parsers skip this line. A record of its own would shift the seeded IDs, which depend on the number of records. */
+const defaultLabel = 'default\n';
+
 /** The first key of a mount becomes its default. */
 export function saveKey(storage: Storage, id: string, pem: string, name?: string): void {
-  if (storage.list('key/').length === 0) storage.put('default-key', id);
-  storage.put(`key/${id}`, pem);
+  storage.put(`key/${id}`, storage.list('key/').length === 0 ? defaultLabel + pem : pem);
   if (name) storage.put(`key-name/${name.trim()}`, id);
 }
 
@@ -18,9 +20,11 @@ export function deleteKeys(storage: Storage): void {
 
 export function listKeys(call: Call<{ readonly after?: string; readonly limit?: number }>): LogicalResponse {
   const { storage } = call;
+  const ids = storage.list('key/');
+  const isLabelled = (id: string): boolean => (storage.get(`key/${id}`) as string).startsWith(defaultLabel);
   // Snapshots from before 0.6.0 name no default key.
-  const defaultId = storage.get('default-key') ?? findIssuer(storage)?.keyId;
-  return listPageWithInfo(call, storage.list('key/'), id => ({
+  const defaultId = ids.find(isLabelled) ?? findIssuer(storage)?.keyId;
+  return listPageWithInfo(call, ids, id => ({
     is_default: id === defaultId,
     key_name: storage.list('key-name/').find(name => storage.get(`key-name/${name}`) === id) ?? '',
   }));
