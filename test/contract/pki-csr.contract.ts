@@ -4,12 +4,14 @@ import { childAt, der, objectId, sequence } from '../../src/testing/x509/der.ts'
 import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 import { attribute, type CsrParts, commonName, extension, signingRequest, text } from './signing-request.ts';
+import { target } from './target.ts';
 
 const web = { key_type: 'ec', allowed_domains: 'example.com', allow_subdomains: true, allow_ip_sans: false };
 const roles = {
   web,
   lax: { key_type: 'any', allow_any_name: true, enforce_hostnames: false, allowed_uri_sans: 'spiffe://*' },
   'no-sans': { ...web, use_csr_sans: false },
+  glob: { key_type: 'ec', allowed_domains: '*.example.com,*.Example.org', allow_glob_domains: true },
 };
 type Row = [what: string, role: keyof typeof roles, parts: CsrParts, expected: string];
 
@@ -76,6 +78,8 @@ describe('pki, given a CSR,', () => {
     ['a user ID', 'lax', subjectWith(attribute('0992268993f22c640101', text(0x0c, 'a'))), 'user_id a is not'],
     ['a second common name', 'web', subjectWith(commonName('example.org')), 'common name example.org not'],
     ['another key type', 'web', { keys: rsaKeys, algorithm: 'rsa-sha256' }, 'requires keys of type ec'],
+    ['a leading dot', 'lax', subjectWith(commonName('.example.com')), 'idna: invalid label ".example.com"'],
+    ['invalid Punycode', 'lax', subjectWith(commonName('xn--*.example.com')), 'idna: invalid label "*"'],
     ['a smaller key', 'web', curve('P-224'), 'minimum of a 256-bit key'],
   ])('rejects %s for the role %s', async (_what, role, parts, message) => {
     for (const path of ['sign', 'issuer/default/sign'])
@@ -119,6 +123,14 @@ describe('pki, given a CSR,', () => {
     ['an underscore', 'lax', dns('shop_api'), 'DNS:shop_api'],
     ['a wildcard', 'web', dns('*.example.com'), 'DNS:*.example.com'],
     ['a partial wildcard', 'web', dns('a*.example.com'), 'DNS:a*.example.com'],
+    ['a long wildcard', 'web', dns(`${'a'.repeat(64)}*.example.com`), `DNS:${'a'.repeat(64)}*.example.com`],
+    [
+      'Punycode',
+      'web',
+      subjectWith(commonName('xn--bcher-kva.example.com')),
+      'DNS:xn--bcher-kva.example.com',
+    ],
+    ['the letter case of a glob', 'glob', dns('A.Example.org'), 'DNS:A.Example.org'],
     ['an email address', 'web', email('a@b.example.com'), 'email:a@b.example.com'],
     ['an IPv6 address', 'lax', ip(16), 'IP Address:101:101:101:101:101:101:101:101'],
     ['a URI', 'lax', uri('SPIFFE://a/b'), 'URI:spiffe://a/b'],
@@ -141,6 +153,20 @@ describe('pki, given a CSR,', () => {
   ])('signs only the common name in spite of %s for the role %s', async (_what, role, parts) => {
     const { subject, subjectAltName } = (await sign(`sign/${role}`, parts)).certificate;
     expect([subject, subjectAltName]).toEqual(['CN=shop.example.com', 'DNS:shop.example.com']);
+  });
+
+  it.each(['A.EXAMPLE.COM', 'a.example.org'])(
+    'matches %s to a glob in another case only on Vault',
+    async name => {
+      if (target().line.startsWith('openbao'))
+        expect(await rejection('sign/glob', dns(name))).toContain('not allowed');
+      else expect((await sign('sign/glob', dns(name))).certificate.subjectAltName).toContain(name);
+    },
+  );
+
+  it('adds no SAN for a common name with a hyphen beside its wildcard', async () => {
+    const { certificate } = await sign('sign/lax', subjectWith(commonName('a-*.example.com')));
+    expect(certificate.subjectAltName).toBeUndefined();
   });
 
   const ecKeys = generateKeyPairSync('ec', { namedCurve: 'P-384' });

@@ -74,6 +74,7 @@ it.each([
   ['https://127.0.0.1:port', /^1 .*invalid port ":port" after host/s],
   ['http://API', /^1 .*used for both API and cluster addresses/s],
   ['', /^1 .*cluster address must be set/is],
+  ['https://{{ `127.0.0.1`:PORT', /^1 /],
   ['localhost:PORT', /^started$/],
   ['https://{{ `127.0.0.1` }}:PORT', /^started$/],
 ])('a raft server with the cluster_addr %j has the outcome %s', async (address, expected) => {

@@ -18,7 +18,7 @@ export function checkClusterAddress({ config, dev }: ServerOptions, facts: Facts
       `${facts.openbao ? 'a' : 'A'}ddress ${goQuote(address)} used for both API and cluster addresses`,
     );
   // Servers render a go-sockaddr template first, which the fake cannot.
-  if (address.includes('{{')) return;
+  if (/\{\{.*\}\}/.test(address)) return;
   const problem = /^([a-z][a-z\d+.-]*:|[:/])/i.test(address)
     ? urlProblem(address)
     : `parse ${goQuote(address)}: invalid URI for request`;

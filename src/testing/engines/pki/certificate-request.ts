@@ -63,7 +63,7 @@ function toAscii(name: string): string {
   return /^[ -~]*$/.test(name) ? name : domainToASCII(name);
 }
 
-export function isHostname(name: string): boolean {
+function isHostname(name: string): boolean {
   return toAscii(name)
     .replace(/^\*\./, '')
     .replace(/\.$/, '')
@@ -71,9 +71,14 @@ export function isHostname(name: string): boolean {
     .every(label => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label));
 }
 
+/** Also accepts a wildcard in the first label, if the text on each side of it is a valid label by itself. */
+export function isHostPattern(name: string): boolean {
+  return isHostname(name.replace(/^([^.*]*)(?<!-)\*(?!-)/, '$1x'));
+}
+
 /** Whether a host name has an empty label. OpenBao 2.7 counts a trailing dot as one. */
 export function hasEmptyLabel(host: string, { flavor }: Facts): boolean {
-  return host.includes('..') || (flavor === 'openbao-2.7' && host.endsWith('.'));
+  return /^\.|\.\./.test(host) || (flavor === 'openbao-2.7' && host.endsWith('.'));
 }
 
 /** DNS limits a name to 253 characters, and each of its labels to 63. */
@@ -110,7 +115,11 @@ export function namesOf(
   );
   if (invalid !== undefined)
     throw errorResponse(`idna: invalid label "${invalid.split('.').find(isTooLong) ?? invalid}"`);
-  const isHost = (name: string): boolean => isHostname(vault2 ? name.replace(/^([^.*]*)\*/, '$1x') : name);
+  const labels = all.flatMap(name => (name.includes('@') ? [] : name.split('.')));
+  // Punycode has only letters and digits after its last hyphen.
+  const undecodable = labels.find(label => /^xn--.*[^a-zA-Z\d-][^-]*$/.test(label));
+  if (undecodable !== undefined) throw errorResponse(`idna: invalid label "${undecodable.slice(4)}"`);
+  const isHost = vault2 ? isHostPattern : isHostname;
   const dropped = names.find(name => name === '*' || (!name.includes('@') && !isHost(name)));
   if (vault2 && !csr && dropped !== undefined)
     throw errorResponse(

@@ -2,7 +2,7 @@ import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 import type { AlternativeNames } from '../../x509/names.ts';
-import { hasEmptyLabel, isHostname, isTooLong } from './certificate-request.ts';
+import { hasEmptyLabel, isHostPattern, isTooLong } from './certificate-request.ts';
 import type { Role } from './pki-role.ts';
 
 export interface RequestedNames extends AlternativeNames {
@@ -50,9 +50,11 @@ export function checkUserIds({ allowed_user_ids: allowed }: Role, userIds: reado
   if (wrong !== undefined) throw errorResponse(`user_id ${wrong} is not allowed by this role`);
 }
 
-/** The text on each side of a wildcard must be a valid label by itself. */
+/** A label with a wildcard does not count towards the limits on length. */
 function isValidHost(host: string, facts: Facts): boolean {
-  return isHostname(host.replace(/(?<!-)\*(?!-)/, 'x')) && !hasEmptyLabel(host, facts) && !isTooLong(host);
+  return (
+    isHostPattern(host) && !hasEmptyLabel(host, facts) && !isTooLong(host.replace(/^[^.]*\*[^.]*\.?/, ''))
+  );
 }
 
 function allows(role: Role, name: string, facts: Facts): boolean {
@@ -65,12 +67,12 @@ function allows(role: Role, name: string, facts: Facts): boolean {
   const isBelow = (domain: string): boolean => role.allow_subdomains && host.endsWith(`.${domain}`);
   if (role.allow_localhost && ['localhost', 'localdomain'].some(local => host === local || isBelow(local)))
     return true;
+  // Only Vault ignores the case in a glob.
+  const fold = (text: string): string => (facts.openbao ? text : text.toLowerCase());
   return role.allowed_domains.some(
     domain =>
       isBelow(domain) ||
       (role.allow_bare_domains && [name, host].some(each => each.toLowerCase() === domain.toLowerCase())) ||
-      (role.allow_glob_domains &&
-        domain.includes('*') &&
-        globMatches(domain.toLowerCase(), name.toLowerCase())),
+      (role.allow_glob_domains && domain.includes('*') && globMatches(fold(domain), fold(name))),
   );
 }
