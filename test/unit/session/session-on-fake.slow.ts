@@ -13,12 +13,12 @@ import type { Session } from '../../../src/session/session.ts';
 import type { SessionEvent } from '../../../src/session/session-event.ts';
 import type { SessionOptions } from '../../../src/session/session-options.ts';
 import {
-  createFakeCluster,
   createFakeVault,
   type FakeCluster,
   type FakeVault,
   type SeedRole,
 } from '../../../src/testing/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 /** The example from the doc comment of `AuthMethod`. */
@@ -449,10 +449,13 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
 
     async function open(ttl: string): Promise<Session<VaultClient>> {
       clock = new VirtualClock();
-      cluster = createFakeCluster({ flavor, now: () => clock.nowMs(), seed: 7 });
+      const unsealed = unsealedCluster(
+        { flavor, now: () => clock.nowMs(), seed: 7 },
+        { shares: 1, threshold: 1 },
+      );
+      ({ fake: cluster, shares: keys } = unsealed);
       clock.onMove = () => cluster.clock.advance(0);
       events = [];
-      ({ keys } = cluster.initAndUnseal({ shares: 1, threshold: 1 }));
       cluster.seed({
         mounts: { secret: { type: 'kv', options: { version: '2' } } },
         policies: { app: policy },
@@ -467,8 +470,7 @@ describe.each(['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const)(
           },
         },
       });
-      const [address = '', ...nodes] = cluster.nodes.map(({ url }) => url);
-      const vault = new VaultClient({ address, nodes, transport: cluster.transport, clock });
+      const vault = unsealed.connect({ token: undefined, clock });
       return await openSession(vault, appRole({ roleId: 'role-1', secretId: 'secret-1' }), {
         onEvent: event => events.push(event),
       });

@@ -1,17 +1,18 @@
 // test/model/cluster/without-advice.ts compares the consequences with real servers.
 import { describe, expect, it } from 'vitest';
 import { snapshotEntries } from '../../../../src/raft/archive/index.ts';
-import { createFakeCluster, type FakeClusterOptions } from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { request } from '../sys/request.ts';
 
 function bringUp(options: FakeClusterOptions = {}) {
-  const cluster = createFakeCluster({ seed: 1, timing: { restoreMs: 0 }, ...options });
+  const fakeOptions = { seed: 1, timing: { restoreMs: 0 }, ...options };
+  const { fake: cluster, shares, token } = unsealedCluster(fakeOptions, { shares: 1, threshold: 1 });
   cluster.clock.freeze();
-  const { keys, rootToken } = cluster.initAndUnseal({ shares: 1, threshold: 1 });
   const at = (id: string, method: string, path: string, body?: unknown) =>
-    request(cluster.node(id).fetch, rootToken, method, path, body);
+    request(cluster.node(id).fetch, token, method, path, body);
   const raw = (path: string, more: RequestInit = {}) =>
-    cluster.node('node1').fetch(`/v1/${path}`, { ...more, headers: { 'X-Vault-Token': rootToken } });
+    cluster.node('node1').fetch(`/v1/${path}`, { ...more, headers: { 'X-Vault-Token': token } });
   const take = async () => new Uint8Array(await (await raw('sys/storage/raft/snapshot')).arrayBuffer());
   const indexOf = async (id: string) => (await at(id, 'GET', 'sys/leader')).body['raft_applied_index'];
   return {
@@ -24,7 +25,7 @@ function bringUp(options: FakeClusterOptions = {}) {
     },
     async restart(id: string) {
       cluster.restart(id);
-      await at(id, 'PUT', 'sys/unseal', { key: keys[0] });
+      await at(id, 'PUT', 'sys/unseal', { key: shares[0] });
     },
     async follows(id: string) {
       await at('node1', 'POST', 'cubbyhole/probe', { value: 'x' });

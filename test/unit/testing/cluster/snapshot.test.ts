@@ -2,18 +2,15 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../../src/raft/archive/index.ts';
-import {
-  createFakeCluster,
-  type FakeCluster,
-  type FakeInitResult,
-  type Flavor,
-} from '../../../../src/testing/index.ts';
+import type { FakeCluster, Flavor } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 interface Rig {
   readonly cluster: FakeCluster;
-  readonly init: FakeInitResult;
+  readonly shares: readonly string[];
+  readonly token: string;
   take(): Promise<Uint8Array<ArrayBuffer>>;
   restore(
     archive: Uint8Array<ArrayBuffer>,
@@ -23,15 +20,15 @@ interface Rig {
 }
 
 function bringUp(flavor: Flavor, seed = 1): Rig {
-  const cluster = createFakeCluster({ flavor, seed });
+  const { fake: cluster, shares, token } = unsealedCluster({ flavor, seed }, { shares: 1, threshold: 1 });
   cluster.clock.freeze();
-  const init = cluster.initAndUnseal({ shares: 1, threshold: 1 });
   cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { word: 'first' } } });
   const send = (path: string, more: RequestInit = {}): Promise<Response> =>
-    cluster.node('node1').fetch(`/v1/${path}`, { ...more, headers: { 'X-Vault-Token': init.rootToken } });
+    cluster.node('node1').fetch(`/v1/${path}`, { ...more, headers: { 'X-Vault-Token': token } });
   return {
     cluster,
-    init,
+    shares,
+    token,
     async take() {
       return new Uint8Array(await (await send('sys/storage/raft/snapshot')).arrayBuffer());
     },
@@ -75,7 +72,7 @@ function without(tar: Buffer, name: string): Buffer {
 describe.each(flavors)('a snapshot of %s', flavor => {
   it('passes verifySnapshot, which decrypts its sealed checksums with the unseal key', async () => {
     const rig = bringUp(flavor);
-    const unsealKey = Buffer.from(rig.init.keys[0] as string, 'hex');
+    const unsealKey = Buffer.from(rig.shares[0] as string, 'hex');
     const verdict = await verifySnapshot(await rig.take(), { unsealKey: new Uint8Array(unsealKey) });
     expect(verdict).toMatchObject({
       ok: true,
@@ -97,7 +94,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     const tar = gunzipSync(await rig.take());
     expect(tar.includes('core/keyring')).toBe(true);
     expect(tar.includes('first')).toBe(false);
-    expect(tar.includes(rig.init.rootToken.slice(2))).toBe(true);
+    expect(tar.includes(rig.token.slice(2))).toBe(true);
   });
 
   it('restores the state it was taken from', async () => {
@@ -190,7 +187,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     expect(await rig.restore(archive, true)).toEqual([204, undefined]);
     expect(rig.cluster.node('node1').sealed).toBe(true);
     rig.cluster.restart('node1');
-    const unseal = { method: 'PUT', body: JSON.stringify({ key: other.init.keys[0] }) };
+    const unseal = { method: 'PUT', body: JSON.stringify({ key: other.shares[0] }) };
     const { sealed } = (await (await rig.cluster.node('node1').fetch('/v1/sys/unseal', unseal)).json()) as {
       sealed: boolean;
     };
@@ -204,7 +201,7 @@ describe.each(flavors)('a snapshot of %s', flavor => {
     await cluster.node('node1').fetch('/v1/sys/storage/raft/snapshot', {
       method: 'POST',
       body: archive,
-      headers: { 'X-Vault-Token': rig.init.rootToken },
+      headers: { 'X-Vault-Token': rig.token },
     });
     let status: number | undefined;
     const pending = cluster
@@ -230,12 +227,12 @@ function flipped(tar: Buffer): Buffer {
 
 // Written by the fake before it supported auto-unseal: seed 1, one share, and the secret kv/a.
 it('a snapshot of an earlier release of the fake is restored, and survives a restart', async () => {
-  const { cluster, init, restore, read } = bringUp('openbao-2.7');
+  const { cluster, shares, restore, read } = bringUp('openbao-2.7');
   const earlier = readFileSync(new URL('earlier-fake.snap', import.meta.url));
   expect(await restore(new Uint8Array(earlier))).toEqual([204, undefined]);
   for (const { id, fetch } of cluster.nodes) {
     cluster.restart(id);
-    await fetch('/v1/sys/unseal', { method: 'PUT', body: JSON.stringify({ key: init.keys[0] }) });
+    await fetch('/v1/sys/unseal', { method: 'PUT', body: JSON.stringify({ key: shares[0] }) });
   }
   cluster.elect('node1');
   expect(await read('kv/a')).toEqual({ word: 'earlier' });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeCluster, createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 interface Reply {
   readonly status: number;
@@ -34,9 +35,8 @@ function sender(vault: FakeVault): (method: string, path: string, body?: unknown
 
 describe.each(flavors)('a disk fault in a fake cluster (%s)', flavor => {
   function setUp() {
-    const cluster = createFakeCluster({ flavor, nodes: 3, seed: 3 });
+    const { fake: cluster, token: rootToken } = unsealedCluster({ flavor, seed: 3 });
     cluster.clock.freeze();
-    const { rootToken } = cluster.initAndUnseal();
     cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { n: 1 } } });
     const send = async (node: string, method: string, path: string, body?: unknown): Promise<Reply> => {
       const response = await cluster.node(node).fetch(`/v1/${path}`, {
