@@ -1,3 +1,5 @@
+import { vi } from 'vitest';
+import { systemClock } from '../../../../src/core/clock.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
 import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
@@ -117,6 +119,10 @@ export function createFakeTestbed(flavor: FakeFlavor, seed: string): Testbed {
       withTimeouts(eventLoop, withPools(deliverToCaller, dropsPackets, onConnection)),
     blockEventLoop: ms => eventLoop.block(ms),
     async run(work) {
+      // Probes have timers in real time. On a busy machine, those would fire while the virtual time stands still.
+      using _timers = vi
+        .spyOn(systemClock, 'schedule')
+        .mockImplementation(eventLoop.schedule.bind(eventLoop));
       isRunning = true;
       const result = work().finally(() => {
         isRunning = false;
