@@ -38,8 +38,9 @@ export const unsentCalls: Caller = async context => {
     'an idempotent write': signal =>
       admin.sys.policies.write(path, 'path "a" { capabilities = ["read"] }', { signal }),
     'a login': async signal => sessions.push(await openSession(connect(), login, { signal })),
-    // Its own timeout is shorter than an election.
-    'session.close()': () => timeline.leader.then(() => session.close()),
+    // Its default timeout is shorter than an election, and on a busy machine even shorter than a failover.
+    'session.close()': () =>
+      timeline.leader.then(() => session.close(testbed.hasExactTime ? {} : { timeoutMs: deadlineMs })),
   };
   await Promise.all(
     Object.entries(calls).map(async ([name, call]) => {
