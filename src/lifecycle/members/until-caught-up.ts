@@ -25,6 +25,8 @@ interface NewMember extends Replica {
   readonly leader: VaultClient;
   /** The node's own response to `sys/leader`. */
   readonly own: Leader;
+  /** The ID under which the leader lists the node, if it does. */
+  readonly id: string | undefined;
   readonly lacksVote: boolean;
 }
 
@@ -40,8 +42,9 @@ export async function untilCaughtUp(
   const read = pollLeader(vault, first, async (leader, call): Promise<NewMember> => {
     const { servers } = await leader.raft.configuration(call);
     const own = await node.vault.sys.leader(call);
-    const lacksVote = needsVote && findMember(node, servers)?.voter !== true;
-    return { leader, own, lacksVote, appliedIndex: appliedIndexOf(own) };
+    const member = findMember(node, servers);
+    const lacksVote = needsVote && member?.voter !== true;
+    return { leader, own, id: member?.node_id, lacksVote, appliedIndex: appliedIndexOf(own) };
   });
   const deadlineMs = vault.clock.monotonicMs() + timeoutMs;
   const { done, nodes } = await untilApplied<Polled>(index, {
@@ -70,6 +73,24 @@ export async function untilCaughtUp(
   if (done) return last as NewMember;
   const state = last.lacksVote ? 'does not vote yet' : `is at index ${last.appliedIndex} of ${index}`;
   const missing = last.own === undefined ? `the state of ${node.id} cannot be read` : `${node.id} ${state}`;
-  const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}`;
+  const advice =
+    last.lacksVote && (await isPermanentNonVoter(last, signal))
+      ? `. The cluster has recorded the ID ${last.id} as a permanent non-voter, so first call promoteNode`
+      : '';
+  const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}${advice}`;
   throw new VaultError('NOT_CONVERGED', withFailure(message, last.error), { cause: last.error });
+}
+
+/** OpenBao remembers the ID of a removed non-voter. False if autopilot's state cannot be read. */
+async function isPermanentNonVoter(
+  { leader, id }: Polled,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  if (leader === undefined || id === undefined) return false;
+  const state = await runAtMost(
+    slowNodeTimeoutMs,
+    readSignal => leader.raft.autopilot.state({ signal: readSignal }).catch(() => undefined),
+    { signal, where },
+  );
+  return state?.value?.servers[id]?.node_type === 'non-voter';
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
+import { promoteNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { failure } from '../../../support/failure.ts';
 import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
@@ -21,6 +22,26 @@ describe('addNode', () => {
     expect(error.message).toBe(
       'addNode: not reached within 2 s: node4 does not vote yet. node4 has joined, but may not have caught up; run this again',
     );
+  });
+
+  it('advises promoteNode if OpenBao lists the node as a permanent non-voter', async () => {
+    const { vault, node, join } = clusterWithSpare();
+    await addNode(vault, node, { ...join, nonVoter: true });
+    const error = await failure(addNode(vault, node, join, { timeoutMs: 2000 }));
+    expect(error.code).toBe('NOT_CONVERGED');
+    expect(error.message).toMatch(/node4 does not vote yet.*call promoteNode/);
+    await promoteNode(vault, node.id);
+    await addNode(vault, node, join);
+  });
+
+  it("reports the timeout if autopilot's state cannot be read afterwards", async () => {
+    const { fake, vault, node, join } = clusterWithSpare();
+    await addNode(vault, node, { ...join, nonVoter: true });
+    const onProgress = ({ step }: { step: string }) => {
+      if (step === 'catch-up') fake.faults.on({ path: '/v1/sys/storage/raft/autopilot/state' }).respond(403);
+    };
+    const error = await failure(addNode(vault, node, join, { timeoutMs: 2000, onProgress }));
+    expect(error.message).toContain('node4 does not vote yet. node4 has joined');
   });
 
   it('times out if the new node is a voter but its applied index stays behind the leader', async () => {
