@@ -32,8 +32,11 @@ interface Facts {
   readonly nameWithFinalDot: string;
   readonly intermediateBeyondRoot: { readonly outlives: boolean; readonly warning: string };
   readonly renewalOfDroppedAccount: 'rejected' | 'allowed';
+  readonly extraColonsInClusterAddress: RegExp;
   readonly unknownNamespace: 'NOT_FOUND' | 'UNSUPPORTED_BY_SERVER';
 }
+
+const invalidPort = /^1 .*invalid port "::?1:\d+" after host/s;
 
 type Table = {
   readonly [Name in keyof Facts]: Readonly<Record<Line, Facts[Name]>> & {
@@ -185,6 +188,13 @@ const facts: Table = {
     'openbao-2.7': 'rejected',
     'openbao-2.6': 'allowed',
     'vault-1.21': 'allowed',
+  },
+  extraColonsInClusterAddress: {
+    why: 'in newer builds, the port of an HTTP URL starts at the first colon of the host',
+    'openbao-2.7': invalidPort,
+    'openbao-2.6': /^started$/,
+    'vault-1.21': /^started$/,
+    except: { 'vault-2.0.1': invalidPort, 'fake-vault-2.0': invalidPort },
   },
   unknownNamespace: {
     why: 'namespaces are an Enterprise feature of Vault, whose Community edition ignores the header',

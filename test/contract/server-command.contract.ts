@@ -9,6 +9,7 @@ import { freePort } from '../servers/free-port.ts';
 import { waitUntil } from '../servers/wait-until.ts';
 import { workshop } from '../unit/node/certificates/tools.ts';
 import { responseError } from './errors.ts';
+import { fact } from './facts.ts';
 import { target } from './target.ts';
 import { fakeFlavorOf } from './target-ids.ts';
 
@@ -72,15 +73,26 @@ it.each([
   ['127.0.0.1:PORT', /^1 .*Error parsing cluster address .*: invalid URI for request/s],
   ['localhost', /^1 .*invalid URI for request/s],
   ['https://127.0.0.1:port', /^1 .*invalid port ":port" after host/s],
+  ['https://[::1]:1:2', /^1 .*invalid port ":1:2" after host/s],
   ['http://API', /^1 .*used for both API and cluster addresses/s],
   ['', /^1 .*cluster address must be set/is],
   ['https://{{ `127.0.0.1`:PORT', /^1 /],
+  ['https://[::1]:PORT', /^started$/],
+  ['tcp://::1:PORT', /^started$/],
   ['localhost:PORT', /^started$/],
   ['https://{{ `127.0.0.1` }}:PORT', /^started$/],
 ])('a raft server with the cluster_addr %j has the outcome %s', async (address, expected) => {
   const { outcome } = await server(`storage "raft" { path = FOLDER }\ncluster_addr = "${address}"`);
   expect(outcome).toMatch(expected);
 });
+
+it.each(['https://::1:PORT', 'HTTP://127.0.0.1:1:PORT'])(
+  'newer servers reject the extra colons of the cluster_addr %j',
+  async address => {
+    const { outcome } = await server(`storage "raft" { path = FOLDER }\ncluster_addr = "${address}"`);
+    expect(outcome).toMatch(fact('extraColonsInClusterAddress'));
+  },
+);
 
 it('a server without HA checks only the cluster address of the environment, unless clustering is disabled', async () => {
   const inmem = 'storage "inmem" {}\n';

@@ -145,7 +145,8 @@ export function checkShares(
  *   limit `seed`, identities, Vault's mount table, or a record that grows by small writes other than patches.
  * - PKI issues real certificates, with generated or imported issuers, and like a server rejects PEM with
  *   damaged line breaks. It ignores `signature_bits`, `add_basic_constraints` and constraints on IP
- *   addresses, email and URIs. `tidy` follows the fake's clock, and has finished when it responds.
+ *   addresses, email and URIs. `tidy` follows the fake's clock, and has finished when it responds. A CRL has
+ *   no CRL Number extension.
  * - Unlike Vault, PKI does not verify an imported chain's name constraints, path lengths or critical
  *   extensions when it issues. Vault 1.21.4 and 2.0 also reject a certificate that would be valid before its
  *   issuer, as in a new CA's first 30 seconds; only the flavor `vault-2.0` does so.
@@ -161,6 +162,7 @@ export function checkShares(
  * codes and TLS flags are those of the real commands. It has these limits:
  *
  * - Unsupported flags, such as `-dev-ha` and `-recovery`, are rejected.
+ * - A `cluster_addr` with a go-sockaddr template is neither rendered nor checked.
  * - A process has no `setJwks` or `setDirectory`. For such logins, use `listen()` instead.
  * - Processes cannot form a cluster, and `retry_join` only logs a warning. Use `-dev-three-node`.
  * - There is no auto-unseal, Unix socket, HTTP/2, ACME or log rotation, and `-dev-plugin-dir` must be empty.

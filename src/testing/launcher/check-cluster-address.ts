@@ -20,7 +20,7 @@ export function checkClusterAddress({ config, dev }: ServerOptions, facts: Facts
   // Servers render a go-sockaddr template first, which the fake cannot.
   if (/\{\{.*\}\}/.test(address)) return;
   const problem = /^([a-z][a-z\d+.-]*:|[:/])/i.test(address)
-    ? urlProblem(address)
+    ? urlProblem(address, facts.strictUrlColons)
     : `parse ${goQuote(address)}: invalid URI for request`;
   if (problem !== undefined)
     throw new LauncherProblem(`Error parsing cluster address ${address}: ${problem}`);

@@ -35,6 +35,8 @@ export interface Facts {
   readonly invalidTokenText: boolean;
   /** The JSON parser, which determines the error messages. */
   readonly jsonDialect: JsonDialect;
+  /** The URL parser rejects an HTTP host with several colons, such as an IPv6 address without brackets. */
+  readonly strictUrlColons: boolean;
   /** `sys/leader` has `is_self` even if it is false. */
   readonly leaderAlwaysHasIsSelf: boolean;
   /** Responses on raft storage have `X-Vault-Index`. */
@@ -101,6 +103,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     version: '2.7.2',
     date: '2026-10-26T20:32:27Z',
     jsonDialect: 'v2',
+    strictUrlColons: true,
     leaderAlwaysHasIsSelf: true,
     sendsRaftIndex: true,
     checksServerId: true,
@@ -119,6 +122,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     version: '2.6.2',
     date: '2026-08-18T15:48:19Z',
     jsonDialect: 'v1',
+    strictUrlColons: false,
     leaderAlwaysHasIsSelf: false,
     sendsRaftIndex: false,
     checksServerId: false,
@@ -136,6 +140,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     version: '2.0.1',
     // The recorded build has no date of its own.
     date: '2026-05-01T00:00:00Z',
+    strictUrlColons: true,
     kvPluginVersion: 'v0.26.2+builtin',
     builtinPluginVersion: 'v2.0.1+builtin.vault',
     lacksPlugins: [],
@@ -146,6 +151,7 @@ const table: Readonly<Record<FakeFlavor, Facts>> = {
     vault2: false,
     version: '1.21.0',
     date: '2025-10-21T19:12:14Z',
+    strictUrlColons: false,
     kvPluginVersion: 'v0.25.0+builtin',
     builtinPluginVersion: 'v1.21.0+builtin.vault',
     lacksPlugins: ['agent_registry'],

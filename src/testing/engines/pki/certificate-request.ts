@@ -105,7 +105,7 @@ export function namesOf(
   };
   const wrong = ips.find(ip => !isIP(ip));
   if (wrong !== undefined) throw errorResponse(`the value "${wrong}" is not a valid IP address`);
-  const uri = uris.find(urlProblem);
+  const uri = uris.find(uri => urlProblem(uri));
   if (uri !== undefined)
     throw errorResponse(`the provided URI Subject Alternative Name ${goQuote(uri)} is not a valid URI`);
   const own = input.exclude_cn_from_sans ? [] : [commonName];
