@@ -104,6 +104,8 @@ export const keySteps: readonly Step[] = [
   step('rotate', {
     choices: { kill: kills(6) },
     async run(model, { kill }) {
+      // As docs/keys.md advises, because the checks of the previous step can end with a step-down.
+      if (!model.site.shortcuts) await model.site.pass(10_000);
       const term = await keyringTerm(model);
       reportOf(await runToEnd(model, ({ vault }) => model.product.rotateKeyring(vault), kill));
       noteMissedKey(model);
