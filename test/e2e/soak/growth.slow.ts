@@ -5,7 +5,8 @@ import { expect, it } from 'vitest';
 import type { Growth } from './growth-program.ts';
 import type { SocketGrowth } from './socket-growth.ts';
 
-const timeout = 240_000;
+/** Only ends a hang. Without the optimizer, a program needs minutes on a processor that other test files share. */
+const timeout = 900_000;
 
 /** Runs a program in a separate process, so that the test runner's own memory is not measured. */
 async function run<Result>(program: string, ...args: string[]): Promise<Result> {
