@@ -27,13 +27,6 @@ export const replacements: readonly {
     reason: 'It waits for the wording of three pages. They must still have a text.',
   },
   {
-    file: 'test/contract/wrapped-secret-id.contract.ts',
-    from: /count\(\/unwrap 200\/\)/,
-    to: 'count(/lookup 200/)',
-    reason:
-      'It waits for an immediate unwrap, which took the token of the next process. The login must still work.',
-  },
-  {
     file: 'test/unit/raft/archive/archives.ts',
     from: /export const fixtures.*?\n\}\)\);/s,
     to: '',
@@ -58,4 +51,5 @@ export const indirectWording: Readonly<Record<string, RegExp>> = {
   'rekey-mishaps.contract.ts': /inspect\(error/,
   'standby.contract.ts': /\(own\)/,
   'transit.contract.ts': /\(failed\)/,
+  'wrapped-secret-id.contract.ts': /, skipped\]/,
 };

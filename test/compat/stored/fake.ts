@@ -3,7 +3,13 @@ import { openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { openSnapshot, rekeyCluster, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
 import { fileSource } from '../../../src/node/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeCluster, createFakeVault, type FakeVault } from '../../../src/testing/index.ts';
+import {
+  createFakeCluster,
+  createFakeVault,
+  type FakeClusterOptions,
+  type FakeVault,
+} from '../../../src/testing/index.ts';
+import { type UnsealedCluster, unsealedCluster } from '../../support/fake-cluster.ts';
 import { testSamples } from './samples.ts';
 
 testSamples('seededKeys', 'the fake gives the same keys for a seed', ({ name: flavor, keys }) => {
@@ -77,4 +83,68 @@ testSamples('fakeSnapshots', 'is decrypted, and restored into a fake', async (sa
   cluster.restart('node1');
   await unsealNode(vault, keys);
   expect((await vault.withToken(rootToken).kv('secret').get('app/db')).data).toEqual(secret);
+});
+
+const seededCluster = (options: FakeClusterOptions) =>
+  unsealedCluster(
+    { now: () => Date.UTC(2030, 0, 1), timing: { restoreMs: 0 }, ...options },
+    { shares: 3, threshold: 2 },
+  );
+
+const snapshotOf = async (vault: VaultClient) =>
+  new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
+
+async function createTwoIssuers({ vault }: UnsealedCluster) {
+  await vault.sys.mounts.enable('pki', { type: 'pki' });
+  for (const name of ['first', 'second']) {
+    const names = { common_name: name, issuer_name: name, key_name: name };
+    await vault.write('pki/root/generate/internal', { ...names, key_type: 'ec', ttl: '700h' });
+  }
+  await vault.write('pki/config/issuers', { default: 'second' });
+}
+
+const clusterTasks: Readonly<Record<string, (cluster: UnsealedCluster) => Promise<void>>> = {
+  'two PKI keys': createTwoIssuers,
+  'the new PKI routes': async cluster => {
+    const { vault } = cluster;
+    await createTwoIssuers(cluster);
+    await vault.list('pki/keys');
+    await vault.read('pki/crl/rotate');
+    await vault.delete('pki/root');
+    await snapshotOf(vault);
+  },
+  'a restore with restart': async ({ vault, fake, shares }) => {
+    await restoreSnapshot(vault, await snapshotOf(vault), { shares, restart: ({ id }) => fake.restart(id) });
+  },
+};
+
+testSamples(
+  'seededClusterIds',
+  'a fake cluster gives the same id for a seed after each task',
+  async ({ name: flavor, accessors }) => {
+    for (const [name, accessor] of Object.entries(accessors)) {
+      const cluster = seededCluster({ flavor, seed: 7 });
+      await clusterTasks[name]!(cluster);
+      expect((await cluster.vault.auth.token.create({})).accessor, `after ${name}`).toBe(accessor);
+    }
+  },
+);
+
+testSamples('fakePkiSnapshots', 'is restored with its default PKI key', async (sample, { at }) => {
+  const { fake, vault } = seededCluster({ flavor: sample.flavor, seed: 3, nodes: 1 });
+  await restoreSnapshot(vault, fileSource(at(sample.path)), {
+    force: true,
+    allowDowntime: true,
+    shares: sample.keys,
+    restart: ({ id }) => fake.restart(id),
+  });
+  const root = vault.withToken(sample.rootToken);
+  const keys = Object.values<{ key_name: string; is_default: boolean }>(
+    Object(await root.list('pki/keys')).data.key_info,
+  );
+  expect(Object.fromEntries(keys.map(key => [key.key_name, key.is_default]))).toEqual(sample.isDefaultKey);
+  await root.write('pki/roles/web', { allow_any_name: true, key_type: 'ec', ttl: '1h' });
+  expect(await root.write('pki/issuer/first/issue/web', { common_name: 'web' })).toMatchObject({
+    data: { private_key_type: 'ec' },
+  });
 });

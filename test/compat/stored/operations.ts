@@ -16,8 +16,9 @@ import {
   writePeersJson,
 } from '../../../src/lifecycle/index.ts';
 import { backupFolder, certificateFiles, followAuditLog } from '../../../src/node/index.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
+import { createFakeCluster, type FakeCluster } from '../../../src/testing/index.ts';
 import { collect } from '../../contract/collect.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { ndjson, rootClient, testSamples } from './samples.ts';
 
 const seriesOf = (metrics: string) => metrics.split('\n').filter(line => /^\w/.test(line));
@@ -97,6 +98,13 @@ testSamples('watches', 'the same outage gives the same events and metrics', asyn
   expect(namesOf(metrics)).toEqual(expect.arrayContaining(namesOf(text(path, 'metrics.prom'))));
 });
 
+async function pass({ clock }: FakeCluster, seconds: number) {
+  for (let step = 0; step < seconds * 4; step++) {
+    clock.advance('250ms');
+    for (let turn = 0; turn < 30; turn++) await setImmediate();
+  }
+}
+
 /** Watches a cluster in which one node is down for a minute. */
 async function watchOutage() {
   const cluster = createFakeCluster({ nodes: 3, seed: 3 });
@@ -104,12 +112,6 @@ async function watchOutage() {
   const { keys, rootToken: token } = cluster.initAndUnseal();
   const nodes = cluster.nodes.map(({ url }) => url);
   const vault = new VaultClient({ address: nodes[0]!, nodes, transport, token, clock: clock.forClient });
-  const pass = async (seconds: number) => {
-    for (let step = 0; step < seconds * 4; step++) {
-      clock.advance('250ms');
-      for (let turn = 0; turn < 30; turn++) await setImmediate();
-    }
-  };
   const stop = new AbortController();
   let metrics = '';
   const events = collect(
@@ -121,14 +123,48 @@ async function watchOutage() {
       },
     }),
   );
-  await pass(30);
+  await pass(cluster, 30);
   cluster.kill('node3');
-  await pass(60);
+  await pass(cluster, 60);
   cluster.restart('node3');
-  await Promise.all([unsealNode(vault.withNode(nodes[2]!), keys), pass(60)]);
+  await Promise.all([unsealNode(vault.withNode(nodes[2]!), keys), pass(cluster, 60)]);
   stop.abort();
   return { events: (await events).map(event => ({ ...event })), metrics };
 }
+
+testSamples(
+  'changedCauses',
+  'an outage whose cause changes gives the same event keys',
+  async ({ path }, { text }) => {
+    const stored = ndjson(text(path));
+    expect(stored.map(event => formatNdjson(event)).join('')).toBe(text(path));
+
+    const { fake, connect } = unsealedCluster({ seed: 7, now: () => Date.UTC(2030, 0, 1) });
+    let isExpired = false;
+    const vault = connect({
+      clock: fake.clock.forClient,
+      transport: async request => {
+        if (!isExpired || request.origin !== fake.node('node3').url) return await fake.transport(request);
+        throw Object.assign(new Error('certificate has expired'), { code: 'CERT_HAS_EXPIRED' });
+      },
+    });
+    const watch = watchCluster(vault, { format: 1 });
+    const events = collect(watch);
+    await pass(fake, 30);
+    fake.kill('node3');
+    await pass(fake, 60);
+    isExpired = true;
+    await pass(fake, 60);
+    isExpired = false;
+    fake.restart('node3');
+    await pass(fake, 60);
+    await watch.close();
+
+    expect((await events).filter(({ type }) => type === 'node-down')).toMatchObject(
+      stored.map(({ phase, key, severity, state }) => ({ phase, key, severity, state })),
+    );
+  },
+);
 
 testSamples(
   'auditPositions',

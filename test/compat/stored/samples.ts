@@ -5,7 +5,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished, test } from 'vitest';
+import { onTestFinished, type TestContext, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { keptPath, releases } from '../releases.ts';
@@ -40,15 +40,15 @@ export const kinds: { readonly stored: ReadonlySet<string>; readonly tested: Set
 export function testSamples(
   kind: string,
   name: string,
-  check: (sample: Json, files: StoredFiles) => void | Promise<void>,
+  check: (sample: Json, files: StoredFiles, context: TestContext) => void | Promise<void>,
 ): void {
   kinds.tested.add(kind);
   for (const { version, sample } of samples.filter(one => one.kind === kind)) {
-    test(`${version} ${sample.path ?? sample.name}: ${name}`, { timeout: 120_000 }, async () => {
+    test(`${version} ${sample.path ?? sample.name}: ${name}`, { timeout: 120_000 }, async context => {
       const folder = mkdtempSync(join(tmpdir(), 'stored-'));
       onTestFinished(() => rmSync(folder, { recursive: true }));
       cpSync(keptPath(version, 'stored'), folder, { recursive: true });
-      await check(sample, filesIn(folder));
+      await check(sample, filesIn(folder), context);
     });
   }
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import './backups.ts';
+import './cli-token.ts';
 import './fake.ts';
 import './keys.ts';
 import './operations.ts';
