@@ -70,7 +70,11 @@ function tunnelThrough(proxy: HttpProxy, name: string, node: string): Connect {
       connectRequest.setTimeout(0);
       if (statusCode === 200) {
         const { connect } = process.getBuiltinModule('node:tls');
+        // Since Node 22, a request fails if its socket has unread data when it is attached on the next tick. A
+        // nearby server responds to the handshake sooner, so the socket counts as connecting until then.
+        Object.assign(socket, { connecting: true });
         created(null, connect({ ...(options as ConnectionOptions), socket }));
+        process.nextTick(() => Object.assign(socket, { connecting: false }).emit('connect'));
         return;
       }
       socket.destroy();

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, type Socket } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
@@ -8,6 +8,7 @@ import {
   nodeTransport as createTransport,
   type NodeTransportOptions,
 } from '../../../src/node/transport/node-transport.ts';
+import { parseProxy } from '../../../src/node/transport/proxy.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
 import { loopback } from './loopback.ts';
@@ -46,6 +47,20 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
   onTestFinished(() => void server.close());
   return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
+
+test('a tunnel is still connecting when node:http attaches it, which rejects a socket with unread data', async () => {
+  const { origin } = await loopback(() => {}, { tls: { cert, key } });
+  const tunnel = parseProxy(`me:p%40ss@${(await proxyTo(origin)).address}`).tunnelTo('vault.test:443');
+  const wasConnecting = await new Promise(resolve =>
+    tunnel({ host: 'vault.test' }, (_error, socket) =>
+      process.nextTick(() => {
+        resolve((socket as Socket).connecting);
+        socket.destroy();
+      }),
+    ),
+  );
+  expect(wasConnecting).toBe(true);
+});
 
 describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, variant) => {
   const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
