@@ -1,4 +1,4 @@
-import type { KeyObject } from 'node:crypto';
+import type { KeyObject, KeyPairKeyObjectResult } from 'node:crypto';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 
 export interface IssuedCertificate {
@@ -18,29 +18,46 @@ export interface CertificateAuthority {
   }): IssuedCertificate;
 }
 
+export interface ParentAuthority extends CertificateAuthority {
+  /** Creates an intermediate CA. */
+  intermediate(commonName: string): ParentAuthority;
+  /** Returns an expired certificate of this CA, with the same name and key. */
+  expiredPem(): string;
+}
+
 const dayMs = 86_400_000;
 const ecdsaWithSha256 = sequence(oid('2a8648ce3d040302'));
 
 /** Creates an in-memory certificate authority for one test cluster (P-256, X.509 v3). */
-export function createCertificateAuthority(commonName = 'vault-lifecycle test CA'): CertificateAuthority {
+export function createCertificateAuthority(commonName = 'vault-lifecycle test CA'): ParentAuthority {
+  return authority(commonName);
+}
+
+function authority(
+  commonName: string,
+  parent?: { issuer: Buffer; ca: KeyPairKeyObjectResult },
+): ParentAuthority {
   const ca = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const issuer = name(commonName);
   const now = Date.now();
-  const caPem = certificate({
-    issuer,
-    subject: issuer,
-    publicKey: ca.publicKey,
-    signingKey: ca.privateKey,
-    notBefore: new Date(now - dayMs),
-    notAfter: new Date(now + 10 * dayMs),
-    extensions: [
-      extension('551d13', sequence(boolean(true)), { critical: true }),
-      // keyCertSign and cRLSign.
-      extension('551d0f', tlv(0x03, Buffer.from([0x01, 0x06])), { critical: true }),
-    ],
-  });
+  const validUntil = (notAfterMs: number): string =>
+    certificate({
+      issuer: parent?.issuer ?? issuer,
+      subject: issuer,
+      publicKey: ca.publicKey,
+      signingKey: (parent?.ca ?? ca).privateKey,
+      notBefore: new Date(now - dayMs),
+      notAfter: new Date(notAfterMs),
+      extensions: [
+        extension('551d13', sequence(boolean(true)), { critical: true }),
+        // keyCertSign and cRLSign.
+        extension('551d0f', tlv(0x03, Buffer.from([0x01, 0x06])), { critical: true }),
+      ],
+    });
   return {
-    caPem,
+    caPem: validUntil(now + 10 * dayMs),
+    expiredPem: () => validUntil(now - 60_000),
+    intermediate: child => authority(child, { issuer, ca }),
     issue(request = {}) {
       const leaf = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       const { dnsNames = ['localhost'], ipAddresses = ['127.0.0.1'] } = request;

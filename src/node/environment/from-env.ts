@@ -79,7 +79,7 @@ function connectionFrom(
   origin: string,
   { useNodeHttp, maxSockets }: NodeTransportOptions,
 ): Pick<VaultClientOptions, 'tls' | 'transport'> {
-  const tls = tlsFromEnv(environment);
+  const tls = tlsFromEnv(environment, origin);
   const headers = headersOf(readSetting(environment, 'HEADERS'));
   const proxyOf = proxyFromEnv(environment);
   const proxy = origin.startsWith('unix:') ? undefined : proxyOf(origin);

@@ -1,6 +1,8 @@
+import { isUtf8 } from 'node:buffer';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import type { TlsOptions } from '../../http/transport.ts';
 import { decodeText } from '../files/decode-text.ts';
@@ -8,7 +10,7 @@ import { readSmallFileSync, unreadable } from '../files/read-small-file.ts';
 import { warn } from '../platform.ts';
 import { pemBlocks, splitCertificates } from '../transport/pem.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
-import { type Environment, readBoolean, readSetting } from './environment.ts';
+import { type Environment, readBoolean, readSetting, type Setting } from './environment.ts';
 
 /** Larger than any bundle of certificates. */
 const maxBytes = 1 << 24;
@@ -19,11 +21,8 @@ interface Source<Text = string> {
   readonly text: Text;
 }
 
-/**
- * Reads and validates the TLS settings. Errors name the variable. A file takes precedence over `*_BYTES`,
- * which takes precedence over a folder.
- */
-export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
+/** Reads and validates the TLS settings. Errors name the variable. A file takes precedence over `*_BYTES`. */
+export function tlsFromEnv(environment: Environment, origin: string): TlsOptions | undefined {
   const file = (name: string): Source | undefined => {
     const setting = readSetting(environment, name);
     return setting && { variable: setting.variable, text: readPem(setting.value, setting.variable) };
@@ -32,11 +31,7 @@ export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
     const setting = readSetting(environment, name);
     return setting && { variable: setting.variable, text: setting.value };
   };
-  const folder = readSetting(environment, 'CAPATH');
-  const ca: Source<string | readonly string[]> | undefined =
-    file('CACERT') ??
-    bytes('CACERT_BYTES') ??
-    (folder && { variable: folder.variable, text: certificatesBelow(folder.value, folder.variable) });
+  const ca = file('CACERT') ?? withCaPath(bytes('CACERT_BYTES'), readSetting(environment, 'CAPATH'));
   const inMemory = !readSetting(environment, 'CLIENT_CERT') && !readSetting(environment, 'CLIENT_KEY');
   const [cert, key] = inMemory
     ? [bytes('CLIENT_CERT_BYTES'), bytes('CLIENT_KEY_BYTES')]
@@ -44,6 +39,8 @@ export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
   const servername = readSetting(environment, 'TLS_SERVER_NAME')?.value;
   const insecure = readBoolean(environment, 'SKIP_VERIFY');
   if ([ca, cert, key, servername].every(part => part === undefined) && !insecure) return undefined;
+  if (ca?.text.length === 0 && origin.startsWith('https:') && !insecure)
+    throw new InvalidInputError(ca.variable, 'names a file or folder without a PEM certificate');
   const tls = {
     ...(ca !== undefined && { ca: ca.text }),
     ...(cert !== undefined && { cert: cert.text }),
@@ -60,6 +57,21 @@ export function tlsFromEnv(environment: Environment): TlsOptions | undefined {
   return tls;
 }
 
+/** If both are set, the CLIs trust `CAPATH`, and their Go library trusts `CACERT_BYTES`. This trusts both. */
+function withCaPath(
+  bytes: Source | undefined,
+  path: Setting | undefined,
+): Source<string | readonly string[]> | undefined {
+  if (path === undefined) return bytes;
+  if (bytes === undefined) return { variable: path.variable, text: certificatesAt(path) };
+  try {
+    return { variable: bytes.variable, text: [bytes.text, ...certificatesAt(path)] };
+  } catch (error) {
+    warn(`${messageOf(error)}; only ${bytes.variable} is used`);
+    return bytes;
+  }
+}
+
 /**
  * Returns the content of a file as PEM. A certificate may also be in DER, which is how Windows exports it.
  */
@@ -67,6 +79,8 @@ function readPem(path: string, variable: string): string {
   if (path.includes('-----BEGIN '))
     throw new InvalidInputError(variable, `must be a path, but is PEM text; set ${variable}_BYTES instead`);
   const bytes = readSmallFileSync(path, variable, maxBytes);
+  // The comments around PEM blocks may be in any code page.
+  if (!isUtf8(bytes) && bytes.includes('-----BEGIN ')) return bytes.toString('latin1');
   if (bytes[0] !== 0x30 || (bytes[1] as number) < 0x80) {
     const text = decodeText(bytes, variable);
     if (text.includes('-----BEGIN ')) return text;
@@ -83,12 +97,13 @@ function readPem(path: string, variable: string): string {
   }
 }
 
-/** Returns all certificates in a folder and its subfolders. Other content is ignored. */
-function certificatesBelow(folder: string, variable: string): readonly string[] {
+/** Returns all certificates in a file, or in a folder and its subfolders. Other content is ignored. */
+function certificatesAt({ value: root, variable }: Setting): readonly string[] {
   const found = new Set<string>();
   try {
-    for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-      const path = join(folder, name);
+    const names = statSync(root).isFile() ? [''] : readdirSync(root, { recursive: true, encoding: 'utf8' });
+    for (const name of names) {
+      const path = join(root, name);
       // Links are followed, because Kubernetes mounts files as symbolic links, next to links to folders.
       const stats = statSync(path);
       if (!stats.isFile() || stats.size > maxBytes) continue;
@@ -96,11 +111,12 @@ function certificatesBelow(folder: string, variable: string): readonly string[] 
       const certificates = pemBlocks(text).filter(({ label }) => label.endsWith('CERTIFICATE'));
       for (const { text: pem } of certificates) found.add(pem);
       if (splitCertificates(text).length > certificates.length)
-        warn(`${variable}: ${name} has a damaged certificate, which is ignored; replace the file`);
+        warn(
+          `${variable}: ${name || 'the file'} has a damaged certificate, which is ignored; replace the file`,
+        );
     }
   } catch (error) {
-    throw error instanceof InvalidInputError ? error : unreadable(folder, variable, error);
+    throw error instanceof InvalidInputError ? error : unreadable(root, variable, error);
   }
-  if (found.size > 0) return [...found];
-  throw new InvalidInputError(variable, 'names a folder without a PEM certificate');
+  return [...found];
 }

@@ -1,12 +1,23 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
+import { messageOf } from '../../core/is-error.ts';
 import { reveal } from '../../core/secret.ts';
 import type { TlsOptions } from '../../http/transport.ts';
-import { describeOther, pemBlocks, splitCertificates } from './pem.ts';
+import { describeOther, type PemBlock, pemBlocks, splitCertificates } from './pem.ts';
 
 /** The names to use in errors: those of the options, or of the environment variables that they came from. */
 export type TlsNames = Readonly<Record<'ca' | 'cert' | 'key', string>>;
+
+interface TrustedCertificate {
+  readonly pem: string;
+  readonly parsed: X509Certificate;
+}
+
+interface KeyPair {
+  readonly cert: string;
+  readonly key: string;
+}
 
 const optionNames: TlsNames = { ca: 'tls.ca', cert: 'tls.cert', key: 'tls.key' };
 
@@ -23,12 +34,52 @@ export function tlsSettings(tls: TlsOptions = {}, names: TlsNames = optionNames)
   const trusted = ca === undefined ? undefined : [ca].flat().flatMap(text => trustedIn(text, names.ca));
   const own = cert === undefined ? undefined : clientCertificate(cert, reveal(key as string), names);
   return {
-    ...((trusted ?? own) && {
-      secureContext: process.getBuiltinModule('node:tls').createSecureContext({ ca: trusted, ...own }),
-    }),
-    ...(servername !== undefined && { servername }),
+    ...((trusted ?? own) && { secureContext: createContext(trusted, own, names) }),
+    ...(servername !== undefined && identitySettings(servername)),
     // This is always set, because Node would otherwise fall back to NODE_TLS_REJECT_UNAUTHORIZED.
     rejectUnauthorized: insecureSkipVerify !== true,
+  };
+}
+
+function createContext(
+  trusted: readonly TrustedCertificate[] | undefined,
+  own: KeyPair | undefined,
+  names: TlsNames,
+): SecureContext {
+  // The CLIs trust every certificate that they are given. By default, OpenSSL trusts only self-signed ones.
+  const trust = trusted && { ca: withoutExpiredIntermediates(trusted), allowPartialTrustChain: true };
+  try {
+    return process.getBuiltinModule('node:tls').createSecureContext({ ...trust, ...own });
+  } catch (cause) {
+    const problem = `is rejected by this runtime (${messageOf(cause)}); issue a new certificate`;
+    throw new InvalidInputError(own === undefined ? names.ca : names.cert, problem, { cause });
+  }
+}
+
+/**
+ * OpenSSL prefers a trusted intermediate CA to the renewed one that the server sends, even if it has expired.
+ * Other expired certificates stay, so that the handshake error names the expiry.
+ */
+function withoutExpiredIntermediates(trusted: readonly TrustedCertificate[]): string[] {
+  const hasExpired = ({ validTo }: X509Certificate): boolean => Date.parse(validTo) < Date.now();
+  const hasValidIssuer = ({ issuer }: X509Certificate): boolean =>
+    trusted.some(({ parsed }) => parsed.subject === issuer && !hasExpired(parsed));
+  return trusted
+    .filter(({ parsed }) => !(hasExpired(parsed) && hasValidIssuer(parsed)))
+    .map(({ pem }) => pem);
+}
+
+/** SNI allows neither a trailing dot nor an IP address, but a certificate can be verified against both. */
+function identitySettings(servername: string): ConnectionOptions {
+  // `null` has always selected the host of the address.
+  if (typeof servername !== 'string') return { servername };
+  const ip = servername.replace(/^\[(.*)\]$/, '$1');
+  if (process.getBuiltinModule('node:net').isIP(ip) === 0)
+    return { servername: servername.replace(/(?<=.)\.$/, '') };
+  const { checkServerIdentity } = process.getBuiltinModule('node:tls');
+  return {
+    servername: '',
+    checkServerIdentity: (_host, certificate) => checkServerIdentity(ip, certificate),
   };
 }
 
@@ -46,14 +97,16 @@ export function describeDamage(ca: TlsOptions['ca'] = []): string | undefined {
  * Returns the CA certificates in a string. As in the Vault and OpenBao CLIs, an unreadable one is ignored as
  * long as another is valid.
  */
-function trustedIn(text: string, where: string): readonly string[] {
-  const certificates = certificatesIn(text, where);
-  const readable = certificates.filter(pem => readCertificate(pem) !== undefined);
+function trustedIn(text: string, where: string): readonly TrustedCertificate[] {
+  const readable = certificatesIn(text, where).flatMap(pem => {
+    const parsed = readCertificate(pem);
+    return parsed === undefined ? [] : [{ pem, parsed }];
+  });
   if (readable.length > 0) return readable;
   throw new InvalidInputError(where, 'has a certificate that cannot be read; was it cut off or changed?');
 }
 
-function clientCertificate(cert: string, key: string, names: TlsNames): { cert: string; key: string } {
+function clientCertificate(cert: string, key: string, names: TlsNames): KeyPair {
   const chain = certificatesIn(cert, names.cert);
   const own = readCertificate(chain[0] as string);
   if (own === undefined) {
@@ -69,13 +122,13 @@ function clientCertificate(cert: string, key: string, names: TlsNames): { cert: 
     const remedy = 'decrypt it with "openssl pkey -in FILE -out NEW-FILE"';
     throw new InvalidInputError(names.key, `is a private key with a passphrase; ${remedy}`);
   }
-  const privateKey = readPrivateKey(found.text);
+  const privateKey = readPrivateKey(found);
   if (privateKey === undefined)
     throw new InvalidInputError(names.key, 'is a private key that cannot be read');
   if (!own.checkPrivateKey(privateKey)) {
     throw new InvalidInputError(names.key, `belongs to another certificate than the one in ${names.cert}`);
   }
-  return { cert: chain.join(''), key: found.text };
+  return { cert: chain.join(''), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
 function certificatesIn(text: string, where: string): readonly string[] {
@@ -98,10 +151,14 @@ function readCertificate(pem: string): X509Certificate | undefined {
   }
 }
 
-function readPrivateKey(pem: string): KeyObject | undefined {
-  try {
-    return process.getBuiltinModule('node:crypto').createPrivateKey(pem);
-  } catch {
-    return undefined;
+/** As in the CLIs, the key may be in PKCS #8, PKCS #1 or SEC 1, whatever its label says. */
+function readPrivateKey({ label, text }: PemBlock): KeyObject | undefined {
+  for (const candidate of new Set([label, 'PRIVATE KEY', 'RSA PRIVATE KEY', 'EC PRIVATE KEY'])) {
+    try {
+      return process.getBuiltinModule('node:crypto').createPrivateKey(text.replaceAll(label, candidate));
+    } catch {
+      // The caller reports a key that has none of these formats.
+    }
   }
+  return undefined;
 }

@@ -76,10 +76,19 @@ describe('fromEnv precedence', () => {
     expect(() => fromEnv({ ...address, BAO_ADDR: '' })).toThrow('BAO_ADDR or VAULT_ADDR: must be set');
   });
 
-  test('CACERT wins over CACERT_BYTES, which wins over CAPATH', () => {
-    const all = { VAULT_CACERT: caFile, VAULT_CACERT_BYTES: other, VAULT_CAPATH: folder };
+  test('CACERT wins over CACERT_BYTES and CAPATH, which are both trusted', () => {
+    const all = { VAULT_CACERT: caFile, VAULT_CACERT_BYTES: other, VAULT_CAPATH: caFile };
     expect(fromEnv({ ...address, ...all }).tls).toEqual({ ca: caPem });
-    expect(fromEnv({ ...address, ...all, BAO_CACERT: '' }).tls).toEqual({ ca: other });
+    expect(fromEnv({ ...address, ...all, BAO_CACERT: '' }).tls).toEqual({ ca: [other, caPem] });
+  });
+
+  test('an unreadable CAPATH beside CACERT_BYTES is only a warning', () => {
+    const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    const both = { VAULT_CACERT_BYTES: other, VAULT_CAPATH: join(folder, 'missing') };
+    expect(fromEnv({ ...address, ...both }).tls).toEqual({ ca: other });
+    expect(warnings.mock.calls).toEqual([
+      ['VAULT_CAPATH: there is no such file; only VAULT_CACERT_BYTES is used'],
+    ]);
   });
 
   test('client certificate files win over the _BYTES variables', () => {
@@ -180,6 +189,22 @@ test.for<[NodeJS.ProcessEnv, string]>([
   const error = await failure((async () => fromEnv({ ...address, ...change }))());
   expect(error.message).toContain(message);
   expect(inspect(error)).not.toContain('CANARY');
+});
+
+test('VAULT_CAPATH may name one file', () => {
+  expect(fromEnv({ ...address, VAULT_CAPATH: caFile }).tls).toEqual({ ca: [caPem] });
+});
+
+test('an empty VAULT_CAPATH trusts nothing, which is an error only if the server is verified', () => {
+  const empty = { ...address, VAULT_CAPATH: mkdtempSync(join(folder, 'empty-')) };
+  expect(() => fromEnv(empty)).toThrow('VAULT_CAPATH: names a file or folder without a PEM certificate');
+  expect(fromEnv({ ...empty, VAULT_SKIP_VERIFY: '1' }).tls?.ca).toEqual([]);
+  expect(fromEnv({ ...empty, VAULT_ADDR: 'http://vault.example' }).tls?.ca).toEqual([]);
+});
+
+test('a comment in a VAULT_CACERT file need not be UTF-8', () => {
+  const VAULT_CACERT = file('comment.pem', Buffer.from(`# Zürich\n${caPem}`, 'latin1'));
+  expect(fromEnv({ ...address, VAULT_CACERT }).tls?.ca).toContain(caPem);
 });
 
 test('VAULT_CAPATH loads every certificate in the folder, following Kubernetes symlinks', context => {

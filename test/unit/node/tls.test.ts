@@ -96,6 +96,31 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     });
   });
 
+  describe('a server with a certificate of an intermediate CA', () => {
+    const issuer = ca.intermediate('servers');
+    const { certificatePem: leaf, keyPem: key } = issuer.issue();
+    const chain = leaf + issuer.caPem;
+
+    test.each([
+      ['the root', caPem, /^ok$/],
+      ['the intermediate', issuer.caPem, /^ok$/],
+      ['its own certificate', leaf, /^ok$/],
+      ['its chain', chain, /^ok$/],
+      ['the root and an expired copy of the intermediate', issuer.expiredPem() + caPem, /^ok$/],
+      ['an expired copy of the intermediate', issuer.expiredPem(), /CERT_HAS_EXPIRED/],
+      ['an expired root', ca.expiredPem() + stranger.caPem, /CERT_HAS_EXPIRED/],
+      ['a sibling CA', ca.intermediate('sibling').caPem, /UNABLE_TO/],
+      ['a sibling CA of the same name', ca.intermediate('servers').caPem, /UNABLE_TO|SIGNATURE/],
+      ['another certificate of the intermediate', issuer.issue().certificatePem, /UNABLE_TO/],
+      ['an empty list', [], /UNABLE_TO/],
+    ])('is verified as by the CLIs if tls.ca is %s', async (_what, trusted, outcome) => {
+      const { origin } = await loopback((_request, response) => response.end('ok'), {
+        tls: { cert: chain, key },
+      });
+      expect(await read(origin, { ca: trusted }).catch(({ code }) => code)).toMatch(outcome);
+    });
+  });
+
   test('an interrupted handshake counts as unsent, and the client fails over to the next node', async () => {
     const { origin } = await rawLoopback(socket => socket.destroy());
     const broken = origin.replace('http:', 'https:');
@@ -123,6 +148,25 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
         code: 'ERR_TLS_CERT_ALTNAME_INVALID',
       });
     });
+
+    test.each([
+      ['vault.example.', 'vault.example'],
+      ['127.0.0.9', 'false'],
+      ['[127.0.0.9]', 'false'],
+      ['other.example.', 'ERR_TLS_CERT_ALTNAME_INVALID'],
+      ['127.0.0.8', 'ERR_TLS_CERT_ALTNAME_INVALID'],
+    ])(
+      'has no trailing dot and is no IP address, but tls.servername %s is verified',
+      async (servername, outcome) => {
+        const own = ca.issue({ dnsNames: ['vault.example'], ipAddresses: ['127.0.0.1', '127.0.0.9'] });
+        const { origin } = await loopback(
+          (request, response) =>
+            response.end(String((request.socket as TLSSocket & { servername?: string }).servername)),
+          { tls: { cert: own.certificatePem, key: own.keyPem } },
+        );
+        expect(await read(origin, { ca: caPem, servername }).catch(({ code }) => code)).toBe(outcome);
+      },
+    );
 
     test('defaults to the host of the address, and is omitted for an IP address', async () => {
       const { origin } = await loopback(
@@ -164,7 +208,9 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
         (request, response) => response.end((request.socket as TLSSocket).getPeerCertificate().subject.CN),
         mutual,
       );
-      for (const key of [own.keyPem, new Secret(own.keyPem)])
+      const sec1 = createPrivateKey(own.keyPem).export({ type: 'sec1', format: 'pem' }).toString();
+      const mislabelled = sec1.replaceAll('EC PRIVATE', 'PRIVATE');
+      for (const key of [own.keyPem, new Secret(own.keyPem), sec1, mislabelled])
         expect(await read(origin, { ca: caPem, cert: own.certificatePem, key })).toBe('app');
     });
 
@@ -286,6 +332,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     [{ ca: key }, 'tls.ca: has a private key in place of a certificate'],
     [{ ca: caPem.slice(0, 200) }, 'tls.ca: was cut off before the end of its certificate'],
     [{ ca: caPem.replace(/M[\s\S]{9}/, '') }, 'tls.ca: has a certificate that cannot be read'],
+    [{ cert: cert + caPem.replace(/M[\s\S]{9}/, ''), key }, 'tls.cert: is rejected by this runtime'],
     [{ cert }, 'tls.key: must be set too: tls.cert is, and a client certificate needs both'],
     [{ key }, 'tls.cert: must be set too: tls.key is, and a client certificate needs both'],
     [{ cert: 'CANARY', key }, 'tls.cert: must be a PEM string, not a path'],
