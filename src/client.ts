@@ -273,6 +273,10 @@ export class VaultClient implements Requester {
   /**
    * Returns a client that gets the token for each request from `authority`, and consults it again when the
    * server rejects that token.
+   *
+   * Every attempt and event of a call runs in that call's async context, so the token can come from an
+   * `AsyncLocalStorage`. Callers share connections, probes without a token, and the KV version of a mount. A
+   * `secretCache` shares its secrets too, so never put one cache in front of several users.
    */
   withAuthority(authority: TokenAuthority): VaultClient {
     return this.#derive({ authority });

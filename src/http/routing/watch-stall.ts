@@ -44,7 +44,7 @@ export function watchStall(
   let attempt: Parameters<OnStall> | undefined;
 
   const decide = (): void => {
-    if (attempt === undefined || stalls < 2 || node.responses !== responses) return;
+    if (isStopped || attempt === undefined || stalls < 2 || node.responses !== responses) return;
     const [abandon, checkUnsent] = attempt;
     const isUnsent = checkUnsent?.() === true;
     if (!failover.isAllowed(isUnsent)) return;
@@ -70,6 +70,19 @@ export function watchStall(
       abandon(reason(`${standby.origin} reports an election`));
   };
 
+  // A hedge must run in the async context of its own call, where its token may come from. Timers and probes belong
+  // to other calls, so they only resolve a promise.
+  let wake: () => void;
+  const onEvidence = (): void => wake();
+  const awaitEvidence = (): void =>
+    void new Promise<void>(resolve => {
+      wake = resolve;
+    }).then(() => {
+      awaitEvidence();
+      decide();
+    });
+  awaitEvidence();
+
   return {
     onStall(...current) {
       // A stream reports stalls after its attempt has ended.
@@ -83,13 +96,13 @@ export function watchStall(
       if (stalls === 1) sinceMs = intervalStartMs;
       // No backoff ends on the frozen clock of a test.
       else if (sinceMs === intervalStartMs) tracker.resetBackoff();
-      tracker.listeners.add(decide);
+      tracker.listeners.add(onEvidence);
       tracker.poll();
-      decide();
+      onEvidence();
     },
     stop() {
       isStopped = true;
-      tracker.listeners.delete(decide);
+      tracker.listeners.delete(onEvidence);
     },
   };
 }

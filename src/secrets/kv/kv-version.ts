@@ -1,6 +1,7 @@
 import { amendError } from '../../core/amend-error.ts';
 import { backgroundController } from '../../core/background.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import { waitForBackground } from '../../core/wait.ts';
 import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
@@ -55,15 +56,20 @@ export async function kvVersion(
   const { version, timedOutMs, clock } = known;
   if (version !== undefined && version === (expected ?? version)) return version;
   if (timedOutMs !== undefined && clock.monotonicMs() - timedOutMs < pauseMs) return version ?? 'unanswered';
+  const limitMs = Math.min(timeoutMs, longestWaitMs);
+  const call = { timeoutMs: limitMs, answerTimeoutMs: limitMs, retryWaits: false } as const;
+  // The lookup is shared, so each caller that waits for it keeps the process alive itself.
+  const lookUp = (): Promise<KvVersion | 'denied' | 'unanswered'> =>
+    lookUpVersion(client, mount, { ...call, signal: backgroundController().signal }).catch((error: unknown) =>
+      handleLookupFailure(known, error),
+    );
   let lookup = known.lookups.get(client);
   if (lookup === undefined) {
-    const limitMs = Math.min(timeoutMs, longestWaitMs);
-    // The lookup is shared, so each caller that waits for it keeps the process alive itself.
-    const call = { timeoutMs: limitMs, answerTimeoutMs: limitMs, retryWaits: false } as const;
-    lookup = lookUpVersion(client, mount, { ...call, signal: backgroundController().signal })
-      .catch((error: unknown) => handleLookupFailure(known, error))
-      .finally(() => known.lookups.delete(client));
+    lookup = lookUp().finally(() => known.lookups.delete(client));
     known.lookups.set(client, lookup);
+  } else if (sessionOf(client) === undefined) {
+    // Each caller may have a token of its own, so only the version is shared, and not a denial or an error.
+    lookup = lookup.then(found => (found === 'denied' ? lookUp() : found), lookUp);
   }
   return await waitForBackground(lookup, { signal, where }).catch((error: unknown) => {
     throw isVaultError(error, 'ABORTED')
