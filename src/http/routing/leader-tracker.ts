@@ -36,6 +36,9 @@ const pollResetMs = 30_000;
 /** With this many requests in flight, a client probes at this interval, which keeps a connection open. */
 const [burstRequests, burstGapMs] = [32, 15_000];
 
+/** The bounds of the time for which a blocked probe is not repeated for the sake of consistency. */
+const [minBlockedMs, maxBlockedMs] = [250, 30_000];
+
 /** Probes the nodes of a client for their roles, and backs off while the leader stays the same. */
 export class LeaderTracker implements Cluster {
   readonly nodes: readonly NodeState[];
@@ -50,6 +53,8 @@ export class LeaderTracker implements Cluster {
   readonly #consistency: Consistency;
   /** The nodes in the order in which they were last probed. */
   readonly #turns: Set<NodeState>;
+  /** Since when the probes of a node have been blocked. */
+  readonly #blockedSinceMs = new Map<NodeState, number>();
   /** Counts the reports of an active node. */
   #reports = 0;
   #pollsSinceMs = 0;
@@ -68,6 +73,11 @@ export class LeaderTracker implements Cluster {
     this.stableSinceMs = Infinity;
     this.searchedAtMs = -Infinity;
     this.#polledAtMs = -Infinity;
+  }
+
+  /** Ends the backoff of blocked probes. */
+  retryBlocked(): void {
+    this.#blockedSinceMs.clear();
   }
 
   /** Probes `first`, and the other nodes if that is not enough. Resolves without the probes that are slow. */
@@ -134,10 +144,11 @@ export class LeaderTracker implements Cluster {
     }
     // Unless probes are known to be slow, nodes that are overdue may be back from an outage.
     const areSlow = this.nodes.some(({ latencyMs }) => latencyMs >= longWaitMs);
-    const useful = this.nodes.filter(node => !node.isBusy && !(areSlow && delayMsOf(node) >= longWaitMs));
+    const allowed = this.nodes.filter(node => !this.#staysBlocked(node));
+    const useful = allowed.filter(node => !node.isBusy && !(areSlow && delayMsOf(node) >= longWaitMs));
     if (first !== undefined && useful.includes(first)) await this.#probe(first).within(briefWaitMs);
     if (isFound()) return;
-    if (useful.length < this.nodes.length) this.poll();
+    if (useful.length < allowed.length) this.poll();
     for (const node of useful) if (node !== first) this.#probe(node);
     await waitForProbes(useful, briefWaitMs, isFound);
     if (isFound()) return;
@@ -149,6 +160,15 @@ export class LeaderTracker implements Cluster {
     if (named?.role === 'unknown' || (named?.role === 'active' && named.leader === standby?.leader))
       observe(named, { is: 'writes', count: writeCount });
     else await waitForProbes(useful, longWaitMs, isFound);
+  }
+
+  /** The time for which a blocked probe is expected to stay blocked doubles with each one. */
+  #staysBlocked(node: NodeState): boolean {
+    const sinceMs = this.#blockedSinceMs.get(node);
+    const last = node.probes.leader;
+    if (sinceMs === undefined || last === undefined || last.isPending) return false;
+    const forMs = Math.min(Math.max(last.sentAtMs - sinceMs, minBlockedMs), maxBlockedMs);
+    return this.#clock.monotonicMs() < last.sentAtMs + forMs;
   }
 
   #probe(node: NodeState): Probe {
@@ -179,7 +199,10 @@ export class LeaderTracker implements Cluster {
     const isNear = latencyMs === 0 && this.#clock.monotonicMs() - probe.sentAtMs < nearMs;
     const { writeCount } = before;
     const status = { is: 'status', latencyMs, isBusy: false, writeCount, ...(isNear && { isNear }) } as const;
+    const blockedSinceMs = this.#blockedSinceMs.get(node) ?? probe.sentAtMs;
+    this.#blockedSinceMs.delete(node);
     if (body === undefined || (body.ha_enabled ?? body.is_self) === undefined) {
+      if (probe.isBlocked || body !== undefined) this.#blockedSinceMs.set(node, blockedSinceMs);
       observeFailedProbe(node, probe);
       return;
     }

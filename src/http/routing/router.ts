@@ -167,8 +167,11 @@ export class Router {
     if (isRedirected) return;
     // A gateway that rejects ordinary requests too may have blocked the probes only temporarily, so their
     // results are discarded.
-    if (hasFailed || error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED')
+    if (hasFailed || error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') {
       observe(node, { is: 'info-outdated' });
+      // Whatever blocks the probes usually blocks the KV version lookup too.
+      if (!request.path.startsWith('/v1/sys/internal/')) this.#tracker.retryBlocked();
+    }
     if (hasFailed) this.#failOver(request, start);
   }
 
