@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Short files that run for long, or wait for real time. */
@@ -14,6 +16,9 @@ const longest = /\/(?:live\/history\.test|(?:cluster-changes|restore)\.contract)
 /** In a clean checkout vitest begins with the largest files, so that one of these would run alone at the end. */
 export default class LongFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    // Vitest drops this option if the configuration has a sequencer.
+    if (process.argv.some(arg => /^--sequence\.shuffle(?:\.files)?(?:=true)?$/.test(arg)))
+      return this.#shuffle(files);
     const sorted = await super.sort(files);
     const projects = [...new Set(sorted.map(({ project }) => project))];
     const rank = ({ project, moduleId }: TestSpecification): number => {
@@ -22,5 +27,17 @@ export default class LongFirstSequencer extends BaseSequencer {
       return 2 * projects.indexOf(project) + (long.some(pattern => pattern.test(moduleId)) ? 0 : 1);
     };
     return sorted.sort((one, other) => rank(one) - rank(other));
+  }
+
+  /** The order depends only on the seed and the paths, so it is the same in every checkout. */
+  #shuffle(files: TestSpecification[]): TestSpecification[] {
+    const { root, sequence } = this.ctx.config;
+    const seed = sequence.seed ?? Date.now();
+    this.ctx.logger.log(`The files are shuffled with --sequence.seed=${seed}`);
+    const keyOf = ({ project, moduleId }: TestSpecification): string =>
+      `${project.name} ${createHash('sha256')
+        .update(`${seed} ${relative(root, moduleId)}`)
+        .digest('hex')}`;
+    return [...files].sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
   }
 }
