@@ -117,8 +117,8 @@ export function sleep(clock: Clock, delayMs: number, options: WaitOptions = {}):
  * timers of a `Clock` alone would let the process exit, which is right only for background work.
  */
 function schedule(clock: Clock, delayMs: number, { signal }: WaitOptions, callback: () => void): () => void {
-  const release = isBackground(signal) ? undefined : keepProcessAlive();
   const cancel = clock.schedule(delayMs, callback);
+  const release = isBackground(signal) ? undefined : keepProcessAlive();
   return () => {
     release?.();
     cancel();
