@@ -8,8 +8,9 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-  expect(vi.getTimerCount()).toBe(0);
+  const timers = vi.getTimerCount();
   vi.useRealTimers();
+  expect(timers).toBe(0);
 });
 
 async function pass(ms: number): Promise<void> {

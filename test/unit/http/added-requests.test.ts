@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { TransportTimeout } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
@@ -47,7 +47,9 @@ test('vault.secrets throws NOT_FOUND for a missing secret even if a mock throws 
 
 test('after an implicit sys/ lookup (KV version, leader) has timed out, later KV calls do not wait for it', async () => {
   let hangs = false;
-  const { vault, sent } = mocked(() => (hangs ? new Promise<never>(() => {}) : new TransportTimeout(1000)));
+  const hang = () =>
+    new Promise<never>((_, reject) => onTestFinished(() => reject(new TransportTimeout(1000))));
+  const { vault, sent } = mocked(() => (hangs ? hang() : new TransportTimeout(1000)));
   const kv = vault.withReads('leader').kv('secret');
   await kv.delete('app');
   hangs = true;

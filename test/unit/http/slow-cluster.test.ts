@@ -501,6 +501,8 @@ describe("a write that ends at its caller's deadline", () => {
     cluster.states[one] = 'frozen';
     const writing = cluster.client().kv('kv').write('a', {}, deadline(cluster, 300));
     expect((await outcome(cluster, writing)).error).toMatchObject({ code: 'ABORTED', unsent: true });
+    // The lookup outlives the write, and its probes have real timers.
+    await cluster.clock.advance(60_000);
   });
 
   test.each([

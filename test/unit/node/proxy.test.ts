@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import {
@@ -25,7 +25,7 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
   const port = Number(new URL(origin).port);
   const requests: string[] = [];
   const validAuthorization = `Basic ${Buffer.from('me:p@ss').toString('base64')}`;
-  const server = createServer((incoming, outgoing) => {
+  const { server } = await loopback((incoming, outgoing) => {
     requests.push(`${incoming.method} ${incoming.url} for ${incoming.headers.host}`);
     const { headers, method, url } = incoming;
     const to = request({ port, method, headers, path: new URL(url as string).pathname }, upstream =>
@@ -41,10 +41,9 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
     }
     const to = connect(port, '127.0.0.1', () => socket.write('HTTP/1.1 200 OK\r\n\r\n'));
     socket.pipe(to).pipe(socket);
+    socket.on('close', () => to.destroy());
     for (const end of [socket, to]) end.on('error', () => {});
   });
-  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
-  onTestFinished(() => void server.close());
   return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
@@ -123,9 +122,8 @@ describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, vari
   });
 
   test('a request through an unresponsive proxy times out as unsent', async () => {
-    const server = createServer().on('connect', () => {});
-    await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
-    onTestFinished(() => server.closeAllConnections());
+    const { server } = await loopback(() => {});
+    server.on('connect', () => {});
     const proxy = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const vault = new VaultClient({
       address: 'https://vault.test',

@@ -397,8 +397,7 @@ describe('spool, which buffers a snapshot stream on disk,', () => {
       await new Promise(() => {});
     };
     const spooling = failure(spool(stalled(), { folder, signal: control.signal }));
-    const late = new Promise(resolve => setTimeout(resolve, 2000, 'it goes on'));
-    expect(await Promise.race([spooling, late])).toMatchObject({ code: 'ABORTED' });
+    expect(await spooling).toMatchObject({ code: 'ABORTED' });
   });
 
   it.each([

@@ -60,7 +60,8 @@ describe('a secret cache', () => {
   it('throws NOT_FOUND from get() for a deleted version, but returns data: null from read()', async () => {
     const fake = createFakeVault();
     const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
-    const kv = secretCache(vault).kv('secret');
+    await using secrets = secretCache(vault);
+    const kv = secrets.kv('secret');
     await kv.write('app', { password: 'first' });
     const { data, from } = await kv.get<{ password: string }>('app');
     expect([data.password, from, (await kv.get('app')).from]).toEqual(['first', 'server', 'cache']);

@@ -297,11 +297,13 @@ it('pgPool with a static role keeps its connections when the password rotates, a
   const first = await pool.connect();
   read = async () => ({ username: 'user-1', password: 'second' });
   database.rejects = (_, password) => (password === 'second' ? undefined : '28P01');
-  await pool.connect();
+  const second = await pool.connect();
   read = () => Promise.reject(new VaultError('SEALED', 'sealed'));
-  await pool.connect();
+  const third = await pool.connect();
   first.release();
   expect(database.open.size).toBe(3);
+  for (const client of [second, third]) client.release();
+  await pool.end();
 });
 
 it('pgPool rejects credentials without a username, for which pg would use PGUSER', async () => {
