@@ -8,6 +8,7 @@ import { waitAtMost, waitFor } from '../../core/wait.ts';
 import { isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { isPastDeadline } from '../deadline.ts';
 import { isMisconfiguration } from './is-misconfiguration.ts';
+import { PauseWatch } from './pause-watch.ts';
 
 const outageCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'NETWORK',
@@ -54,12 +55,14 @@ const rememberMs = 30_000;
 /** A read that is running. It may consist of several requests. */
 export interface RunningRead {
   readonly done: Promise<unknown>;
-  /** When it began, or when the server last responded to a request that it depends on. */
+  /** When it began, or when the server last responded to a request that it depends on, plus later pauses. */
   progressMs: number;
   /** Resolves when no address of the server accepts connections. The read keeps retrying. */
   readonly unreachable: Promise<VaultError>;
   /** The error of the last attempt that the client has retried. */
   retried?: VaultError;
+  /** Set by {@link Outage.watch}. */
+  pauses?: PauseWatch;
 }
 
 /** Returns the `unreachable` promise of a read, and the `onUnreachable` request option that resolves it. */
@@ -85,7 +88,7 @@ type LoginEvent =
 
 /**
  * Decides how long a read with a fallback waits: up to 5 s without a response or until its deadline, and not
- * at all while the server is known to be down.
+ * at all while the server is known to be down. Time in which the process was paused does not count.
  */
 export class Outage {
   readonly #clock: Clock;
@@ -100,6 +103,22 @@ export class Outage {
     this.#session = session ?? {};
   }
 
+  /** Whether the server is known to be down. */
+  get isKnown(): boolean {
+    return this.#clock.monotonicMs() < this.#untilMs;
+  }
+
+  /** Begins to count the time that a read goes without a response while the process is running. */
+  watch(read: RunningRead): void {
+    if (read.pauses !== undefined) return;
+    read.progressMs = this.#clock.monotonicMs();
+    read.pauses = new PauseWatch(this.#clock, pausedMs => {
+      read.progressMs = Math.min(read.progressMs + pausedMs, this.#clock.monotonicMs());
+    });
+    const stop = (): void => read.pauses?.stop();
+    read.done.then(stop, stop);
+  }
+
   /**
    * Waits for a read. Returns `undefined` if it succeeded in time, and otherwise the reason to use the
    * fallback. The read keeps running then.
@@ -107,6 +126,7 @@ export class Outage {
    * @throws the error of the read, or `ABORTED` if the signal fires for another reason than a deadline.
    */
   async wait(read: RunningRead, signal: AbortSignal | undefined): Promise<VaultError | undefined> {
+    this.watch(read);
     try {
       // One caller's deadline says nothing about the server, so the read is observed beyond it.
       return await waitFor(this.#observe(read), { signal, where: this.#where });
@@ -139,6 +159,8 @@ export class Outage {
 
   /** Records the outcome of a finished read, which may start or end an outage. */
   ended(read: RunningRead, error?: unknown): void {
+    // A pause lets requests time out and connections close, although the server is healthy.
+    if (isOutage(error) && read.pauses?.check()) return;
     const nowMs = this.#clock.monotonicMs();
     const tookMs = nowMs - read.progressMs;
     if (!isOutage(error)) this.#respondedMs = nowMs;
@@ -148,6 +170,7 @@ export class Outage {
 
   /** Waits for a read as a caller without a signal would, and records an outage if it stays silent. */
   async #observe(read: RunningRead): Promise<VaultError | undefined> {
+    const wasKnown = this.isKnown;
     let stopListening: (() => void) | undefined;
     const ended = new Promise<VaultError | undefined>((resolve, reject) => {
       read.done.then(() => resolve(undefined), reject);
@@ -165,7 +188,8 @@ export class Outage {
     } finally {
       stopListening?.();
     }
-    this.#remember(read);
+    // The silence of a paused read does not show that an outage continues.
+    if (!(wasKnown && read.pauses?.check())) this.#remember(read);
     return this.#timedOut(read, `within ${fallbackAfterMs} ms`);
   }
 
@@ -175,9 +199,9 @@ export class Outage {
     return new VaultError('TIMEOUT', `${this.#where}: ${problem}`, { cause, retryable: true });
   }
 
-  #waitMs({ progressMs }: RunningRead): number {
-    const nowMs = this.#clock.monotonicMs();
-    return nowMs < this.#untilMs ? 0 : progressMs + fallbackAfterMs - nowMs;
+  #waitMs(read: RunningRead): number {
+    read.pauses?.check();
+    return this.isKnown ? 0 : read.progressMs + fallbackAfterMs - this.#clock.monotonicMs();
   }
 
   /** Records an outage, unless another read got a response while this one was hanging or failing. */

@@ -30,8 +30,10 @@ import { isOutage, isUnavailable, Outage, type RunningRead, watchReachability } 
  * - A write through the cache is seen by the next read.
  * - A read that needs control group approval is requested once. All reads throw its
  *   {@link ApprovalPendingError} until the wrapping token in it expires, or `forget` is called.
- * - Secrets are cached separately for each identity, namespace, path and version. The cache of a session is
- *   cleared when the session closes.
+ * - Secrets are cached separately for each session identity, namespace, path and version. The cache of a
+ *   session is cleared when the session closes.
+ * - **All readers share what any of them has read.** If `withAuthority` gives each user their own token, create
+ *   a cache for each user.
  * - Only a read that you wait for keeps the process alive. `close()` aborts all requests, and closing the
  *   session aborts those in the background.
  *
@@ -68,7 +70,7 @@ export class SecretCache {
   readonly #keep: CacheKeeping;
   readonly #entries: CacheEntries;
   readonly #inFlight = new Map<string, InFlightRead>();
-  /** Also has the reads that {@link clear} and `forget` have taken out of `#inFlight`. */
+  /** Also has the reads that were taken out of `#inFlight`. */
   readonly #running = new Set<InFlightRead>();
   readonly #feed = new EventFeed<CacheEvent>();
   readonly #newest: NewestVersions;
@@ -184,11 +186,13 @@ export class SecretCache {
   #forget(secret: string): void {
     const prefix = `${secret}\0`;
     this.#entries.deleteAll(prefix);
-    for (const [key, read] of this.#inFlight) {
-      if (!key.startsWith(prefix)) continue;
-      read.cacheable = false;
-      this.#inFlight.delete(key);
-    }
+    for (const [key, read] of this.#inFlight) if (key.startsWith(prefix)) this.#detach(key, read);
+  }
+
+  /** Leaves a request to the readers that already wait for it. */
+  #detach(key: string, read: InFlightRead): void {
+    read.cacheable = false;
+    this.#inFlight.delete(key);
   }
 
   get #identity(): string {
@@ -199,20 +203,33 @@ export class SecretCache {
     return namespace === undefined ? this.#vault : this.#vault.withNamespace(namespace);
   }
 
-  async #fetch<Data>(key: string, request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
+  async #fetch<Data>(
+    key: string,
+    request: CachedRequest<Data>,
+    isRetry = false,
+  ): Promise<CachedSecret<Data>> {
     if (this.#isClosed)
       throw new VaultError('ABORTED', 'secretCache: this cache is closed; create a new one');
+    const running = this.#inFlight.get(key);
+    // A request from before a pause may have lost its connection, so only a new one shows the server's state.
+    if (running?.pauses?.check() && !this.#outage.isKnown) this.#detach(key, running);
     const read = this.#joinOrStartRead(key, request);
+    const retry = isRetry ? undefined : () => this.#fetch(key, request, true);
     read.waiters++;
     try {
-      return await inForeground(this.#resultOf(read, request));
+      return await inForeground(this.#resultOf(read, request, retry));
     } finally {
       read.waiters--;
       this.#abortIfAbandoned(read);
     }
   }
 
-  async #resultOf<Data>(read: InFlightRead, request: CachedRequest<Data>): Promise<CachedSecret<Data>> {
+  /** @param retry - Called if the read fails after the process was paused, which may be the only cause. */
+  async #resultOf<Data>(
+    read: InFlightRead,
+    request: CachedRequest<Data>,
+    retry: (() => Promise<CachedSecret<Data>>) | undefined,
+  ): Promise<CachedSecret<Data>> {
     const { fallback, signal } = request.options ?? {};
     const awaitResponse = (): Promise<CachedSecret<Data>> =>
       waitFor(read.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' }).catch(
@@ -227,6 +244,7 @@ export class SecretCache {
       this.#leaveRunning(read, request);
     } catch (error) {
       if (!isUnavailable(error)) throw error;
+      if (retry !== undefined && read.pauses?.check()) return await retry();
       reason = error;
       this.#emit('refresh-failed', request, 0, error);
       if (fallback === undefined || !isOutage(error)) throw error;
@@ -262,6 +280,7 @@ export class SecretCache {
   #leaveRunning<Data>(read: InFlightRead, request: CachedRequest<Data>): void {
     if (read.inBackground) return;
     read.inBackground = true;
+    this.#outage.watch(read);
     read.done.catch((error: unknown) => this.#emit('refresh-failed', request, 0, error));
   }
 
