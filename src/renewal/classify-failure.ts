@@ -1,6 +1,7 @@
-import { isVaultError, type VaultErrorCode } from '../core/errors.ts';
+import { isVaultError, type VaultError, type VaultErrorCode } from '../core/errors.ts';
 import type { PermissionDeniedError } from '../http/errors/error-from-response.ts';
 import type { Failure } from './state.ts';
+import { wrongPassword } from './wrong-password.ts';
 
 /** The codes with which a healthy server rejects a request. */
 const rejectionCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
@@ -32,6 +33,21 @@ export function classifyRenewal(error: unknown): Failure {
   if (code === 'APPROVAL_PENDING' || rejectionCodes.has(code)) return { kind: 'refused', code };
   if (/failed to renew entry/.test(error.message)) return { kind: 'transient', code, declined: true };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
+}
+
+/**
+ * Like {@link classifyRenewal}, for a token. Its auth method may query an identity provider at every renewal,
+ * and reports an outage of that provider as a 400 with any text, or as a 403.
+ */
+export function classifyTokenRenewal(error: unknown): Failure {
+  const failure = classifyRenewal(error);
+  if (failure.kind !== 'refused') return failure;
+  const { code, message } = error as VaultError;
+  // The server sends the stored password at each renewal, so retries would lock the account in the directory.
+  if (Object.values(wrongPassword).some(pattern => pattern.test(message))) return failure;
+  const isFromAuthMethod =
+    code === 'INVALID_REQUEST' ? !/not renewable/.test(message) : /failed to renew entry/.test(message);
+  return isFromAuthMethod ? { ...failure, declined: true } : failure;
 }
 
 /**

@@ -101,12 +101,19 @@ export function nextDelayMs(context: Context): number {
   return Math.max(wanted ? wantedMs : idleMs, draft.notBeforeMs - nowMs);
 }
 
-/** Returns the delay before an interim renewal. It ignores a lockout, which affects only logins. */
+/** Halving the time that is left for renewals stops at this delay. */
+export const shortestHalfMs = 500;
+
+/**
+ * Returns the delay before an interim renewal. It ignores a lockout, which affects only logins, and then takes
+ * at most half of the token's remaining time, because the next login may come too late.
+ */
 export function interimRenewalDelayMs(context: Context): number {
-  const { draft, config, event } = context;
-  return draft.lastFailure?.kind === 'denied'
-    ? backoffMs(draft.failures, config.baseDelayMs, config.maxDelayMs, event.jitter)
-    : nextDelayMs(context);
+  const { draft, config, event, nowMs } = context;
+  const { lastFailure, token, failures } = draft;
+  if (lastFailure?.kind !== 'denied' && !lastFailure?.declined) return nextDelayMs(context);
+  const halfMs = Math.max(((token?.expiresMs ?? never) - nowMs) / 2, shortestHalfMs);
+  return Math.min(halfMs, backoffMs(failures, config.baseDelayMs, config.maxDelayMs, event.jitter));
 }
 
 /** Returns how long a login or a renewal may take. */

@@ -67,13 +67,16 @@ export interface HeldToken extends Grant {
 export interface Failure {
   /** The auth method has no user lockout, so other credentials may be tried at once. */
   readonly noLockout?: boolean;
-  /** The engine rejected a renewal with status 500. That may be permanent, while a login may still work. */
+  /**
+   * The engine or auth method rejected a renewal. That may be permanent, while a login may still work. It may
+   * also be an outage of a service that the server queries, so the renewal is retried while logins fail.
+   */
   readonly declined?: boolean;
   readonly kind: /** Sealed, no leader, rate limit, network: the same request may work later. */
     | 'transient'
-    /** This token cannot be renewed, now or ever. */
+    /** The server rejected the renewal. That is final, unless `declined` is set. */
     | 'refused'
-    /** The server rejected the credentials. The same ones are not sent again. */
+    /** The server rejected the credentials. The login method decides whether to send them again. */
     | 'rejected'
     /** The credentials are still those that were rejected. Nothing was sent. */
     | 'unchanged'

@@ -7,6 +7,7 @@ import {
   nextDelayMs,
   planLogin,
   planNext,
+  shortestHalfMs,
 } from './plan.ts';
 import {
   type Failure,
@@ -26,9 +27,6 @@ const sourceRereadMs = 1000;
 
 /** Logins are delayed from the second token in a row that becomes invalid within this time. */
 const earlyLossMs = 30_000;
-
-/** Halving the time that is left for renewals stops at this delay. */
-const shortestHalfMs = 500;
 
 /** Servers round TTLs to whole seconds, so two readings of one expiry can differ by this much. */
 const roundingMs = 2000;
@@ -80,13 +78,15 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
 export function loginFailed(context: Context, event: EventOf<'loginFailed'>): void {
   const { draft, effects, config, nowMs } = context;
   if (draft.work?.id !== event.work || draft.work.kind !== 'login') return;
-  const { reason } = draft.work;
+  const { work } = draft;
   const { failure } = event;
   draft.work = undefined;
   draft.renewAtMs = never;
   recordFailure(context, failure);
   draft.loginsRejected = failure.kind !== 'transient' && failure.kind !== 'refused';
   if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
+  // `asked` makes a method send rejected credentials, so retries with that reason would cause a lockout.
+  const reason = work.reason === 'asked' && draft.loginsRejected ? 'expired' : work.reason;
   const { maxDelayMs, baseDelayMs, deniedMinMs, deniedMaxMs } = config;
   switch (failure.kind) {
     case 'hopeless':
@@ -99,7 +99,7 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
     }
     case 'rejected':
     case 'unchanged':
-      // The retry only reads the source of the credentials. The method sends nothing until they change.
+      // The retry reads the source of the credentials. The method decides whether there is anything to send.
       draft.wantedAtMs = nowMs + sourceRereadMs;
       planLogin(context, nowMs + backoffMs(draft.failures, baseDelayMs, maxDelayMs, event.jitter), reason);
       break;
@@ -107,7 +107,7 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
       planLogin(context, nowMs + nextDelayMs(context), reason);
   }
   // Such a login is not retried, so the current token goes back to its normal renewal schedule.
-  const noRetry = failure.kind === 'hopeless' || reason === 'asked';
+  const noRetry = failure.kind === 'hopeless' || work.reason === 'asked';
   if (noRetry && usable(draft.token, nowMs)) planNext(context, draft.token, nowMs + nextDelayMs(context));
 }
 
@@ -147,11 +147,14 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
   // A failed interim renewal must not overwrite `lastFailure`, which says why the logins fail. The next login
   // also runs before the renewal is retried.
   if (!interim) recordFailure(context, failure);
-  if (failure.declined && token.replaceable && !interim) {
+  // Denied logins are too far apart to increase the backoff of the renewals between them.
+  else if (draft.notBeforeMs > nowMs) draft.failures++;
+  const isDeclined = failure.declined && token.replaceable;
+  if (isDeclined && !interim) {
     planLogin(context, nowMs, 'renewal-refused'); // If the login fails too, interim renewals continue.
     return;
   }
-  if (failure.kind !== 'refused') {
+  if (failure.kind !== 'refused' || isDeclined) {
     let atMs = nowMs + interimRenewalDelayMs(context);
     const lateMs = loginDeadlineMs(token);
     // Leave enough time for a login before the token expires. Each delay takes at most half of the time until
@@ -170,9 +173,9 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
     if (!interim) planLogin(context, nowMs, 'renewal-refused');
     return;
   }
-  // Only a renewal can save this token, and its policy may be corrected before it expires.
+  // Only a renewal can save this token, and its policy may be corrected or its provider recover before it expires.
   const halfMs = (token.expiresMs - nowMs) / 2;
-  const retries = failure.code === 'PERMISSION_DENIED' && halfMs >= shortestHalfMs;
+  const retries = (failure.code === 'PERMISSION_DENIED' || failure.declined) && halfMs >= shortestHalfMs;
   if (!interim)
     draft.plan = retries ? { atMs: nowMs + halfMs, action: 'renew', reason: 'renewal-failing' } : noPlan;
   if (mayLookUp(token)) startProbe(context, token, false);

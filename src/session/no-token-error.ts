@@ -35,7 +35,9 @@ export function noTokenError(
     return new VaultError('LOGIN_FAILED', message, { cause, retryable: true });
   }
   const wait =
-    next === undefined ? 'the session does not try again by itself' : 'another login needs other credentials';
+    next === undefined
+      ? 'the session does not try again by itself'
+      : 'for now, a login needs other credentials';
   return new VaultError(lastFailure?.code ?? 'LOGIN_FAILED', `${where}: ${why}; ${wait}`, { cause });
 }
 

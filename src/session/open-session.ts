@@ -16,8 +16,8 @@ import type { SessionOptions } from './session-options.ts';
  *   its maximum TTL, and revokes the old token once the new one works.
  * - After a 403, the session checks its token. If the token is invalid, it logs in once for all waiting
  *   requests and retries them. If a policy denies the path, the request throws at once.
- * - Rejected credentials are not sent again; see {@link AuthMethod}. A login that needs control group
- *   approval is not retried either, until the credentials change or you call `login()`.
+ * - Rejected credentials are not sent again, except as `ldap` and `radius` describe. A login that needs control
+ *   group approval is not retried either, until the credentials change or you call `login()`.
  *
  * The session does not keep the process alive, except while a request waits for a token, or a listener for
  * the first login attempt, at most for `operationMs`. A request in the background delays the exit by at most

@@ -2,7 +2,7 @@ import { completeLogin } from '../auth/mfa.ts';
 import { clockJumps } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { priorityController } from '../core/priority.ts';
-import { classifyLogin, classifyRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
+import { classifyLogin, classifyTokenRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../renewal/event.ts';
 import { initialRenewal, type LoginReason, never, type RenewalState, usable } from '../renewal/state.ts';
@@ -247,7 +247,7 @@ export class RenewalRunner {
       await send(signal);
     } catch (error) {
       if (signal.aborted || this.state.closed) return;
-      const failure = kind === 'login' ? classifyLogin(error) : classifyRenewal(error);
+      const failure = kind === 'login' ? classifyLogin(error) : classifyTokenRenewal(error);
       this.report.recordError(kind, error);
       this.step({ type: `${kind}Failed`, work, failure });
       this.report.failed(kind, reason, error, failure);

@@ -53,7 +53,7 @@ export type SessionEvent =
       readonly accessor: string;
       readonly code: VaultErrorCode;
       readonly message: string;
-      /** True if the server rejected the renewal, so that waiting alone does not help. */
+      /** True if the server rejected the renewal, as it also does while its identity provider is down. */
       readonly refused: boolean;
       readonly nextAt: Date | undefined;
     }

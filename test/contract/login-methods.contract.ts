@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { openSession, VaultClient } from '../../src/index.ts';
 import { appRoleFromEnv, clientCertificateFiles } from '../../src/node/logins/index.ts';
-import { cert } from '../../src/session/methods/index.ts';
+import { cert, ldap } from '../../src/session/methods/index.ts';
+import { FakeClock } from '../../src/testing/controls/fake-clock.ts';
 import { createCertificateAuthority } from '../servers/certificate-authority.ts';
 import { initAndUnseal, startCluster } from '../servers/index.ts';
 import {
@@ -11,7 +12,9 @@ import {
   type LoginServer,
   mountLogin,
 } from '../support/logins/describe-login.ts';
+import { startLdap } from '../support/logins/directory-stand-ins.ts';
 import type { LoginType } from '../support/logins/login-cases.ts';
+import { skipToEvent } from '../support/logins/skip-to-event.ts';
 import { temporaryFile } from '../support/logins/temporary-file.ts';
 import { failure } from './errors.ts';
 import { target } from './target.ts';
@@ -51,6 +54,34 @@ const builtIn: Readonly<Record<Line, readonly LoginType[]>> = {
 };
 
 for (const type of ['userpass', 'jwt', ...builtIn[target().line]] as const) describeLogin(type, () => server);
+
+// Neither OpenBao 2.7 nor the minimal build of Vault has LDAP built in.
+it.skipIf(target().line === 'openbao-2.7' || target().id === 'vault-1.21.0')(
+  'an LDAP session recovers from an outage that the server reports as a wrong password',
+  async () => {
+    let isDown = false;
+    await using directory = await startLdap('hers', () => isDown);
+    const mount = await mountLogin(server.root, 'ldap', {
+      config: { ...directory.config, token_ttl: '10m' },
+    });
+    const setDown = (down: boolean): void => {
+      isDown = down;
+      server.fake?.setDirectory(mount, down ? {} : { ada: { password: 'hers', groups: [] } });
+    };
+    setDown(false);
+    const clock = new FakeClock();
+    const vault = new VaultClient({ address, tls: { ca }, clock: clock.forClient });
+    await using session = await openSession(vault, ldap({ mount, username: 'ada', password: 'hers' }));
+    setDown(true);
+    const { message } = await failure(session.vault.auth.token.renewSelf());
+    expect(message).toContain('400 failed to renew entry: invalid credentials');
+    const loginAfter = (time: string) => skipToEvent(session, clock, time, 'login', 'login-failed');
+    expect(await loginAfter('8m')).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    setDown(false);
+    expect(await loginAfter('15m')).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    expect(await loginAfter('2m')).toMatchObject({ type: 'login' });
+  },
+);
 
 describe('a login with a certificate', () => {
   const mounted = () =>

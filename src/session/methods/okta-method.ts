@@ -37,10 +37,8 @@ export function okta(options: OktaMethodOptions): AuthMethod {
   const provider = optionalText('provider', options.provider);
   const codes = options.totp === undefined ? undefined : normalizeCredential('totp', options.totp);
   const { onChallenge } = options;
-  // E0000004 is Okta's code for a wrong name or password.
-  const rejection = /E0000004|authentication failed|multi-factor authentication/i;
 
-  return passwordMethod('okta', options, rejection, async (context, request) => {
+  return passwordMethod('okta', options, async (context, request) => {
     const totp = await codes?.read({ vault: context.vault, signal: context.signal, refused: false });
     const nonce = toHex(crypto.getRandomValues(new Uint8Array(16)));
     const finished = new AbortController();

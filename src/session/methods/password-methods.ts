@@ -1,10 +1,13 @@
+import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
+import { type PasswordType, wrongPassword } from '../../renewal/wrong-password.ts';
 import { type AuthMethod, alreadyRejectedError, type LoginContext } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, requiredText } from './login-options.ts';
+import { PasswordRetry } from './password-retry.ts';
 import { type LoginRequest, sendLogin } from './send-login.ts';
 
 export interface PasswordMethodOptions extends MountOption {
@@ -28,22 +31,19 @@ export interface PasswordMethodOptions extends MountOption {
  * ```
  */
 export function userpass(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod(
-    'userpass',
-    options,
-    /invalid username or password|invalid credentials/,
-    (context, request) =>
-      // Vault responds with this error to a name that no user can have, such as an email address.
-      sendLogin(context, { ...request, rejections: /failed to determine alias name/ }),
+  return passwordMethod('userpass', options, (context, request) =>
+    // Vault responds with this error to a name that no user can have, such as an email address.
+    sendLogin(context, { ...request, rejections: /failed to determine alias name/ }),
   );
 }
 
 /**
- * Returns the LDAP login method for {@link openSession}, which also works with Active Directory. A rejected
- * password is never sent again, so that the account is not locked. If the directory is unreachable, the
- * session retries later.
+ * Returns the LDAP login method for {@link openSession}, which also works with Active Directory. If the
+ * directory is unreachable, the session retries later.
  *
- * Vault also reports a wrong password if its own search in the directory fails.
+ * The server also reports a wrong password if the directory hangs, or its own search fails. So a rejected
+ * password that has worked before is sent again, at least 16 minutes apart to avoid a lockout. Any other is
+ * sent once.
  *
  * Wire: `POST /auth/{ldap}/login/{username}`. Token: none. Retried: by the session.
  *
@@ -53,12 +53,13 @@ export function userpass(options: PasswordMethodOptions): AuthMethod {
  * ```
  */
 export function ldap(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod('ldap', options, /failed to bind as user|invalid credentials/);
+  return passwordMethod('ldap', options);
 }
 
 /**
- * Returns the RADIUS login method for {@link openSession}. A rejected password is never sent again. If the
- * RADIUS server is unreachable, the session retries later.
+ * Returns the RADIUS login method for {@link openSession}. If the RADIUS server is unreachable, the session
+ * retries later. That server may also reject a password because its own directory is down, so one that has
+ * worked before is sent again, at least 16 minutes apart. Any other is sent once.
  *
  * Wire: `POST /auth/{radius}/login/{username}`. Token: none. Retried: by the session.
  *
@@ -68,44 +69,52 @@ export function ldap(options: PasswordMethodOptions): AuthMethod {
  * ```
  */
 export function radius(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod('radius', options, /access denied by the authentication server/);
+  return passwordMethod('radius', options);
 }
 
-/**
- * Returns a method that logs in with a name and a password.
- *
- * @param rejection - Matches the server's message for a wrong password. The status cannot be used, because it
- * is the same when the directory is unreachable.
- */
+/** Returns a method that logs in with a name and a password. */
 export function passwordMethod(
-  type: string,
+  type: PasswordType,
   options: PasswordMethodOptions,
-  rejection: RegExp,
   send: (context: LoginContext, request: LoginRequest) => Promise<AuthInfo> = sendLogin,
 ): AuthMethod {
   const mount = mountOf(type, options);
   const username = requiredText('username', options.username);
   const source = normalizeCredential('password', options.password, passwordText);
+  // With userpass and Okta, an outage does not look like a wrong password.
+  const rejectsInOutage = type === 'ldap' || type === 'radius';
+  let accepted: Secret | undefined;
   let rejected: Secret | undefined;
+  /** Set while the rejected password is one that has worked. */
+  let retry: PasswordRetry | undefined;
 
   return {
     name: type,
     async login(context) {
-      const { vault, signal, reason } = context;
-      if (reason === 'asked') rejected = undefined;
+      const { vault, clock, signal, reason } = context;
+      if (reason === 'asked' || retry?.isDue) rejected = undefined;
       const password = await source.read({ vault, signal, refused: rejected !== undefined });
-      if (password.reveal() === rejected?.reveal())
-        throw alreadyRejectedError(`${type}: this password`, source.constant);
+      if (password.reveal() === rejected?.reveal()) {
+        if (retry === undefined) throw alreadyRejectedError(`${type}: this password`, source.constant);
+        throw new CredentialsError(`${type}: the server rejected this password; ${retry.advice}`);
+      }
       try {
         const auth = await send(context, { type, mount, username, body: { password } });
+        accepted = password;
         rejected = undefined;
+        retry = undefined;
         source.accepted();
         return auth;
       } catch (error) {
-        if (!isRejection(error, rejection, password)) throw error;
+        if (!isRejection(error, wrongPassword[type], password)) throw error;
         // A late response to an aborted login must not affect later logins.
-        if (!signal.aborted) rejected = password;
-        throw new InvalidRequestError('CREDENTIALS_REJECTED', error, undefined);
+        if (!signal.aborted) {
+          rejected = password;
+          const mayBeOutage = rejectsInOutage && password.reveal() === accepted?.reveal();
+          retry = mayBeOutage ? (retry ?? new PasswordRetry(clock)) : undefined;
+          retry?.postpone();
+        }
+        throw new InvalidRequestError('CREDENTIALS_REJECTED', error, retry?.advice);
       }
     },
     watch: changed => source.watch(changed),

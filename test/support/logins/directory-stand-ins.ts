@@ -15,8 +15,11 @@ export interface DirectoryStandIn extends AsyncDisposable {
   readonly config: Readonly<Record<string, unknown>>;
 }
 
-/** LDAP, with binds and searches. Ada is in the group `ops`. */
-export async function startLdap(password: string): Promise<DirectoryStandIn> {
+/** LDAP, with binds and searches. Ada is in the group `ops`. While `isDown`, it drops connections, as a balancer does. */
+export async function startLdap(
+  password: string,
+  isDown: () => boolean = () => false,
+): Promise<DirectoryStandIn> {
   const text = (value: string): Buffer => der(4, Buffer.from(value));
   const result = (tag: number, code: number): Buffer =>
     der(tag, der(10, Buffer.of(code)), text(''), text(''));
@@ -24,6 +27,7 @@ export async function startLdap(password: string): Promise<DirectoryStandIn> {
     socket
       .on('error', () => {})
       .on('data', message => {
+        if (isDown()) return socket.destroy();
         const send = (response: Buffer): boolean => socket.write(sequence(childAt(message, 0), response));
         const operation = childAt(message, 1);
         const field = (index: number): string => contentOf(childAt(operation, index)).toString();

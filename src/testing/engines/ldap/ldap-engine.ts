@@ -4,7 +4,7 @@ import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { checkLockout, countFailure, forgetFailures } from '../../server/user-lockout.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { errorResponse } from '../../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { findAccount } from '../directory/accounts.ts';
 import { type Directory, logInAt, renewalAt } from '../directory/directory-login.ts';
@@ -60,6 +60,10 @@ const wrongPassword = {
   openbao: errorResponse('ldap operation failed: failed to bind as user'),
   vault: errorResponse('invalid credentials'),
 };
+
+function isWrongPassword(error: unknown): boolean {
+  return error === wrongPassword.openbao || error === wrongPassword.vault;
+}
 
 const directory: Directory = {
   unconfigured: errorResponse('ldap operation failed: failed to connect'),
@@ -121,12 +125,20 @@ export const ldapEngine: Engine = {
             forgetFailures(call, alias);
             return response;
           } catch (error) {
-            if (error === wrongPassword.openbao || error === wrongPassword.vault) countFailure(call, alias);
+            if (isWrongPassword(error)) countFailure(call, alias);
             throw error;
           }
         },
       },
     }),
   },
-  renewed: renewalAt(directory),
+  renewed(entry, storage, core) {
+    try {
+      return renewalAt(directory)(entry, storage, core);
+    } catch (error) {
+      throw isWrongPassword(error)
+        ? multiErrorResponse('failed to renew entry: invalid credentials', 400)
+        : error;
+    }
+  },
 };
