@@ -1,10 +1,10 @@
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { decodeString, HclError, keyOf, parseHcl, valuesOf } from '../../hcl/index.ts';
 import { type Environment, readSetting } from './environment.ts';
 import { readOptionalText } from './read-optional-text.ts';
 
-/** Returns the absolute path of the `token_helper` in the configuration file of `bao` or `vault`. */
+/** Returns the `token_helper` in the configuration file of `bao` or `vault`. */
 export function configuredTokenHelper(environment: Environment, home: string): string | undefined {
   const setting = readSetting(environment, 'CONFIG_PATH');
   if (setting !== undefined) {
@@ -22,7 +22,7 @@ function helperIn(config: string | undefined, where: string): string | undefined
     const items = parseHcl(config ?? '', false);
     const value = valuesOf(items, 'token_helper').at(-1);
     const path = value && decodeString('token_helper', value);
-    if (path) return resolve(path);
+    if (path) return path;
     // Ignoring a misspelled key would put the token in a plaintext file.
     if (items.every(item => keyOf(item, 0) === 'token_helper')) return undefined;
   } catch (error) {

@@ -1,4 +1,7 @@
+import { existsSync } from 'node:fs';
+import { basename, resolve as resolvePath } from 'node:path';
 import { CredentialsError } from '../../auth/credentials-error.ts';
+import { shownName } from '../../core/key-material.ts';
 import { runAtMost } from '../../core/wait.ts';
 import { type Environment, readSetting } from '../environment/environment.ts';
 import type { TokenHelper } from './cli-token-file.ts';
@@ -13,21 +16,23 @@ const maxOutputLength = 65_536;
 
 /** A program that takes `get`, `store` or `erase` as its argument, and the token on stdin or stdout. */
 export function externalTokenHelper(
-  program: string,
+  configured: string,
   { environment, signal, timeoutMs }: HelperOptions,
 ): TokenHelper {
+  const program = resolvePath(configured);
+  const shown = mayHoldCredential(configured) ? '(name not shown, it may contain a credential)' : program;
   // Helpers keep one token for each address. As with `bao`, they find it under either name.
   const address = readSetting(environment, 'ADDR')?.value;
   const env = { ...environment, BAO_ADDR: address, VAULT_ADDR: address };
 
   async function run(operation: 'get' | 'store' | 'erase', input = ''): Promise<string> {
-    const where = `token helper "${program} ${operation}"`;
+    const where = `token helper "${shown} ${operation}"`;
     const result = await runAtMost(
       timeoutMs,
       stop =>
         outputOf(program, operation, { env, input, stop }).catch(
           ({ code, message }: NodeJS.ErrnoException) => {
-            const advice = 'token_helper must be the absolute path of an executable file';
+            const advice = 'token_helper must be the absolute path of an executable file, without arguments';
             throw new CredentialsError(
               `${where} ${code ? `cannot be started (${code}); ${advice}` : message}`,
             );
@@ -40,11 +45,18 @@ export function externalTokenHelper(
   }
 
   return {
-    name: `token helper ${program}`,
+    name: `token helper ${shown}`,
     get: () => run('get'),
     store: async token => void (await run('store', token)),
     erase: async () => void (await run('erase')),
   };
+}
+
+/** People mistake `token_helper` for a command line, whose arguments can be any secret, or for the token itself. */
+function mayHoldCredential(configured: string): boolean {
+  if (existsSync(configured)) return false;
+  const parts = [configured, ...configured.split(/[\s"'=/\\]/)];
+  return /\s/.test(basename(configured)) || parts.some(part => shownName(part) !== part);
 }
 
 function outputOf(

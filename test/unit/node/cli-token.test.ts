@@ -9,6 +9,7 @@ import { createFakeVault } from '../../../src/testing/index.ts';
 import { needsPosix } from '../../support/needs-program.ts';
 
 const canary = 'canary-4f1d';
+const token = `hvs.CAESI${canary}0123456789`;
 
 /** Returns the environment of a user with these files, in which `@` stands for the home directory. */
 function userWith(files: Record<string, string> = {}): { HOME: string; PATH: string | undefined } {
@@ -89,6 +90,11 @@ describe('cliToken', () => {
     ['a missing helper', { '.vault': config }, 'cannot be started (ENOENT)'],
     ['a helper below a file', { '.vault': 'token_helper = "@/.vault/x"' }, 'cannot be started (ENOTDIR)'],
     ['a helper that is only on PATH', { '.vault': 'token_helper = "true"' }, 'absolute path'],
+    ['the path of a missing helper', { '.vault': 'token_helper = "/no such/Vault-helper"' }, 'Vault-helper'],
+    ['a command line as the helper', { '.vault': `token_helper = "echo ${canary}"` }, 'without arguments'],
+    ['a token as the helper', { '.vault': `token_helper = "${token}"` }, 'not shown'],
+    ['a token before a path', { '.vault': `token_helper = "@/helper --token=${token} /a"` }, 'not shown'],
+    ['a key share as the helper', { '.vault': `token_helper = "${'/Qk+'.repeat(11)}"` }, 'not shown'],
     ['a misspelled key', { '.bao': 'tokenhelper = "@/helper"' }, '~/.bao: is not a valid'],
     ['a token in place of the configuration', { '.vault': canary }, '~/.vault: is not a valid'],
   ])(
