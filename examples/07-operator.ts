@@ -9,6 +9,7 @@ import { isVaultError, VaultClient } from '@org/vault-lifecycle';
 import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
 import { type Command, exit, type Outcome, positiveInteger, tokenHint } from './07-operator/command.ts';
+import { hideCredentials, rejectCredentials } from './07-operator/credentials.ts';
 import { diff } from './07-operator/diff.ts';
 import { doctor } from './07-operator/doctor.ts';
 import { log } from './07-operator/log.ts';
@@ -85,10 +86,12 @@ async function connect(nodes: readonly string[], anonymous = false): Promise<Vau
   return nodes.length > 0 ? client.withNodes(nodes) : client;
 }
 
-const asJson = process.argv.includes('--json');
+const args = process.argv.slice(2);
+const asJson = args.includes('--json');
 let command: Command | undefined;
 
 async function main(): Promise<Outcome> {
+  rejectCredentials(args);
   const { positionals, ...flags } = readArguments();
   const [name, ...paths] = positionals;
   if (flags.has('help') || name === undefined)
@@ -112,7 +115,7 @@ try {
   process.exitCode = outcome.code;
 } catch (error) {
   const { message: text, code } = error as Error & { code?: string };
-  const message = (isVaultError(error) && command?.withFlags?.(text)) || text;
+  const message = hideCredentials((isVaultError(error) && command?.withFlags?.(text)) || text, args);
   if (asJson) console.log(JSON.stringify({ error: { code, message } }));
   else if (code === 'ABORTED') console.error(`\n${plain(message)}`);
   else console.error(`Error: ${plain(message)}`);
