@@ -58,6 +58,7 @@ export {
   envCredential,
   type GcpMethodOptions,
   gcp,
+  githubActionsIdToken,
   type OidcMethodOptions,
   oidc,
 } from './logins/index.ts';

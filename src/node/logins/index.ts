@@ -6,4 +6,5 @@ export { type AzureMethodOptions, type AzureWorkload, azure } from './azure-meth
 export { type ClientCertificateFilesOptions, clientCertificateFiles } from './client-certificate-files.ts';
 export { envCredential } from './env-credential.ts';
 export { type GcpMethodOptions, gcp } from './gcp-method.ts';
+export { githubActionsIdToken } from './github-actions-id-token.ts';
 export { type OidcMethodOptions, oidc } from './oidc-method.ts';

@@ -21,6 +21,8 @@ export interface ProviderRequest {
   readonly transient?: readonly (number | string)[];
   /** The advice to include in the error if the provider rejects the request. */
   readonly advice?: string;
+  /** The advice to include in the error if the provider does not respond. */
+  readonly ifUnreachable?: string;
   /** The proxy settings, for a public service. Requests to a metadata service never use a proxy. */
   readonly proxies?: Environment;
   readonly signal: AbortSignal;
@@ -71,7 +73,7 @@ export async function requestProvider(label: string, request: ProviderRequest): 
     text = await response.text();
   } catch (error) {
     if (signal.aborted) throw abortedError(signal, label);
-    throw networkError(`${label} at ${origin}`, error);
+    throw networkError(`${label} at ${origin}`, error, request);
   }
   if (status === 200) return text;
   throw responseError(`${label} at ${origin}`, status, text, request);
@@ -82,9 +84,10 @@ function contentOf({ form, json }: ProviderRequest): { type: string; text: strin
   return json && { type: 'application/json', text: JSON.stringify(json) };
 }
 
-function networkError(label: string, error: unknown): VaultError {
+function networkError(label: string, error: unknown, request: ProviderRequest): VaultError {
+  const { ifUnreachable = 'does this process run in that cloud?' } = request;
   const why = transportErrorCode(error) ?? 'no connection';
-  const message = `${label} is unreachable (${why}); does this process run in that cloud?`;
+  const message = `${label} is unreachable (${why}); ${ifUnreachable}`;
   // Retrying does not help with an unknown host name or an untrusted certificate.
   if (why === 'ENOTFOUND' || isTlsFailure(error)) return new CredentialsError(message);
   return new ProviderUnavailable('NETWORK', message);

@@ -2,6 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { startGithubActions } from '../../support/logins/github-actions-stand-in.ts';
 import { blockOf, outputOf } from './migration-pages.ts';
 
 it('the GitHub Actions login of docs/logins.md gets the policy of its role', async () => {
@@ -9,4 +12,29 @@ it('the GitHub Actions login of docs/logins.md gets the policy of its role', asy
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const output = await outputOf(blockOf('logins.md', '## Test a login'), { folder, env: {} });
   expect(output.trim()).toBe("[ 'default', 'deploy' ]");
+});
+
+it.for(['GitHub Actions', 'GitLab CI/CD'])('the recipe for %s in docs/logins.md logs in', async heading => {
+  const folder = mkdtempSync(join(tmpdir(), 'logins-page-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { issuer, environment } = await startGithubActions();
+  await using fake = createFakeVault();
+  const { url } = await fake.listen();
+  fake.setJwks('https://token.actions.githubusercontent.com', issuer.jwks);
+  const root = new VaultClient({ address: url, token: fake.keys.root });
+  await root.sys.auth.enable('jwt', { type: 'jwt' });
+  const setUp = blockOf('logins.md', 'Bind the role').code.replaceAll('\\\n', '');
+  for (const [, path = '', fields = ''] of setUp.matchAll(/^vault write (\S+) +(.*)/gm))
+    await root.write(path, Object.fromEntries(fields.split(/ +/).map(field => field.split('='))));
+
+  // The GitLab recipe differs only in where the ID token comes from, so it can use the same role.
+  const VAULT_ID_TOKEN = issuer.sign({
+    iss: 'https://token.actions.githubusercontent.com',
+    aud: 'vault',
+    sub: 'repo:acme/shop:ref:refs/heads/main',
+  });
+  const env = { VAULT_ADDR: url, ...(heading === 'GitHub Actions' ? environment : { VAULT_ID_TOKEN }) };
+  expect(await outputOf(blockOf('logins.md', `## ${heading}`), { folder, env })).toBe(
+    "[ 'default', 'deploy' ]",
+  );
 });
