@@ -3,6 +3,7 @@ import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { CallOptions, RequestOptions } from '../http/request/route.ts';
+import { warnOfIgnoredParameters } from '../http/response/ignored-parameters.ts';
 import { isEmptyList, type ListResponse, paginate } from '../http/response/paginate.ts';
 import type { Requester } from '../routes.ts';
 
@@ -44,6 +45,7 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
   const needs = verb === 'scan' ? ['data.keys'] : undefined;
   const send = async (sent: object | undefined): Promise<unknown> => {
     const { body, stream } = await vault.send({ ...options, route, params, [fieldsIn]: sent, needs });
+    if (fieldsIn === 'query') warnOfIgnoredParameters({ route, params }, body, pageOfCaller(call));
     return stream ?? inEnvelope(body);
   };
   if (fieldsIn === 'body') rejectMisplacedCas(call);
@@ -69,6 +71,12 @@ function wantsAllNames({ verb, fields }: OperationCall): boolean {
   const { list, scan, limit } = Object(fields) as Readonly<Record<string, unknown>>;
   const byQuery = verb === 'read' && [list, scan].some(flag => /^(?:true|1)$/i.test(String(flag)));
   return (verb === 'list' || verb === 'scan' || byQuery) && Number(limit ?? 0) <= 0;
+}
+
+/** Returns the caller's own `after` and `limit`, which the pipeline cannot tell from those of `paginate`. */
+function pageOfCaller(call: OperationCall): object {
+  const { after, limit } = Object(call.fields) as Readonly<Record<string, unknown>>;
+  return wantsAllNames(call) ? { after } : { after, limit };
 }
 
 /** KV version 2 ignores a `cas` beside `data`, and overwrites the secret. */

@@ -14,7 +14,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   shamir: ['core'],
   'raft/archive': ['core'],
   hcl: [],
-  http: ['core'],
+  http: ['core', '#platform'],
   'routes.ts': [],
   sys: ['core', 'http'],
   raft: ['core', 'http'],

@@ -1,0 +1,47 @@
+import { describeRequest } from '../errors/describe-request.ts';
+import { redact } from '../errors/redact.ts';
+import type { Call } from '../request/call.ts';
+import { warnOnce } from './warn-once.ts';
+
+const ignoredWarning = /^Endpoint ignored these unrecognized parameters: \[(.*)\]$/s;
+
+/** A few words without digits. Any other name may be a secret, as when a key and its value are swapped. */
+const plainName = /^(?:[A-Za-z][a-z]{0,15}|TTL)(?:[A-Z_-][a-z]{1,15}){0,6}(?:TTL|ID)?$/;
+
+/**
+ * Emits a process warning for each of the caller's parameters that the server has ignored, once for each route
+ * and name. Names that the caller did not send are skipped, because an unwrapped response has the warnings of
+ * another request.
+ */
+export function warnOfIgnoredParameters(
+  call: Call,
+  response: unknown,
+  parameters: object = callerParameters(call),
+): void {
+  const { warnings } = Object(response) as { readonly warnings?: unknown };
+  if (!Array.isArray(warnings)) return;
+  const texts = warnings.filter(text => typeof text === 'string');
+  const ignored = new Set(texts.flatMap(text => ignoredWarning.exec(text)?.[1]?.split(' ') ?? []));
+  for (const [name, value] of Object.entries(parameters)) {
+    if (value === undefined || !name.split(' ').every(word => ignored.has(word))) continue;
+    const isPlain = plainName.test(name) && redact([name], {}, call.body)[0] === name;
+    const what = isPlain ? `the parameter "${name}"` : 'a parameter (name not shown, it may be a secret)';
+    const advice = "check its name and the server's version";
+    warnOnce(
+      `${endpointOf(call)} ${what}`,
+      `${describeRequest(call)}: the server ignored ${what}; ${advice}`,
+    );
+  }
+}
+
+/** The client adds `limit` and `after` to lists, and applies them itself if the server does not. */
+function callerParameters({ query, body }: Call): object {
+  return { ...query, limit: undefined, after: undefined, ...Object(body) };
+}
+
+/** All raw paths share one route, so their mount and the next segment tell them apart, as in `pki/issue`. */
+function endpointOf(call: Call): string {
+  if (!call.route.endsWith(' /{+path}')) return call.route;
+  const request = describeRequest(call);
+  return request.split('/', request.includes(' /auth/') ? 4 : 3).join('/');
+}
