@@ -3,6 +3,7 @@ import { checkOptions } from '../http/request/check-options.ts';
 import { recordName } from '../http/request/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
+import { checkOperationLimits } from './check-operation-limits.ts';
 import type { Engines } from './engines.ts';
 import type { Operation, OperationAnswer, OperationArguments } from './operation.ts';
 
@@ -94,6 +95,7 @@ export function api<Name extends EngineName>(
   const on =
     (verb: Verb) =>
     async (path: string, fields: object = {}, options?: OperationOptions): Promise<unknown> => {
+      checkOperationLimits(engine, path, fields, options);
       const params: Record<string, unknown> = { [type]: mount };
       const rest: Record<string, unknown> = { ...fields };
       for (const [, name = ''] of path.matchAll(/\{\+?(\w+)\}/g)) {

@@ -2,6 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { reveal, type Secret } from '../core/secret.ts';
+import { checkLimits, rejectBoundCidrs, tokenLimits } from '../http/request/check-limits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { RequestOptions } from '../http/request/route.ts';
 import { uncached } from '../http/request/uncached.ts';
@@ -42,6 +43,8 @@ export class TokenApi {
    *
    * Wire: `POST /auth/token/create`, `create-orphan` or `create/{role}`. Token: update. Retried: only when
    * nothing was sent. If the response is lost, the token stays valid until it expires.
+   *
+   * @throws {@link InvalidInputError} for a limit under a name that the server ignores, such as `token_ttl`.
    */
   async create(request: TokenCreateRequest = {}, options?: CreateOptions): Promise<AuthInfo> {
     return (await this.#create(request, { ...options, needs: ['auth.client_token'] })).auth;
@@ -180,7 +183,8 @@ export class TokenApi {
   }
 
   #create(body: TokenCreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
-    checkLimits(body, options);
+    if (options.role === undefined) rejectRoleFields(body);
+    checkLimits(tokenLimits, body, options);
     const { role, orphan = false, ...rest } = options;
     const call = uncached({ ...rest, body });
     if (role !== undefined)
@@ -251,16 +255,10 @@ export class TokenRolesApi {
   }
 }
 
-/**
- * Rejects limits that were passed in the wrong argument. They would be ignored there, and the new token would
- * get more permissions or a longer TTL than requested.
- */
-function checkLimits(request: TokenCreateRequest, options: CreateOptions): void {
-  if (options.role === undefined) checkOptions(request, { argument: 'request', misplaced: ['role'] });
-  if (options.role === undefined && Object(request).role_name && !request.policies?.length)
+/** Rejects fields that only a token role can apply, for a call without one. */
+function rejectRoleFields(request: TokenCreateRequest): void {
+  checkOptions(request, { argument: 'request', misplaced: ['role'] });
+  if (Object(request).role_name && !request.policies?.length)
     throw new InvalidInputError('request.role_name', 'has no effect here; pass it as the option "role"');
-  for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses'] as const) {
-    if (Reflect.get(options, name) !== undefined && request?.[name] === undefined)
-      throw new InvalidInputError(`options.${name}`, 'has no effect here; pass it in the first argument');
-  }
+  rejectBoundCidrs(request);
 }

@@ -7,6 +7,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
+import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { Session } from '../../session/session.ts';
 import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
@@ -75,6 +76,7 @@ function checkCertificateOptions(options: CertificateOptions): void {
   checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
   if (typeof options?.role !== 'string')
     throw new InvalidInputError('role', 'must be the name of a PKI role');
+  checkLimits(certificateLimits, options.request, options);
   for (const name of ['format', 'not_after']) {
     if (Object(options.request)[name] === undefined) continue;
     throw new InvalidInputError(

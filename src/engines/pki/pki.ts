@@ -2,6 +2,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope, KeyList } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Call } from '../../http/request/call.ts';
+import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { listPages } from '../../http/response/list-keys.ts';
 import type { PageQuery } from '../../http/response/paginate.ts';
@@ -50,6 +51,7 @@ export class Pki {
    * Wire: `POST /{pki}/issue/{role}`. Token: update. Retried: only if nothing was sent.
    */
   async issue(role: string, request: PkiIssueRequest, options?: CallOptions): Promise<IssuedCertificate> {
+    checkLimits(certificateLimits, request, options);
     const call = issueCall({ role }, request);
     return await this.#certify(call.body, { ...options, ...call });
   }
@@ -63,6 +65,7 @@ export class Pki {
    * Wire: `POST /{pki}/sign/{role}`. Token: update. Retried: only if nothing was sent.
    */
   async sign(role: string, request: PkiSignRequest, options?: CallOptions): Promise<SignedCertificate> {
+    checkLimits(certificateLimits, request, options);
     const body = { ...certificateBody(request), csr: onlyBlock('csr', 'CERTIFICATE REQUEST', request.csr) };
     return await this.#certify(body, {
       ...options,
@@ -163,6 +166,7 @@ export class Pki {
     request: PkiRootRequest,
     options?: CallOptions,
   ): Promise<SignedCertificate & { readonly issuer_id: string }> {
+    checkLimits(certificateLimits, request, options);
     const body = certificateBody(request);
     const route = 'POST /{+pki}/root/generate/internal';
     return await this.#certify({}, { ...options, route, body, needs: signedFields });
@@ -174,7 +178,10 @@ export class Pki {
    * Wire: `POST /{pki}/roles/{name}`. Token: update. Retried: yes.
    */
   async writeRole(name: string, role: PkiRoleInput, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body: role });
+    // Servers return this field with every role, and report it as ignored when the role is written back.
+    const body =
+      'allow_token_displayname' in Object(role) ? { ...role, allow_token_displayname: undefined } : role;
+    await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body });
   }
 
   /** Returns a role, or throws `NOT_FOUND`. Wire: `GET /{pki}/roles/{name}`. Token: read. Retried: yes. */

@@ -1,5 +1,6 @@
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { checkLimits, sshLimits } from '../../http/request/check-limits.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { checkTtl, joinNames } from '../pki/issue-call.ts';
@@ -40,6 +41,7 @@ export class Ssh {
         'must be the one line of a .pub file, not its path or the private key',
       );
     }
+    checkLimits(sshLimits, request, options);
     checkTtl(request.ttl);
     const body = {
       ...request,
