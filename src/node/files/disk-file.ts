@@ -2,6 +2,7 @@ import { fsync, type Stats } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { describeDenial, explainDenial } from './permission-model.ts';
 import { redactPath, withoutPath } from './redact-path.ts';
 
 /** The number of bytes to buffer for one write. Larger batches use more memory and save almost no time. */
@@ -78,9 +79,13 @@ const advice: Readonly<Record<string, string>> = {
 export function diskError(doing: string, cause: unknown): VaultError {
   const { code = 'unknown failure' } = cause as { code?: string };
   const hint = advice[code];
-  return new VaultError('SNAPSHOT_NOT_TAKEN', `${doing}: ${code}${hint === undefined ? '' : `, ${hint}`}`, {
-    cause: withoutPath(cause),
-  });
+  return new VaultError(
+    'SNAPSHOT_NOT_TAKEN',
+    `${doing}: ${describeDenial(cause) ?? code}${hint === undefined ? '' : `, ${hint}`}`,
+    {
+      cause: withoutPath(cause),
+    },
+  );
 }
 
 /**
@@ -121,7 +126,11 @@ export async function renameNoReplace(
 
 /** Flushes a file to disk. Yarn's Plug'n'Play replaces `FileHandle` with a class whose `sync` throws. */
 export async function syncFile(file: FileHandle): Promise<void> {
-  await (process.versions['pnp'] === undefined ? file.sync() : promisify(fsync)(file.fd));
+  try {
+    await (process.versions['pnp'] === undefined ? file.sync() : promisify(fsync)(file.fd));
+  } catch (error) {
+    throw explainDenial(error);
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rejectKeyMaterial } from '../../core/key-material.ts';
+import { describeDenial } from './permission-model.ts';
 
 /** Matches strings that look like a path and not like a credential. */
 const pathLike = /^(?:~|\.\.?|[A-Za-z]:)[\\/]|^\\\\|^(?:\/[a-z0-9._-]+)+\/?$|^[\w -]+\.[a-z]{2,5}$/;
@@ -30,5 +31,9 @@ function isCertainlyPath(path: string): boolean {
 /** Returns a copy of a file system error that has its code, but not the path that Node includes. */
 export function withoutPath(error: unknown): Error {
   const { code = 'unknown failure', syscall } = error as { code?: string; syscall?: string };
-  return Object.assign(new Error(code), { code }, syscall !== undefined && { syscall });
+  return Object.assign(
+    new Error(describeDenial(error) ?? code),
+    { code },
+    syscall !== undefined && { syscall },
+  );
 }

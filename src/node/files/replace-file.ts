@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { open, readFile, realpath, rename, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncFile, syncFolder } from './disk-file.ts';
+import { explainDenial } from './permission-model.ts';
 
 /**
  * Atomically replaces the content of a file, and keeps its owner and mode. The old content stays in place
@@ -27,7 +28,7 @@ export async function replaceFile(path: string, text: string): Promise<void> {
     await rename(partial, target);
   } catch (error) {
     await unlink(partial).catch(() => {});
-    throw error;
+    throw explainDenial(error);
   }
   await syncFolder(dirname(target)).catch(() => {});
 }

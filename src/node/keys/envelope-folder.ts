@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
 import { ignoreMissing, syncFile, syncFolder } from '../files/disk-file.ts';
+import { describeDenial } from '../files/permission-model.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { isPartialOf } from './partial-name.ts';
 
@@ -59,7 +60,7 @@ export class EnvelopeFolder {
       const { code = (cause as Error).message } = cause as { code?: string };
       throw new InvalidInputError(
         'holderFiles',
-        `${this.path} cannot be created: ${code}${advice[code] ?? ''}`,
+        `${this.path} cannot be created: ${describeDenial(cause) ?? code}${advice[code] ?? ''}`,
         { cause },
       );
     } finally {
@@ -162,11 +163,16 @@ export class EnvelopeFolder {
 
 async function writeFiles(folder: string, files: Envelopes): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
+  let denial: unknown;
   for (const [name, text] of files) {
     const file = await open(join(folder, name), 'w', 0o600);
     try {
       await file.writeFile(text);
-      await syncFile(file);
+      await syncFile(file).catch((error: unknown) => {
+        if (describeDenial(error) === undefined) throw error;
+        // The other files are still written, because they may hold the only copy of the shares.
+        denial = error;
+      });
     } finally {
       await file.close();
     }
@@ -175,5 +181,6 @@ async function writeFiles(folder: string, files: Envelopes): Promise<void> {
     if ((await readFile(join(folder, name), 'utf8')) !== text)
       throw new Error(`${join(folder, name)} does not read back as it was written`);
   }
+  if (denial !== undefined) throw denial;
   await syncFolder(folder).catch(() => {});
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { findExisting, ignoreMissing, renameNoReplace, syncFile, syncFolder } from '../files/disk-file.ts';
+import { describeDenial } from '../files/permission-model.ts';
 import { isPartialOf } from './partial-name.ts';
 
 /** Filler that reserves disk space until the keys are written. */
@@ -22,7 +23,7 @@ export async function reservePartial(partial: string): Promise<void> {
   } catch (cause) {
     await unlink(partial).catch(() => {});
     const { code } = cause as { code?: string };
-    const reason = code === undefined ? (cause as Error).message : code;
+    const reason = describeDenial(cause) ?? code ?? (cause as Error).message;
     throw new InvalidInputError('keyFile', `${partial} cannot be written: ${reason}`, { cause });
   }
 }
