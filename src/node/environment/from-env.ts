@@ -20,7 +20,7 @@ import {
 } from './environment.ts';
 import { proxyFromEnv } from './proxy-from-env.ts';
 import { readOptionalText } from './read-optional-text.ts';
-import { tlsFromEnv } from './tls-from-env.ts';
+import { reloadableTls } from './tls-files.ts';
 
 /**
  * Returns client options from the environment variables that the Vault and OpenBao CLIs use, for
@@ -32,9 +32,9 @@ import { tlsFromEnv } from './tls-from-env.ts';
  * it reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. See `docs/connections.md` for details.
  *
  * The variables without a prefix may be in lower case, and never apply to loopback addresses, whereas
- * `PROXY_ADDR` does. The file in `TOKEN_PATH` may be missing, and may have up to 64 kB. Certificate and key files
- * may have up to 16 MB, and a certificate may be in DER. Text files may be UTF-8 or UTF-16. `CAPATH` includes
- * subfolders. A `CLIENT_TIMEOUT` of 0 selects the default.
+ * `PROXY_ADDR` does. The file in `TOKEN_PATH` may be missing, and may have up to 64 kB. Text files may be UTF-8 or
+ * UTF-16. A `CLIENT_TIMEOUT` of 0 selects the default. The client reloads renewed CA and certificate files, unless
+ * you replace `tls`; see `docs/tls.md`.
  *
  * @param options - Transport settings that have no environment variable, as in
  *   `fromEnv(process.env, { useNodeHttp: true })`.
@@ -79,7 +79,7 @@ function connectionFrom(
   origin: string,
   { useNodeHttp, maxSockets }: NodeTransportOptions,
 ): Pick<VaultClientOptions, 'tls' | 'transport'> {
-  const tls = tlsFromEnv(environment, origin);
+  const tls = reloadableTls(environment, origin);
   const headers = headersOf(readSetting(environment, 'HEADERS'));
   const proxyOf = proxyFromEnv(environment);
   const proxy = origin.startsWith('unix:') ? undefined : proxyOf(origin);

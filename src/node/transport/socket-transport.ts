@@ -8,6 +8,7 @@ import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
 import { nodeHttpTransport } from './node-http-transport.ts';
 import type { HttpProxy } from './proxy.ts';
+import { tlsReloaders } from './tls-reloaders.ts';
 import { describeDamage, tlsSettings } from './tls-settings.ts';
 
 interface SocketOptions {
@@ -19,7 +20,12 @@ interface SocketOptions {
 }
 
 /** Pools connections to each node, and chooses between this package's own HTTP/1.1 client and `node:http`. */
-export function socketTransport({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
+export function socketTransport(options: SocketOptions): Transport {
+  const reloader = options.tls && tlsReloaders.get(options.tls);
+  return reloader ? reloader(tls => withFixedTls({ ...options, tls })) : withFixedTls(options);
+}
+
+function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
   const settings = tlsSettings(tls);
   const pools = new Map<string, Transport>();
   const watched = new WeakMap<ConnectionWatch, Transport>();

@@ -6,6 +6,7 @@ import { connect } from 'node:tls';
 import { assert, expect, it, onTestFinished } from 'vitest';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
+import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import { causes } from '../../package/conventions/causes/causes.ts';
 import { expectNamed, expectText, textOf } from '../../package/conventions/causes/expect-named.ts';
 import {
@@ -20,6 +21,7 @@ import {
 } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failureOf } from '../../support/failure.ts';
+import { temporaryFile } from '../../support/logins/temporary-file.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 
 const oldCa = createCertificateAuthority('old CA');
@@ -86,13 +88,13 @@ describeOnServers('a cluster with TLS', ({ id }) => {
     expect(events).toHaveLength(3);
   });
 
-  it('running handles report a CA that they do not trust, and recover after a rollback', {
+  it('running handles report a CA that they do not trust, and recover once their file has it', {
     timeout: 480_000,
   }, async () => {
     const cause = causes['an untrusted CA'];
     assert(cause);
     const site = await startSite(id);
-    const { events, session, untilWorking } = await startHandles(site, oldCa.caPem);
+    const { events, session, caFile, untilWorking } = await startHandles(site, oldCa.caPem);
 
     await site.serve(newCa.issue());
     // Open connections and resumed TLS sessions hide a new certificate until the node restarts.
@@ -107,7 +109,7 @@ describeOnServers('a cluster with TLS', ({ id }) => {
     }
     await waitUntil('health() reports it', () => cause.named.test(textOf(session.health())), patiently);
 
-    await site.serve(oldCa.issue());
+    writeFileSync(caFile, newCa.caPem);
     await untilWorking();
   });
 
@@ -115,9 +117,11 @@ describeOnServers('a cluster with TLS', ({ id }) => {
     timeout: 480_000,
   }, async () => {
     const site = await startSite(id);
-    const { events, untilWorking } = await startHandles(site, bundle);
+    const { events, caFile, untilWorking } = await startHandles(site, oldCa.caPem);
 
+    writeFileSync(caFile, bundle);
     await site.serve(newCa.issue());
+    writeFileSync(caFile, newCa.caPem);
     await site.restartInTurn(); // This forces a full handshake with each node.
     await untilWorking();
 
@@ -139,6 +143,11 @@ async function startSite(flavor: FlavorId) {
   function client(ca: string, scheme = 'https:'): VaultClient {
     const [address = '', ...nodes] = cluster.nodes.map(node => node.address.replace('https:', scheme));
     return new VaultClient({ address, nodes, token, ...(scheme === 'https:' && { tls: { ca } }) });
+  }
+
+  function clientFromEnv(VAULT_CACERT: string): VaultClient {
+    const [VAULT_ADDR, ...nodes] = cluster.nodes.map(node => node.address);
+    return new VaultClient({ ...fromEnv({ VAULT_ADDR, VAULT_CACERT }), nodes, token });
   }
 
   /** Replaces the certificate of each node, without a restart. */
@@ -175,22 +184,27 @@ async function startSite(flavor: FlavorId) {
   await root.write('sys/auth/approle', { type: 'approle' });
   await root.write('auth/approle/role/app', { role_id: 'app', token_period: '15s' });
   await root.write('auth/approle/role/app/custom-secret-id', { secret_id: 'app' });
-  return { shares, client, serve, restartInTurn, nodes: cluster.nodes };
+  return { shares, client, clientFromEnv, serve, restartInTurn, nodes: cluster.nodes };
 }
 
 /** Each handle has its own connections, as in three programs. */
-async function startHandles({ client, shares }: Awaited<ReturnType<typeof startSite>>, ca: string) {
+async function startHandles({ clientFromEnv, shares }: Awaited<ReturnType<typeof startSite>>, ca: string) {
   const events: Record<'keeper' | 'schedule' | 'session', { type: string }[]> = {
     keeper: [],
     schedule: [],
     session: [],
   };
+  const caFile = temporaryFile(ca);
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   const into = (list: object[]) => ({ signal: stop.signal, onEvent: (event: object) => list.push(event) });
-  void lifecycle.keepUnsealed(client(ca), { shares, hold: () => false, ...into(events.keeper) });
-  lifecycle.backupSchedule(client(ca), { store: new MemoryStore(), everyMs: 5000 }, into(events.schedule));
-  const session = await openSession(client(ca), login, into(events.session));
+  void lifecycle.keepUnsealed(clientFromEnv(caFile), { shares, hold: () => false, ...into(events.keeper) });
+  lifecycle.backupSchedule(
+    clientFromEnv(caFile),
+    { store: new MemoryStore(), everyMs: 5000 },
+    into(events.schedule),
+  );
+  const session = await openSession(clientFromEnv(caFile), login, into(events.session));
 
   const until = (type: string, list: { type: string }[], from = list.length): Promise<unknown> =>
     waitUntil(`the event "${type}"`, () => list.slice(from).some(event => event.type === type), patiently);
@@ -207,7 +221,7 @@ async function startHandles({ client, shares }: Awaited<ReturnType<typeof startS
     ]);
     await waitUntil('the session is fresh', () => session.health().state === 'fresh');
   }
-  return { events, session, untilWorking };
+  return { events, session, caFile, untilWorking };
 }
 
 function isAlarm({ type }: { type: string }): boolean {
