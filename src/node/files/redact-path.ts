@@ -25,7 +25,16 @@ export function rejectKeyAsPath(where: string, path: string): void {
 
 function isCertainlyPath(path: string): boolean {
   const [firstFolder] = /^[\\/]?[^\\/]+(?=[\\/])/.exec(path) ?? [path];
-  return pathLike.test(path) || knownFileType.test(path) || existsSync(path) || existsSync(firstFolder);
+  return pathLike.test(path) || knownFileType.test(path) || exists(path) || exists(firstFolder);
+}
+
+function exists(path: string): boolean {
+  try {
+    return existsSync(path);
+  } catch {
+    // Node's permission model throws for a path outside the allowed folders.
+    return false;
+  }
 }
 
 /** Returns a copy of a file system error that has its code, but not the path that Node includes. */

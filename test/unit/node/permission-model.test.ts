@@ -1,5 +1,6 @@
-import { readdirSync } from 'node:fs';
+import fs, { readdirSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { dirname } from 'node:path';
 import { expect, type MockInstance, onTestFinished, test, vi } from 'vitest';
 import { Secret } from '../../../src/core/secret.ts';
@@ -52,6 +53,18 @@ test('a run without --permission recovers all letters that were saved without pr
   denial.mockRestore();
   await new EnvelopeFolder(path).recoverLeftover(names);
   expect(readdirSync(path)).toEqual(names);
+});
+
+test('a folder is accepted although its parents cannot be read', () => {
+  const spy = vi.spyOn(fs, 'existsSync').mockImplementation(() => {
+    throw Object.assign(new Error(), { code });
+  });
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  syncBuiltinESMExports();
+  expect(() => backupFolder('/srv/Backups')).not.toThrow();
 });
 
 test('the error for a denied path names the flags that allow it', () => {
