@@ -145,7 +145,8 @@ function timeoutOf(setting: Setting | undefined): number | undefined {
 
 function count(setting: Setting): number {
   rejectStrayCharacters(setting);
-  const value = /^\d+$/.test(setting.value) ? Number(setting.value) : Number.NaN;
+  // The CLIs have no upper limit, and a large number means "keep trying".
+  const value = /^\d+$/.test(setting.value) ? Math.min(Number(setting.value), 999) : Number.NaN;
   return checkInteger(setting.variable, value, { min: 0, max: 999 });
 }
 

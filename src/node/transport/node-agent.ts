@@ -15,7 +15,8 @@ export class NodeAgent {
 
   constructor({ address, settings, maxSockets, proxy, expiry }: Destination) {
     const { secure, servername } = address;
-    this.#module = secure ? 'node:https' : 'node:http';
+    const toSecureProxy = !secure && proxy?.protocol === 'https:';
+    this.#module = secure || toSecureProxy ? 'node:https' : 'node:http';
     this.#expiry = expiry;
     const { Agent } = process.getBuiltinModule(this.#module);
     // A proxy for http:// may close a connection after a response without announcing it.
@@ -26,6 +27,7 @@ export class NodeAgent {
       maxSockets,
       maxFreeSockets: maxSockets,
       ...(secure && settings),
+      ...(toSecureProxy && proxy.settingsFrom(settings)),
     };
     this.#agent = closeWhenIdle(new Agent(options));
     // All connections of this agent are interchangeable. Node's own pool key would contain the certificates.

@@ -177,7 +177,7 @@ test.for<[NodeJS.ProcessEnv, string]>([
     'VAULT_HEADERS: headers.X-Vault-Token: cannot be set here',
   ],
   [{ VAULT_PROXY_ADDR: 'socks5://u:CANARY@127.0.0.1' }, 'VAULT_PROXY_ADDR: is a proxy of the kind "socks5"'],
-  [{ HTTPS_PROXY: 'https://u:CANARY@127.0.0.1' }, 'HTTPS_PROXY: is a proxy of the kind "https"'],
+  [{ HTTPS_PROXY: 'ftp://u:CANARY@127.0.0.1' }, 'HTTPS_PROXY: is a proxy of the kind "ftp"'],
   [{ VAULT_SKIP_VERIFY: 'yes' }, 'VAULT_SKIP_VERIFY: must be true or false'],
   [{ VAULT_SKIP_VERIFY: '2' }, 'VAULT_SKIP_VERIFY: must be true or false'],
   [{ VAULT_CLIENT_TIMEOUT: 'soon' }, 'VAULT_CLIENT_TIMEOUT: must be a number of seconds or a string'],
@@ -189,6 +189,10 @@ test.for<[NodeJS.ProcessEnv, string]>([
   const error = await failure((async () => fromEnv({ ...address, ...change }))());
   expect(error.message).toContain(message);
   expect(inspect(error)).not.toContain('CANARY');
+});
+
+test('a VAULT_MAX_RETRIES above the limit selects the limit', () => {
+  expect(fromEnv({ ...address, VAULT_MAX_RETRIES: '9999' }).retry).toEqual({ attempts: 1000 });
 });
 
 test('VAULT_CAPATH may name one file', () => {

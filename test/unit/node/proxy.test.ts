@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
+import type { ServerOptions } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
@@ -21,7 +22,10 @@ const tls = { ca: authority.caPem };
 const sealed = '{"sealed":false}';
 
 /** A proxy that forwards every host name to the server at `origin`. CONNECT requires the right password. */
-async function proxyTo(origin: string): Promise<{ readonly address: string; readonly requests: string[] }> {
+async function proxyTo(
+  origin: string,
+  own?: ServerOptions,
+): Promise<{ readonly address: string; readonly requests: string[] }> {
   const port = Number(new URL(origin).port);
   const requests: string[] = [];
   const validAuthorization = `Basic ${Buffer.from('me:p@ss').toString('base64')}`;
@@ -32,7 +36,7 @@ async function proxyTo(origin: string): Promise<{ readonly address: string; read
       upstream.pipe(outgoing),
     );
     incoming.pipe(to);
-  });
+  }, own && { tls: own });
   server.on('connect', (incoming, socket) => {
     requests.push(`CONNECT ${incoming.url}`);
     if (incoming.headers['proxy-authorization'] !== validAuthorization) {
@@ -77,6 +81,30 @@ describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, vari
     const elsewhere = new VaultClient({ address: 'https://other.test', transport, retry: { attempts: 1 } });
     await expect(elsewhere.sys.sealStatus()).rejects.toThrow("the server's certificate is for another name");
   });
+
+  test.each(['https', 'http'])(
+    '%s works through an https:// proxy, only if that is trusted',
+    async scheme => {
+      const { origin } = await loopback(
+        (_request, response) => response.end(sealed),
+        scheme === 'https' ? { tls: { cert, key } } : {},
+      );
+      const proxyCa = createCertificateAuthority('proxy CA');
+      const own = proxyCa.issue();
+      const proxy = await proxyTo(origin, { cert: own.certificatePem, key: own.keyPem });
+      const trusting = (ca: string) =>
+        new VaultClient({
+          address: `${scheme}://vault.test`,
+          transport: nodeTransport({
+            tls: { ca, servername: 'vault.test' },
+            proxy: `https://me:p%40ss@${proxy.address}`,
+          }),
+        });
+      await expect(trusting(tls.ca).sys.sealStatus()).rejects.toThrow(/the proxy .* does not verify it/);
+      expect(proxy.requests).toEqual([]);
+      expect(await trusting(tls.ca + proxyCa.caPem).sys.sealStatus()).toEqual({ sealed: false });
+    },
+  );
 
   test('http uses an absolute-form request target, including a path prefix', async () => {
     const { origin } = await loopback((_request, response) => response.end(sealed));
@@ -148,7 +176,7 @@ describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, vari
   });
 
   test.each([
-    ['ftp://x', 'proxy: is a proxy of the kind "ftp"; only http:// is supported'],
+    ['ftp://x', 'proxy: is a proxy of the kind "ftp"; only http:// and https:// are supported'],
     ['http://', 'proxy: is not a URL'],
   ])('the proxy address %s is rejected synchronously', (proxy, message) => {
     expect(() => nodeTransport({ proxy })).toThrow(message);

@@ -61,7 +61,6 @@ export function reloadingTransport(
   };
 
   return request => {
-    if (!request.origin.startsWith('https:')) return latest.transport(request);
     // A node that is new to the client starts with the files that work for another.
     const server = servers.get(request.origin) ?? new ServerTls(lastUsed?.accepted ?? latest, versionOf);
     if (server !== lastUsed) servers.set(request.origin, server);
