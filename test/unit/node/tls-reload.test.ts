@@ -74,7 +74,7 @@ async function setUp(statusOf: (name: unknown, path?: string) => number | undefi
 }
 
 async function nameOf(vault: VaultClient, signal?: AbortSignal): Promise<unknown> {
-  return (await vault.write('name', {}, { signal }))?.data?.['name'];
+  return Object((await vault.write('name', {}, { signal }))?.data).name;
 }
 
 describe.each([{}, { useNodeHttp: true }])('a client from fromEnv with the options %o', options => {
