@@ -17,7 +17,7 @@ const defaultFake: TargetId = 'fake-openbao-2.7';
  * chooses the real servers.
  */
 const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = {
-  test: () => [unitProject(), contractProject(defaultFake, 'leader')],
+  test: () => [unitProject(), contractProject(defaultFake, 'leader')].map(withLeakGuard),
   slow: () => [
     slowProject(),
     ...fakeTargets.filter(id => id !== defaultFake).map(id => contractProject(id, 'leader')),
@@ -61,6 +61,11 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
 };
 
 export default config;
+
+/** Only `npm test` has the guard. In other modes, files share real servers or measure memory. */
+function withLeakGuard({ test }: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
+  return { test: { ...test, setupFiles: ['test/support/leak-guard.ts', test?.setupFiles ?? []].flat() } };
+}
 
 function unitProject(): TestProjectInlineConfiguration {
   return {
