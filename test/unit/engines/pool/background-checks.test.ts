@@ -48,6 +48,8 @@ describe('pgPool, after a query fails for a missing privilege,', () => {
     fake.faults.on({ path: '/v1/database/creds/app' }).respond(500);
     await clock.advance(11_000);
     expect([(await timed(userOf(client)))[0], fake.requests.match(lookup).length]).toEqual(['42501', 0]);
+    // The pool still waits for new credentials, which keeps the process alive.
+    await clock.advance(60_000);
   });
 });
 
@@ -64,6 +66,8 @@ describe('the trial login with which pgPool checks a new database user after cre
     await clock.advance(100);
     const connect = vi.spyOn(database.Client.prototype, 'connect').mockImplementation(() => {});
     expect([await timed(userOf(pool)), connect.mock.calls.length > 0]).toEqual([['user-1', delayMs], true]);
+    // The wait for the trial login keeps the process alive.
+    await clock.advance(1000);
   });
 
   it('is not attempted after the lease set was closed', async () => {
