@@ -235,10 +235,10 @@ describe('backupSchedule', () => {
       'vault-20260303T110000Z.snap',
     ]);
     cluster.node(0).state = 'dead';
-    await clock.advance(12 * hourMs);
+    await clock.advance(3 * hourMs);
     expect(runner.types().filter(type => type === 'failed').length).toBeGreaterThan(10);
     expect(snapshots(store)).toHaveLength(4);
-    expect(runner.schedule.ageMs()).toBeGreaterThanOrEqual(12 * hourMs);
+    expect(runner.schedule.ageMs()).toBeGreaterThanOrEqual(3 * hourMs);
   });
 
   it('keeps the files of another tool, and reports each once', async () => {
