@@ -19,11 +19,10 @@ export interface RunningProxy extends AsyncDisposable {
   reload(): Promise<void>;
 }
 
-interface Program {
+export interface Program {
   readonly config: (host: string) => string;
   readonly command: (file: string) => readonly string[];
-  readonly reloadSignal: 'HUP' | 'USR2';
-  readonly reloadLog: RegExp;
+  readonly reload?: { readonly signal: 'HUP' | 'USR2'; readonly log: RegExp };
 }
 
 /** @param change - Changes the documented configuration. */
@@ -31,16 +30,23 @@ export function startNginx(
   cluster: ServerCluster,
   change = (text: string): string => text,
 ): Promise<RunningProxy> {
+  return startProxy(
+    cluster,
+    nginxProgram(cluster.folder, host => change(documented('nginx', cluster, host))),
+  );
+}
+
+/** @param http - Returns the contents of the `http` block. */
+export function nginxProgram(folder: string, http: (host: string) => string): Program {
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     name => `${name}_temp_path ${name};`,
   );
-  return start(cluster, {
+  return {
     config: host => `daemon off; pid ${host}.pid; error_log stderr notice; events {}
-      http { access_log off; ${folders.join(' ')} ${change(documented('nginx', cluster, host))} }`,
-    command: file => ['nginx', '-e', 'stderr', '-p', cluster.folder, '-c', file],
-    reloadSignal: 'HUP',
-    reloadLog: /gracefully shutting down/,
-  });
+      http { access_log off; ${folders.join(' ')} ${http(host)} }`,
+    command: file => ['nginx', '-e', 'stderr', '-p', folder, '-c', file],
+    reload: { signal: 'HUP', log: /gracefully shutting down/ },
+  };
 }
 
 /** @param change - Changes the documented configuration. */
@@ -49,12 +55,11 @@ export function startHaproxy(
   mode: 'tcp' | 'http',
   change = (text: string): string => text,
 ): Promise<RunningProxy> {
-  return start(cluster, {
+  return startProxy(cluster, {
     config: host =>
       `global\n  maxconn 200\n${change(documented('haproxy', cluster, host)).replace('mode http', `mode ${mode}`)}`,
     command: file => ['haproxy', '-W', '-db', '-f', file],
-    reloadSignal: 'USR2',
-    reloadLog: /Proxy vault stopped/,
+    reload: { signal: 'USR2', log: /Proxy vault stopped/ },
   });
 }
 
@@ -65,18 +70,17 @@ export function startBaoProxy(cluster: ServerCluster, balancer: RunningProxy): P
 /** Starts the `agent` or `proxy` command of a server's binary, in front of a load balancer. */
 export function startAgent(
   cluster: ServerCluster,
-  balancer: RunningProxy,
+  balancer: Pick<RunningProxy, 'address'>,
   flavor: FlavorId,
   command: 'agent' | 'proxy',
 ): Promise<RunningProxy> {
   const binary = serverAvailable(flavor);
   if (!binary.ok) throw new Error(binary.reason);
-  return start(cluster, {
+  return startProxy(cluster, {
     config: host =>
       documented('hcl', cluster, new URL(balancer.address).host).replace('127.0.0.1:8100', host),
     command: file => [binary.path, command, `-config=${file}`],
-    reloadSignal: 'HUP',
-    reloadLog: /reload triggered/,
+    reload: { signal: 'HUP', log: /reload triggered/ },
   });
 }
 
@@ -97,11 +101,16 @@ function documented(language: string, { nodes }: ServerCluster, balancer: string
 /** Sends the program each signal that it reads, and stops it when the input ends, also if the test is killed. */
 const supervisor = '"$@" & while read signal; do kill -s "$signal" $!; done; kill $!; wait';
 
-async function start({ folder }: ServerCluster, program: Program): Promise<RunningProxy> {
-  const port = await freePort();
-  const address = `http://127.0.0.1:${port}`;
-  const file = join(folder, `proxy-${port}.conf`);
-  writeFileSync(file, program.config(`127.0.0.1:${port}`));
+/** Resolves when the program forwards requests for `host`, which is a free port by default. */
+export async function startProxy(
+  { folder }: ServerCluster,
+  program: Program,
+  host?: string,
+): Promise<RunningProxy> {
+  host ??= `127.0.0.1:${await freePort()}`;
+  const address = `http://${host}`;
+  const file = join(folder, `proxy-${new URL(address).port}.conf`);
+  writeFileSync(file, program.config(host));
   const env = { PATH: `${process.env['PATH']}:/usr/sbin`, HOME: folder };
   const child = spawn('sh', ['-c', supervisor, 'sh', ...program.command(file)], { env });
   const exited = once(child, 'exit');
@@ -126,9 +135,11 @@ async function start({ folder }: ServerCluster, program: Program): Promise<Runni
   return {
     address,
     async reload() {
+      const { reload } = program;
+      if (reload === undefined) throw new Error('this proxy has no signal to reload');
       log = '';
-      child.stdin.write(`${program.reloadSignal}\n`);
-      await waitUntil(`the log says ${program.reloadLog}`, () => program.reloadLog.test(log));
+      child.stdin.write(`${reload.signal}\n`);
+      await waitUntil(`the log says ${reload.log}`, () => reload.log.test(log));
     },
     [Symbol.asyncDispose]: stop,
   };
