@@ -32,6 +32,16 @@ async function watching(vault: VaultClient, mount: string, options?: WatchSecret
 }
 
 describe('watchSecret', () => {
+  it.each([1, 2, 'cubbyhole'])('follows a secret that is named like a dynamic role, in KV %s', async kind => {
+    const mount = typeof kind === 'number' ? await kvWith(kind) : kind;
+    const path = `creds/${unique('app')}`;
+    await using watch = await watchSecret(root, mount, path, () => {});
+    await root.secrets(mount).write(path, { n: 1 });
+    await watch.check();
+    expect(watch.current?.data).toEqual({ n: 1 });
+    await root.secrets(mount).delete(path);
+  });
+
   it.each([1, 2])('reports creation, change and deletion once each on KV v%i', async version => {
     const mount = await kvWith(version);
     const { watch, changes, write } = await watching(root, mount);

@@ -3,6 +3,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { asFolder } from '../kv/walk-folders.ts';
 import type { SecretData } from '../routes.ts';
+import { mountCheck } from './mount-check.ts';
 import { Poller } from './poller.ts';
 import { SecretChanges } from './secret-changes.ts';
 import type { PollOptions, WatchHandle, WatchSource } from './watch-types.ts';
@@ -39,13 +40,8 @@ interface WatchedSecret<Data> {
  *
  * The watch keeps the process alive until you close it, its signal fires, or its session closes.
  *
- * Polls go to the active node. On OpenBao 2.5, 2.6 and Vault Enterprise, a standby may serve them behind a
- * load balancer, or any single address other than the active node's `api_addr`. There, an older version, a
- * deletion or an undelete is reported only after every poll for a minute has shown it. In KV v1, only values
- * that the watch has seen are recognized as older.
- *
- * The data is also read while the secret is missing or has a deletion time. If `onChange` throws, it is not
- * called again for that change.
+ * Where a standby may serve the polls, an older version or a deletion is reported a minute late; see
+ * docs/secrets.md. If `onChange` throws, it is not called again for that change.
  *
  * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both. In
  * version 1, or if the metadata is denied, each poll reads the data and sees only the newest state.
@@ -54,6 +50,7 @@ interface WatchedSecret<Data> {
  *
  * @param source - A session or a client.
  * @throws {@link VaultError} if the first read fails. A secret that does not exist yet is not an error.
+ *   `INVALID_INPUT` for the credentials of another engine, which need a `LeaseSet`.
  * @example
  * ```ts
  * const watch = await watchSecret(session, {
@@ -97,9 +94,17 @@ async function watch(
   if (typeof onChange !== 'function') throw new InvalidInputError('onChange', 'must be a function');
   const { vault, call, report } = poller;
   const changes = new SecretChanges({ vault, clock: poller.client.clock, mount, path, call });
-  let current = await poller.open(() => changes.newest());
+  const checkMount = mountCheck(vault, mount, path, call);
+  let current = await poller.open(async () => {
+    await checkMount();
+    const first = await changes.newest();
+    // The lookup may have failed in an outage that the read has outlasted.
+    await checkMount();
+    return first;
+  });
 
   async function check(): Promise<void> {
+    await checkMount();
     for await (const secret of changes.next(latestOnly)) {
       if (poller.closed) return;
       current = secret;

@@ -141,3 +141,66 @@ it.each<[string, () => never | Response]>([
   await watch.check();
   expect(onChange.mock.calls).toEqual([[undefined]]);
 });
+
+/** A mount of any type, which counts its reads. `lookupStatus` decides the status of each mount lookup. */
+function mountOfType(type: string, lookupStatus: (lookup: number) => number = () => 200) {
+  const counts = { lookups: 0, reads: 0 };
+  const transport = fetchTransport(async url => {
+    if (String(url).includes('/sys/internal/ui/mounts/')) {
+      const status = lookupStatus(++counts.lookups);
+      const errors = ['Vault is sealed'];
+      return Response.json(status === 200 ? { data: { type } } : { errors }, { status });
+    }
+    if (String(url).includes('/team/')) counts.reads++;
+    return Response.json({ data: { n: 1 } });
+  });
+  return { counts, vault: new VaultClient({ address: 'https://vault.test', token: 'token', transport }) };
+}
+
+it.each([
+  ['aws', 'creds/app'],
+  ['aws', 'sts/app'],
+  ['rabbitmq', 'creds/app'],
+  ['totp', 'code/app'],
+  ['ldap', 'static-cred/app'],
+  ['gcp', 'static-account/app/key'],
+  ['identity', 'oidc/token/app'],
+])('watchSecret rejects a mount of type %s before it reads %s', async (type, path) => {
+  const { vault, counts } = mountOfType(type);
+  await expect(watchSecret(vault, 'team', path, () => {})).rejects.toThrow('LeaseSet');
+  expect(counts.reads).toBe(0);
+});
+
+it.each([
+  ['generic', 'creds/app', 2],
+  ['ns_cubbyhole', 'token', 2],
+  ['vault-plugin-secrets-kv', 'creds/app', 2],
+  ['aws', 'static-creds/app', 2],
+  ['pki', 'cert/ca', 1],
+  ['transit', 'keys/app', 1],
+])('watchSecret follows what a mount of type %s has stored at %s', async (type, path, lookups) => {
+  const { vault, counts } = mountOfType(type);
+  await using watch = await watchSecret(vault, 'team', path, () => {});
+  await watch.check();
+  expect([watch.current?.data, counts]).toEqual([{ n: 1 }, { lookups, reads: 2 }]);
+});
+
+it('watchSecret stops reading a dynamic role as soon as a failing mount lookup succeeds', async () => {
+  let isFailing = true;
+  const { vault, counts } = mountOfType('database', lookup => (lookup > 1 && isFailing ? 503 : 200));
+  await using watch = await watchSecret(vault, 'team', 'creds/app', () => {}, { onError() {} });
+  isFailing = false;
+  await expect(watch.check()).rejects.toThrow('LeaseSet');
+  expect(counts.reads).toBe(1);
+});
+
+it('watchSecret follows a secret that is named like a dynamic role if the mount lookup is denied', async () => {
+  const { fake, root, vault } = hookedFake();
+  await root.kv('secret').write('creds/app', { n: 1 });
+  fake.faults
+    .on({ path: 'sys/internal/ui/mounts/*' })
+    .respond(403, { errors: ['permission denied'] })
+    .times(100);
+  await using watch = await watchSecret(vault, 'secret', 'creds/app', () => {});
+  expect(watch.current?.data).toEqual({ n: 1 });
+});
