@@ -1,6 +1,7 @@
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type Database, database } from '../../src/engines/database/index.ts';
-import { LeaseSet } from '../../src/secrets/index.ts';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../src/core/clock.ts';
+import { type Database, type DatabaseCredentials, database } from '../../src/engines/database/index.ts';
+import { LeaseSet, watchSecret } from '../../src/secrets/index.ts';
 import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import {
@@ -151,6 +152,47 @@ describe('the database engine', () => {
     await db.deleteStaticRole('legacy');
     expect(await db.listStaticRoles()).toEqual([]);
   });
+
+  it('LeaseSet follows a static role through a manual and a scheduled rotation, and revokes nothing', async () => {
+    await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '1h' });
+    onTestFinished(() => db.deleteStaticRole('legacy'));
+    // The set reads the server's time, but its timers must not advance that of a fake.
+    const clock = { ...subject.clock, schedule: systemClock.schedule };
+    await using leases = new LeaseSet(subject.connect({ token: subject.rootToken, clock }));
+    const user = await leases.issue<DatabaseCredentials>(`${mount}/static-creds/legacy`);
+    let changes = 0;
+    user.onChange(() => void changes++);
+    await db.rotateStaticRole('legacy');
+    expect(await users.canLogIn(user.data)).toBe(false);
+    user.reissue();
+    expect([await users.canLogIn(await user.ready()), changes]).toEqual([true, 1]);
+
+    await db.writeStaticRole('legacy', { username: 'legacy', rotation_period: 5 });
+    await user.ready({ verify: true });
+    await subject.eventually(
+      'a third password works',
+      async () => (await users.canLogIn(await user.ready())) && changes > 1,
+    );
+
+    // Vault fails an update with "queue is empty" until it has finished a rotation.
+    await subject.eventually('the rotations stop', () =>
+      db.writeStaticRole('legacy', { username: 'legacy', rotation_period: '1h' }).then(() => true),
+    );
+    const last = await user.ready({ verify: true });
+    await leases.close();
+    expect([await users.canLogIn(last), user.usable]).toEqual([true, false]);
+  });
+
+  it.each(['creds', 'static-creds'])(
+    'watchSecret rejects %s without reading it, and names LeaseSet',
+    async kind => {
+      // A read of this role would fail with another error.
+      await expect(watchSecret(subject.root, mount, `${kind}/unknown`, () => {})).rejects.toMatchObject({
+        code: 'INVALID_INPUT',
+        message: expect.stringMatching(/type database.*LeaseSet/),
+      });
+    },
+  );
 
   it('stores no static role for a user that the database lacks', async () => {
     await responseError(

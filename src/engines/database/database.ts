@@ -77,7 +77,8 @@ export class Database {
   }
 
   /**
-   * Returns the current password of a static role, and the seconds until it changes.
+   * Returns the current password of a static role, and the seconds until it changes. To follow its
+   * rotations, pass the path to `LeaseSet.issue`.
    *
    * Wire: `GET /{database}/static-creds/{name}`. Token: read. Retried: yes.
    */

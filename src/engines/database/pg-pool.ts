@@ -50,12 +50,13 @@ const defaultLifetimeSeconds = 300;
  * After a manual revocation, queries on that user's connections fail until the server has confirmed it. If
  * the role uses `SET ROLE`, they keep working, except that `session_user` fails with `42704`.
  *
- * For a static role, the pool uses the last password if the server fails or takes over a second. Once the
- * database has rejected that password, it waits up to 30 s, or `connectionTimeoutMillis`.
+ * Connections of a static role stay open through a rotation. With a function, the pool uses the last password
+ * if the server fails or takes over a second. Once the database has rejected that password, it waits up to
+ * 30 s, or `connectionTimeoutMillis`.
  *
  * @param Pool - `pg.Pool`, of pg 8.17 or later. This package imports no driver.
- * @param credentials - A lease, or for a static role
- * `call => database(session).staticCredentials('reports', call)`.
+ * @param credentials - What `LeaseSet.issue` returns for a dynamic or static role, or a function that reads
+ * the credentials for each new connection.
  * @param config - For `new Pool`, without user and password. `maxLifetimeSeconds` is 300 by default.
  * @example
  * ```ts

@@ -115,8 +115,14 @@ export class PoolLogins {
    * the previous user still serves the pool.
    */
   rejected(login: PoolLogin): void {
+    if (login !== this.newest) return;
+    if (!this.source.revokes) {
+      // Reading a static role again creates no user, so there is no reason to hold back.
+      this.source.reissue();
+      return;
+    }
     const old = this.#accepted;
-    if (login !== this.newest || (old !== login && old?.connections && old.failures === 0)) return;
+    if (old !== login && old?.connections && old.failures === 0) return;
     const nowMs = this.#clock.monotonicMs();
     login.rejectedMs ??= nowMs;
     // If several users in a row never log in, each gets twice as long, so that a replica that lags by minutes
@@ -136,6 +142,6 @@ export class PoolLogins {
 
   /** Checks with the server in the background whether an operator has revoked the user. */
   suspect(login: PoolLogin): void {
-    if (login === this.newest) void this.source.poll(this.source.state !== 'stale');
+    if (this.source.revokes && login === this.newest) void this.source.poll(this.source.state !== 'stale');
   }
 }

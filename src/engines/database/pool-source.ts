@@ -6,7 +6,7 @@ import type { DatabaseCredentials } from './database-types.ts';
 
 type ReadCredentials = (call: CallOptions) => Promise<DatabaseCredentials>;
 
-/** A lease for a dynamic role, or a function that reads the credentials of a static one. */
+/** The result of `LeaseSet.issue`, or a function that reads the credentials for each new connection. */
 export type PoolCredentials = RenewingLease<DatabaseCredentials> | ReadCredentials;
 
 /** Where a pool gets its credentials. During an outage of the server, it keeps offering the last ones. */
@@ -44,7 +44,7 @@ const briefWaitMs = 1000;
 const longestReadMs = 30_000;
 
 export function poolSource(credentials: PoolCredentials): PoolSource {
-  if (typeof credentials === 'function') return staticSource(credentials);
+  if (typeof credentials === 'function') return functionSource(credentials);
   if (typeof credentials?.ready === 'function') return leasedSource(credentials);
   throw new InvalidInputError(
     'credentials',
@@ -64,6 +64,7 @@ function leasedSource(
     // `ready` would delay the revocation of the user, which the pool controls with `hold`.
     if (!verify && lease.usable) {
       failure = undefined;
+      ended = undefined;
       return;
     }
     // `problem` may come from a renewal. Only the response to the next attempt shows whether new credentials
@@ -78,7 +79,7 @@ function leasedSource(
   }
 
   return {
-    revokes: true,
+    revokes: lease.leaseId !== '',
     get newest() {
       return lease.data;
     },
@@ -115,7 +116,7 @@ function isDenial(error: unknown): boolean {
   return ['PERMISSION_DENIED', 'CREDENTIALS_REJECTED', 'INVALID_REQUEST', 'NOT_FOUND'].includes(error.code);
 }
 
-function staticSource(read: ReadCredentials): PoolSource {
+function functionSource(read: ReadCredentials): PoolSource {
   let newest: DatabaseCredentials | undefined;
   let problem: unknown;
   return {

@@ -3,7 +3,35 @@ import { isVaultError } from '../../core/errors.ts';
 import { priorityController } from '../../core/priority.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { type Grant, lifetimeOf } from '../../renewal/state.ts';
-import type { Requester } from '../../routes.ts';
+import type { TokenBinding } from '../../renewal/token-follower.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { LeaseIssue } from './lease.ts';
+import type { LeaseHost } from './lease-host.ts';
+
+/** The response to a request for credentials. Its receiver must release `binding`. */
+export interface Issuance<Data> {
+  readonly response: Envelope<Data>;
+  readonly binding: TokenBinding;
+  readonly sentMs: number;
+}
+
+/** Requests credentials, and keeps the token of that request from being revoked. */
+export async function requestCredentials<Data>(
+  host: LeaseHost,
+  issue: LeaseIssue<Data>,
+  call: CallOptions,
+): Promise<Issuance<Data>> {
+  const binding = host.bind(issue);
+  const sentMs = host.nowMs();
+  try {
+    const response = await issue(uncached(call));
+    binding.requestFinished();
+    return { response, binding, sentMs };
+  } catch (error) {
+    binding.release();
+    throw error;
+  }
+}
 
 /**
  * Returns what a response grants to a lease.

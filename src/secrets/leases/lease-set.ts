@@ -8,7 +8,10 @@ import type { CallOptions } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import type { IssuedLease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { requestCredentials } from './lease-requests.ts';
 import { LiveLease } from './live-lease.ts';
+import { StaticLease } from './static-lease.ts';
+import { isStaticPath, isStaticResponse } from './static-response.ts';
 
 export interface LeaseSetOptions {
   /** The maximum number of concurrent requests, for all leases together. Default 8. */
@@ -34,7 +37,8 @@ export interface LeaseSetOptions {
 
 /**
  * Keeps dynamic credentials valid, such as database users. It renews each lease after 60 to 73 percent of its
- * TTL. When a lease cannot be renewed any more, it requests new credentials before the old ones expire.
+ * TTL. When a lease cannot be renewed any more, it requests new credentials before the old ones expire. It
+ * also follows the password of a static role.
  *
  * A lease is revoked together with the token that created it. If you pass a session or its client, all
  * credentials are requested again when the session replaces its token, and the old token stays valid until
@@ -78,7 +82,7 @@ export class LeaseSet implements AsyncDisposable {
     if (onEvent !== undefined) this.#keeper.feed.listen(onEvent);
   }
 
-  /** The number of leases that the set is renewing. */
+  /** The number of leases that the set is renewing, including static roles. */
   get size(): number {
     return this.#keeper.leases.size;
   }
@@ -97,8 +101,11 @@ export class LeaseSet implements AsyncDisposable {
    * Requests credentials and keeps them valid. Pass the path to read, such as `database/creds/app`, or a
    * function that sends the request.
    *
-   * Throws the error of the first request, or `PROTOCOL` if its response has no lease. Later failures are
-   * reported as events.
+   * A static role of any engine, such as `database/static-creds/reports`, gets the same handle. It is read
+   * again when its rotation is due and after `reissue`, and its last password is kept during an outage.
+   *
+   * Throws the error of the first request, or `PROTOCOL` if its response has no lease and is not from a static
+   * role. Later failures are reported as events.
    */
   async issue<Data = SecretData>(
     what: string | { readonly name: string; readonly issue: LeaseIssue<Data> },
@@ -115,9 +122,13 @@ export class LeaseSet implements AsyncDisposable {
         'issue',
         'must be a path or a function, which is passed as { name, issue }',
       );
-    const lease = new LiveLease<Data>(this.#keeper, name, issue);
     // A failure of the first request is the caller's to handle.
-    await lease.first(options);
+    const first = await requestCredentials(this.#keeper, issue, options);
+    const isStatic = isStaticResponse(name, first.response);
+    if (isStatic) first.binding.release();
+    const lease = isStatic
+      ? new StaticLease(this.#keeper, name, issue, first.response.data)
+      : new LiveLease(this.#keeper, name, issue, first);
     if (this.#keeper.closed) {
       await lease.revoke();
       throw closedError();
@@ -153,7 +164,8 @@ export class LeaseSet implements AsyncDisposable {
         ...call,
         route: 'GET /{+path}',
         params: { path },
-        repeat: 'unsent',
+        // Reading a static role creates nothing, but a standby may still have its previous password.
+        ...(isStaticPath(path) ? { fromLeader: true } : { repeat: 'unsent' }),
       });
       return reply.body as Envelope<Data>;
     };

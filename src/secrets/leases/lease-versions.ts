@@ -1,5 +1,6 @@
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import type { Clock } from '../../core/clock.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import { useMs } from '../../renewal/wait-for-replacement.ts';
 
@@ -18,6 +19,7 @@ export interface LeaseVersion<Data> {
 }
 
 interface LeaseVersionsOptions<Data> {
+  readonly name: string;
   readonly clock: Clock;
   readonly revokeAfterMs: number | undefined;
   /** Called once for each replaced version, when nobody uses it any more. */
@@ -44,6 +46,10 @@ export class LeaseVersions<Data> {
     return [...this.#listeners.values()].filter(({ isLagging }) => isLagging);
   }
 
+  get listenerError(): unknown {
+    return this.lagging.find(({ failure }) => failure)?.failure?.error;
+  }
+
   /**
    * Whether a response duplicates a known version. The data is compared too, because a mock may use one lease
    * id for all credentials.
@@ -65,9 +71,14 @@ export class LeaseVersions<Data> {
     for (const handover of [...this.#handovers]) handover.offer(this.newest);
   }
 
-  listen(listener: (data: Data) => unknown, onError: (error: unknown) => void): () => void {
-    const { clock } = this.#options;
-    const options = { clock, onError, onSettled: () => this.#dropUnused() };
+  listen(listener: (data: Data) => unknown, onError: ((error: unknown) => void) | undefined): () => void {
+    if (!listener) return () => {};
+    if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
+    const { name, clock } = this.#options;
+    // The warning leaves out the listener's error, which may quote the credentials.
+    const warn = (): void =>
+      console.warn(`${name}: a listener failed and will be called again; see lease.problem`);
+    const options = { clock, onError: onError ?? warn, onSettled: () => this.#dropUnused() };
     const handover =
       this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, ({ data }) => listener(data), options);
     this.#listeners.set(listener, handover);

@@ -25,17 +25,21 @@ export interface LeaseHolder {
 }
 
 /**
- * Requests new credentials and returns the server's response, which must have a `lease_id`. Pass `call` on as
- * the options of the request, which also makes it bypass the cache of an agent.
+ * Requests new credentials and returns the server's response, which must have a `lease_id` or be from a static
+ * role. Pass `call` on as the options of the request, which also makes it bypass the cache of an agent.
  */
 export type LeaseIssue<Data> = (call: CallOptions) => Promise<Envelope<Data>>;
 
-/** Dynamic credentials that a {@link LeaseSet} keeps valid. */
+/** The credentials of a dynamic or static role, which a {@link LeaseSet} keeps valid. */
 export interface Lease<Data = SecretData> {
   /** The newest credentials. Keep them secret. */
   readonly data: Data;
+  /** It is empty for a static role. */
   readonly leaseId: string;
-  /** When the credentials expire unless they are renewed, or `undefined` if they never do. */
+  /**
+   * When the credentials expire unless they are renewed, or `undefined` if they never do. For a static role, it
+   * is when the next rotation is due.
+   */
   readonly expiresAt: Date | undefined;
   /**
    * Whether the credentials are valid now, as far as this process can know. It is false once they or their
@@ -55,7 +59,7 @@ export interface Lease<Data = SecretData> {
    * function that unsubscribes the listener.
    */
   onChange(listener: (data: Data) => void | Promise<void>): () => void;
-  /** Revokes the credentials and stops renewing them. */
+  /** Revokes the credentials and stops renewing them. A static role is only no longer read. */
   revoke(): Promise<void>;
 }
 
@@ -68,6 +72,7 @@ export interface RenewingLease<Data = SecretData> extends Lease<Data> {
    * The set does not revoke them for a minute, even if they are replaced, unless it has its own
    * `revokeAfterMs`. To use them for longer, call `hold`. If they would expire within that minute and their
    * replacement is under way, as in a function that has just been thawed, it waits up to 5 s for the new ones.
+   * For a static role whose rotation is due, it waits up to 2 s for a read that is under way.
    *
    * @throws {@link VaultError} `TIMEOUT`; `SESSION_CLOSED` after `revoke()`; or the server's error if it
    * denies new credentials.
@@ -119,6 +124,9 @@ export interface IssuedLease<Data = SecretData> extends RenewingLease<Data> {
    *
    * A call does nothing if the credentials are less than 30 s old, because a replica may not have them yet.
    * After ten replacements in quick succession, only one call in five minutes takes effect.
+   *
+   * A static role is read again, not rotated, whatever the age of its password. If the password has not changed,
+   * it is `usable` again after 3 s, with a `renewed` event, and further reads back off to one in 5 s.
    */
   reissue(): void;
 }
@@ -147,7 +155,7 @@ export interface LeaseEvent {
   /**
    * Set on `expired`, `lost` and `issue-failed` while the credentials are invalid and there are no newer
    * ones. A consumer that still uses them, as `pgPool` does, runs on stale credentials until the next
-   * `issued`.
+   * `issued`. For a static role, it is set only on `issue-failed` after `reissue`.
    */
   readonly stale?: true;
 }

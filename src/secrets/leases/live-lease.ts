@@ -1,12 +1,9 @@
 import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
-import { InvalidInputError, isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
-import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
-import { waitAtMost } from '../../core/wait.ts';
-import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
 import {
@@ -18,11 +15,18 @@ import {
 } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
-import type { CallOptions } from '../../routes.ts';
 import type { IssuedLease, LeaseIssue, RenewingLease } from './lease.ts';
 import type { HostedLease, LeaseHost } from './lease-host.ts';
-import { isInvalidLeaseError, isLeaseInvalid, leaseGrant, renewLease } from './lease-requests.ts';
+import {
+  type Issuance,
+  isInvalidLeaseError,
+  isLeaseInvalid,
+  leaseGrant,
+  renewLease,
+  requestCredentials,
+} from './lease-requests.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
+import { ReadyWaiters } from './ready-waiters.ts';
 import { ReissueLimit } from './reissue-limit.ts';
 
 /**
@@ -33,8 +37,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   readonly #host: LeaseHost;
   readonly #name: string;
   readonly #issue: LeaseIssue<Data>;
-  /** Wakes the callers of `ready`. */
-  readonly #waiting = new Set<() => void>();
+  readonly #waiting: ReadyWaiters;
   readonly #reissues = new ReissueLimit();
   readonly #replacementWait = new ReplacementWait();
   #state: RenewalState = initialRenewal;
@@ -47,10 +50,14 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   /** The versions that had not been revoked when the lease was stopped. */
   #left: readonly LeaseVersion<Data>[] = [];
 
-  constructor(host: LeaseHost, name: string, issue: LeaseIssue<Data>) {
+  constructor(host: LeaseHost, name: string, issue: LeaseIssue<Data>, first: Issuance<Data>) {
     this.#host = host;
     this.#name = name;
     this.#issue = issue;
+    this.#waiting = new ReadyWaiters(name, host.vault.clock, () => this.#lastFailure);
+    this.#step({ type: 'open' });
+    const { version, grant } = this.#accept(first);
+    this.#step({ type: 'loginDone', work: this.#state.lastWork, grant }, version);
   }
 
   get data(): Data {
@@ -74,19 +81,14 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   get problem(): unknown {
-    return this.#problem ?? this.#versions.lagging.find(({ failure }) => failure)?.failure?.error;
+    return this.#problem ?? this.#versions.listenerError;
   }
 
   onChange(
     listener: (data: Data) => void | Promise<void>,
     options?: Parameters<RenewingLease['onChange']>[1],
   ): () => void {
-    if (!listener) return () => {};
-    if (typeof listener !== 'function') throw new InvalidInputError('listener', 'must be a function');
-    // The warning leaves out the listener's error, which may quote the credentials.
-    const warn = (): void =>
-      console.warn(`${this.#name}: a listener failed and will be called again; see lease.problem`);
-    return this.#versions.listen(listener, options?.onError ?? warn);
+    return this.#versions.listen(listener, options?.onError);
   }
 
   hold(): () => void {
@@ -99,7 +101,6 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     verify,
   }: Parameters<RenewingLease['ready']>[0] = {}): Promise<Data> {
     const { clock } = this.#host.vault;
-    const wait = { clock, signal, where: this.#name };
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
     if (verify && !this.#stopped) this.#verifying ??= this.#verify();
     for (;;) {
@@ -111,27 +112,11 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
         newest.returnedMs = clock.monotonicMs();
         return newest.data;
       }
-      if (this.#stopped)
-        throw new VaultError('SESSION_CLOSED', `${this.#name}: closed or revoked; issue a new lease`);
-      if (leftMs <= 0) throw notReadyError(this.#name, timeoutMs, this.#lastFailure);
+      if (this.#stopped) throw this.#waiting.closedError();
+      if (leftMs <= 0) throw this.#waiting.timeoutError(timeoutMs);
       if (this.#waiting.size === 0) this.#step({ type: 'wanted' });
       if (!works && this.#state.loginsRejected && this.#state.work === undefined) throw this.#problem;
-      // The wait is split into short slices, so that a process freeze does not use up the timeout.
-      const sliceMs = Math.min(patienceMs || leftMs, 1000);
-      const fromMs = clock.monotonicMs();
-      let wake = (): void => {};
-      const changed = new Promise<void>(resolve => {
-        wake = resolve;
-      });
-      this.#waiting.add(wake);
-      try {
-        await waitAtMost(sliceMs, changed, wait);
-      } catch (error) {
-        throw explainAbort(error, this.#lastFailure);
-      } finally {
-        this.#waiting.delete(wake);
-      }
-      leftMs -= Math.min(sliceMs, clock.monotonicMs() - fromMs);
+      leftMs -= await this.#waiting.wait(patienceMs || leftMs, signal);
     }
   }
 
@@ -149,13 +134,6 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#host.remove(this);
     await inForeground(this.revokeLeft());
     this.release();
-  }
-
-  /** Issues credentials for the first time, for a caller who waits for them. */
-  async first(options: CallOptions): Promise<void> {
-    this.#step({ type: 'open' });
-    const { version, grant } = await this.#request(options);
-    this.#step({ type: 'loginDone', work: this.#state.lastWork, grant }, version);
   }
 
   /** Stops all renewals. */
@@ -192,11 +170,11 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   wakeWaiting(): void {
-    for (const wake of this.#waiting) wake();
+    this.#waiting.wake();
   }
 
   get #versions(): LeaseVersions<Data> {
-    // This is always set, because no caller receives the lease before `first` has finished.
+    // This is always set, because the constructor adopts the first credentials.
     return this.#issued as LeaseVersions<Data>;
   }
 
@@ -244,7 +222,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   #applyEffect(effect: RenewalEffect, arrived: LeaseVersion<Data> | undefined): void {
     switch (effect.type) {
       case 'login':
-        // The first credentials are requested by `first` itself.
+        // The first credentials are passed to the constructor.
         if (effect.reason !== 'open') this.#host.run(() => this.#issueAgain(effect.work));
         break;
       case 'renew':
@@ -284,6 +262,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#problem = undefined;
     this.#issued?.add(arrived);
     this.#issued ??= new LeaseVersions(arrived, {
+      name: this.#name,
       clock: host.vault.clock,
       revokeAfterMs: host.revokeAfterMs,
       onUnused: version => host.runRevocation(() => this.#discard(version)),
@@ -314,7 +293,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#controller = priorityController('renewal');
     const { signal } = this.#controller;
     try {
-      const { version, grant } = await this.#request({ signal });
+      const { version, grant } = this.#accept(await requestCredentials(this.#host, this.#issue, { signal }));
       if (this.#stopped) return await this.#discard(version);
       this.#step({ type: 'loginDone', work, grant }, version);
       this.followToken(); // The token may have changed during the request.
@@ -356,14 +335,9 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     this.wakeWaiting();
   }
 
-  async #request(call: CallOptions): Promise<{ version: LeaseVersion<Data>; grant: Grant }> {
-    const issue = this.#issue;
-    const binding = this.#host.bind(issue);
-    const sentMs = this.#host.nowMs();
+  #accept({ response, binding, sentMs }: Issuance<Data>): { version: LeaseVersion<Data>; grant: Grant } {
     let version: LeaseVersion<Data> | undefined;
     try {
-      const response = await issue(uncached(call));
-      binding.requestFinished();
       version = {
         leaseId: this.#newLeaseId(response?.lease_id, response?.data),
         data: response.data,
@@ -387,7 +361,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     if (typeof leaseId !== 'string' || leaseId === '') {
       throw new VaultError(
         'PROTOCOL',
-        `${this.#name}: the response has no lease; this secret does not expire`,
+        `${this.#name}: the response has no lease and is not from a static role; to follow a KV secret, use watchSecret`,
       );
     }
     if (!this.#issued?.has(leaseId, data)) return leaseId;
@@ -417,10 +391,4 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       );
     }
   }
-}
-
-function notReadyError(name: string, timeoutMs: number, cause: unknown): VaultError {
-  const why = isVaultError(cause) ? `: ${cause.message}` : '';
-  const message = `${name}: no working credentials within ${timeoutMs} ms, still trying${why}`;
-  return new VaultError('TIMEOUT', message, { cause, retryable: true });
 }

@@ -108,6 +108,14 @@ export const handles: Readonly<Record<string, Handle>> = {
       return { result: () => user.leaseId };
     },
   },
+  'LeaseSet, with a static role': {
+    async start({ vault, fake }, options) {
+      let rotations = 0;
+      fake.stubEngine('database', () => ({ data: { password: `password-${++rotations}`, ttl: 60 } }));
+      const user = await new LeaseSet(vault, options).issue('database/static-creds/reports');
+      return { result: () => user.data };
+    },
+  },
   pgPool: {
     async start(site, options) {
       const { Client } = new MemoryPostgres(() => true);

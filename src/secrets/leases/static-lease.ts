@@ -1,0 +1,243 @@
+import { checkTimeLimit } from '../../core/check-number.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { loginFailure } from '../../core/login-failure.ts';
+import { priorityController } from '../../core/priority.ts';
+import { sessionOf } from '../../core/session-link.ts';
+import { waitAtMost } from '../../core/wait.ts';
+import { uncached } from '../../http/request/uncached.ts';
+import { classifyLogin } from '../../renewal/classify-failure.ts';
+import { never } from '../../renewal/state.ts';
+import { noBinding } from '../../renewal/token-follower.ts';
+import type { IssuedLease, LeaseEvent, LeaseIssue, RenewingLease } from './lease.ts';
+import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
+import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
+import { ReadyWaiters } from './ready-waiters.ts';
+import {
+  hasSameCredentials,
+  isStaticResponse,
+  untilRotationMs,
+  wasRotatedBefore,
+} from './static-response.ts';
+import { StaticSchedule } from './static-schedule.ts';
+
+/** How long after the start of a read `ready` waits for it, if it could return the last password instead. */
+const patienceMs = 2000;
+/**
+ * The server changes a password in the database before it stores it. So only a read that begins this long after
+ * a rejection confirms that the password is unchanged.
+ */
+const confirmAfterMs = 3000;
+/** For this long after a rotation, a rejection is probably that of the previous password. */
+const lateRejectionMs = 2000;
+
+interface Reading {
+  readonly controller: AbortController;
+  readonly sinceMs: number;
+  /** Whether `reissue` or `verify` has caused it. */
+  readonly isCheck: boolean;
+}
+
+/**
+ * The credentials of a static role, with the handle of a lease. They belong to no token, and there is nothing
+ * to renew or revoke.
+ */
+export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
+  readonly leaseId: string = '';
+  readonly #host: LeaseHost;
+  readonly #name: string;
+  readonly #issue: LeaseIssue<Data>;
+  readonly #versions: LeaseVersions<Data>;
+  readonly #waiting: ReadyWaiters;
+  #schedule = new StaticSchedule();
+  #reading: Reading | undefined;
+  #changedMs: number = -never;
+  /** When `reissue` was called, until a read has replaced or confirmed the password. */
+  #rejectedMs: number = never;
+  #isVerifying = false;
+  #problem: unknown;
+  #stopped = false;
+
+  constructor(host: LeaseHost, name: string, issue: LeaseIssue<Data>, data: Data) {
+    const { clock } = host.vault;
+    this.#host = host;
+    this.#name = name;
+    this.#issue = issue;
+    this.#versions = new LeaseVersions(versionOf(data), { name, clock, revokeAfterMs: 0, onUnused() {} });
+    this.#waiting = new ReadyWaiters(name, clock, () => this.#problem ?? loginFailure(sessionOf(host.vault)));
+    this.#schedule.responded(host.nowMs(), untilRotationMs(data, clock.nowMs()));
+    this.#emit('issued');
+    this.wake();
+  }
+
+  get data(): Data {
+    this.#host.catchUp();
+    return this.#versions.newest.data;
+  }
+
+  get expiresAt(): Date | undefined {
+    return this.#host.dateOf(this.#schedule.dueMs);
+  }
+
+  get usable(): boolean {
+    this.#host.catchUp();
+    return !this.#stopped && !this.#isRejected && this.#versions.lagging.length === 0;
+  }
+
+  get problem(): unknown {
+    return this.#problem ?? this.#versions.listenerError;
+  }
+
+  onChange(
+    listener: (data: Data) => void | Promise<void>,
+    options?: Parameters<RenewingLease['onChange']>[1],
+  ): () => void {
+    return this.#versions.listen(listener, options?.onError);
+  }
+
+  hold(): () => void {
+    return () => {};
+  }
+
+  async ready({
+    signal,
+    timeoutMs = 30_000,
+    verify,
+  }: Parameters<RenewingLease['ready']>[0] = {}): Promise<Data> {
+    let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
+    if (verify) this.#isVerifying = true;
+    for (;;) {
+      this.#host.catchUp();
+      this.wake();
+      if (this.#stopped) throw this.#waiting.closedError();
+      const mustWait = this.#isRejected || (verify && this.#isVerifying && !this.#awaitsApproval);
+      const waitMs = mustWait ? leftMs : Math.min(leftMs, this.#waitForReadMs());
+      if (!mustWait && waitMs <= 0) return this.#versions.newest.data;
+      if (this.#isRejected && !this.#reading && classifyLogin(this.#problem).kind !== 'transient')
+        throw this.#problem;
+      if (waitMs <= 0) throw this.#waiting.timeoutError(timeoutMs);
+      leftMs -= await this.#waiting.wait(waitMs, signal);
+    }
+  }
+
+  reissue(): void {
+    if (this.#stopped || this.#isRejected) return;
+    this.#rejectedMs = this.#host.nowMs();
+    this.#emit('lost', { code: 'CREDENTIALS_REJECTED' });
+    this.wake();
+  }
+
+  async revoke(): Promise<void> {
+    this.stop();
+    this.#host.remove(this);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#reading?.controller.abort();
+    this.#versions.close();
+    this.wakeWaiting();
+  }
+
+  /** Starts the next read if it is due, and otherwise plans it. */
+  wake(): void {
+    if (this.#stopped || this.#reading || this.#awaitsApproval) return;
+    const nowMs = this.#host.nowMs();
+    const isCheck = this.#isRejected || this.#isVerifying;
+    const readMs = Math.min(this.#schedule.pollMs, isCheck ? this.#schedule.checkMs : never);
+    this.#host.plan(this, readMs > nowMs ? readMs : never);
+    if (readMs > nowMs) return;
+    const reading = { controller: priorityController('renewal'), sinceMs: nowMs, isCheck };
+    this.#reading = reading;
+    this.#host.run(() => this.#read(reading));
+  }
+
+  wakeWaiting(): void {
+    this.#waiting.wake();
+  }
+
+  followToken(): void {}
+
+  async revokeLeft(): Promise<void> {}
+
+  release(): void {}
+
+  get #isRejected(): boolean {
+    return this.#rejectedMs !== never;
+  }
+
+  /** If so, each further read would create another request for a control group to approve. */
+  get #awaitsApproval(): boolean {
+    return isVaultError(this.#problem, 'APPROVAL_PENDING');
+  }
+
+  /** A process that was frozen through a rotation must not get the old password from a healthy server. */
+  #waitForReadMs(): number {
+    if (this.#reading === undefined || this.#problem !== undefined) return 0;
+    return this.#reading.sinceMs + patienceMs - this.#host.nowMs();
+  }
+
+  async #read({ controller, sinceMs, isCheck }: Reading): Promise<void> {
+    if (this.#stopped) return;
+    const [result] = await Promise.allSettled([this.#request(controller)]);
+    if (this.#stopped) return;
+    if (isCheck) {
+      this.#schedule.checked(sinceMs, this.#host.nowMs());
+      this.#isVerifying = false;
+    }
+    if (result.status === 'fulfilled') this.#receive(result.value, sinceMs);
+    else this.#fail(result.reason);
+    this.#reading = undefined;
+    this.wake();
+    this.wakeWaiting();
+  }
+
+  async #request(controller: AbortController): Promise<Data> {
+    const { signal } = controller;
+    const { config, vault } = this.#host;
+    const issue = this.#issue;
+    const request = Promise.resolve(issue(uncached({ signal })));
+    const response = await waitAtMost(config.operationMs, request, { clock: vault.clock, signal });
+    if (response === undefined) {
+      controller.abort();
+      throw new VaultError('TIMEOUT', `${this.#name}: no response within ${config.operationMs} ms`);
+    }
+    if (isStaticResponse(this.#name, response.value)) return response.value.data;
+    throw new VaultError('PROTOCOL', `${this.#name}: the response has no credentials of a static role`);
+  }
+
+  #receive(data: Data, sinceMs: number): void {
+    const nowMs = this.#host.nowMs();
+    const current = this.#versions.newest.data;
+    const wasTroubled = this.#isRejected || this.#problem !== undefined;
+    const isConfirmed = sinceMs - this.#rejectedMs >= confirmAfterMs;
+    // An older password comes from a stale standby or a restored snapshot. It can be right only if the database
+    // was restored too, and then the database rejects the newer one.
+    const isOutdated = wasRotatedBefore(data, current) && !isConfirmed;
+    const isNew = !isOutdated && !hasSameCredentials(data, current);
+    const isLate = sinceMs >= this.#rejectedMs && this.#rejectedMs - this.#changedMs < lateRejectionMs;
+    this.#problem = undefined;
+    if (isNew || isConfirmed || isLate) this.#rejectedMs = never;
+    if (isNew) this.#schedule = new StaticSchedule();
+    this.#schedule.responded(nowMs, untilRotationMs(data, this.#host.vault.clock.nowMs()));
+    if (isNew) {
+      this.#changedMs = nowMs;
+      this.#versions.add(versionOf(data));
+      this.#emit('issued');
+      this.#versions.handOver();
+    } else if (wasTroubled && !this.#isRejected) this.#emit('renewed');
+  }
+
+  #fail(error: unknown): void {
+    this.#problem = error;
+    this.#schedule.failed(this.#host.nowMs(), this.#host.vault.random());
+    this.#emit('issue-failed', { code: classifyLogin(error).code, error, stale: this.#isRejected });
+  }
+
+  #emit(type: LeaseEvent['type'], failure?: LeaseFailure): void {
+    this.#host.emit(type, this.#name, this.#schedule.dueMs, failure);
+  }
+}
+
+function versionOf<Data>(data: Data): LeaseVersion<Data> {
+  return { data, leaseId: '', binding: noBinding, expiresMs: never, holds: 0 };
+}
