@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { inspect } from 'node:util';
 import pg from 'pg';
 import { expect, it, vi } from 'vitest';
+import { startLdap } from '../../../scripts/api/tour/stand-ins.ts';
 import { database, pgPool } from '../../../src/engines/database/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
 import { startSessionServer } from '../../e2e/live/session-setup.ts';
@@ -41,6 +42,27 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
     });
   });
 }
+
+// OpenBao 2.7 has no built-in LDAP engine.
+describeOnServer('vault-2.0.1', 'a static role of the LDAP engine', ({ id: flavor }) => {
+  it('is followed by a LeaseSet', async () => {
+    await using directory = await startLdap();
+    await using server = await startSessionServer({ flavor, storage: 'inmem' });
+    const { root } = server;
+    await root.sys.mounts.enable('ldap', { type: 'ldap' });
+    await root.write('ldap/config', {
+      url: `ldap://127.0.0.1:${directory.port}`,
+      binddn: 'cn=root',
+      bindpass: 'first',
+    });
+    await root.write('ldap/static-role/ada', { dn: 'cn=ada', username: 'ada', rotation_period: 10 });
+    await using leases = new LeaseSet(root);
+    const user = await leases.issue<{ password: string; last_password: string }>('ldap/static-cred/ada');
+    const first = user.data;
+    const second = await new Promise<typeof first>(resolve => user.onChange(resolve));
+    expect(second.last_password).toBe(first.password);
+  });
+});
 
 describeOnServer('openbao-2.7.2', 'a dynamic role', () => {
   it('makes pgPool discard the open connections of a database user that an operator has revoked', async () => {
