@@ -9,11 +9,16 @@ import { Pipeline } from './http/pipeline.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { HttpEvent, Reads, TokenAuthority } from './http/request/call.ts';
 import { checkOptions } from './http/request/check-options.ts';
+import type { HeadersFunction } from './http/request/dynamic-headers.ts';
 import { checkNamespace, checkToken, clientHeaders } from './http/request/headers.ts';
 import type { RetryOptions } from './http/retry/backoff.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
-export interface VaultClientOptions {
+/** The options that the constructor takes. */
+export type AnyClientOptions = VaultClientOptions<VaultClientOptions['headers'] | HeadersFunction>;
+
+/** @typeParam Headers - The type of `headers`. The constructor also takes a function there. */
+export interface VaultClientOptions<Headers = Readonly<Record<string, string | Secret>>> {
   /**
    * The address of a node or a load balancer, for example `https://vault.example:8200` or
    * `unix:///run/bao.sock`.
@@ -48,8 +53,11 @@ export interface VaultClientOptions {
    * servers, or your own `User-Agent`. A header that is passed to a call replaces the one with the same name.
    * Every address in `nodes` or `withNodes` receives them. The token and namespace headers are rejected, because
    * they have their own options. On Node, the default `User-Agent` is `vault-lifecycle/VERSION`.
+   *
+   * For a token that expires, pass a function, which may be async. It is called before every attempt and probe,
+   * so it should cache the token. If it throws, the request is retried as after a refused connection.
    */
-  readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
+  readonly headers?: Headers | undefined;
   /**
    * The read consistency: how recent a response from a standby must be. With `own-writes` (default), it
    * includes all earlier writes of this client and of the clients derived from it. With `leader`, it also
@@ -117,11 +125,11 @@ export interface Scope {
 }
 
 /** Validates the options of a new client, and creates its scope. */
-export function createScope(options: VaultClientOptions): Scope {
+export function createScope(options: AnyClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
-  const { address, nodes = [], token, namespace, timeoutMs = 60_000, retry, onEvent } = options;
+  const { address, nodes = [], token, namespace, headers, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),
     ...nodes.map((node, index) => parseAddress(node, `nodes[${index}]`)),
@@ -134,7 +142,7 @@ export function createScope(options: VaultClientOptions): Scope {
     pipeline: new Pipeline({
       transport: transportOf(options),
       origins: [...new Set(origins)],
-      headers: options.headers === undefined ? undefined : clientHeaders(options.headers),
+      headers: headers === undefined || typeof headers === 'function' ? headers : clientHeaders(headers),
       timeoutMs: checkTimeLimit('timeoutMs', timeoutMs),
       retry: retryOptions(retry),
       clock: options.clock ?? systemClock,
@@ -151,7 +159,7 @@ export function createScope(options: VaultClientOptions): Scope {
   };
 }
 
-function transportOf({ fetch, tls, transport }: VaultClientOptions): Transport {
+function transportOf({ fetch, tls, transport }: AnyClientOptions): Transport {
   if (fetch !== undefined) {
     if (typeof fetch !== 'function') throw new InvalidInputError('fetch', 'must be a function');
     if ((transport ?? tls) !== undefined) {

@@ -3,6 +3,7 @@ import type { Keys } from './api/operation.ts';
 import { type ServerInfo, serverInfo } from './api/server-info.ts';
 import { Auth } from './auth/auth.ts';
 import {
+  type AnyClientOptions,
   checkReads,
   createScope,
   fixedToken,
@@ -124,8 +125,8 @@ class Derived {
 export class VaultClient implements Requester {
   readonly #scope: Scope;
 
-  constructor(options: VaultClientOptions);
-  constructor(options: VaultClientOptions | Derived) {
+  constructor(options: AnyClientOptions);
+  constructor(options: AnyClientOptions | Derived) {
     this.#scope = options instanceof Derived ? options.scope : createScope(options);
     shareKvVersions(this, this.#scope);
   }

@@ -33,7 +33,12 @@ export function serverInfo(vault: Requester): Promise<ServerInfo> {
 }
 
 async function fetchServerInfo(vault: Requester): Promise<ServerInfo> {
-  const { body } = await vault.send({ route: 'GET /sys/health', accept: () => true, needs: ['version'] });
+  const { body } = await vault.send({
+    route: 'GET /sys/health',
+    accept: () => true,
+    acceptsOnlyVault: true,
+    needs: ['version'],
+  });
   const { version, enterprise } = body as HealthBody & { readonly version: string };
   const product = productOf({ version, enterprise });
   const openbao = product === 'openbao';

@@ -2,6 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import type { OnFailure } from '../core/poll.ts';
+import { isGatewayFailure } from '../http/errors/intermediary.ts';
 import { checkDurations } from './check-durations.ts';
 import { searchLeader } from './leader-search.ts';
 import { type LeaderView, noLeaderError } from './no-leader.ts';
@@ -138,13 +139,14 @@ export async function waitForLeader(
  * may succeed on the next leader.
  */
 export function isLeaderUnavailable(error: unknown): error is VaultError & {
-  readonly code: 'NO_ACTIVE_NODE' | 'NETWORK' | 'TIMEOUT' | 'SERVER_ERROR' | 'SEALED';
+  readonly code: 'NO_ACTIVE_NODE' | 'NETWORK' | 'TIMEOUT' | 'SERVER_ERROR' | 'SEALED' | 'PROTOCOL';
 } {
   return (
     isVaultError(error, 'NO_ACTIVE_NODE') ||
     isVaultError(error, 'NETWORK') ||
     isVaultError(error, 'TIMEOUT') ||
     isVaultError(error, 'SERVER_ERROR') ||
-    isVaultError(error, 'SEALED')
+    isVaultError(error, 'SEALED') ||
+    (isVaultError(error, 'PROTOCOL') && isGatewayFailure(error))
   );
 }

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
 import type { Call, HttpEvent } from './request/call.ts';
+import type { HeadersFunction } from './request/dynamic-headers.ts';
 import type { RetryOptions } from './retry/backoff.ts';
 import type { Router } from './routing/router.ts';
 import type { Transport } from './transport.ts';
@@ -12,7 +13,7 @@ export interface PipelineOptions {
    * to these.
    */
   readonly origins: readonly string[];
-  readonly headers?: Call['headers'];
+  readonly headers?: Call['headers'] | HeadersFunction;
   readonly timeoutMs: number;
   readonly retry: RetryOptions & {
     /** Retry for `forMs` even if no node has responded yet. */

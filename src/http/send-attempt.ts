@@ -3,11 +3,15 @@ import { type Context, emit } from './context.ts';
 import type { Exchange } from './errors/describe-request.ts';
 import { electionError, explainFormerLeader } from './errors/election.ts';
 import { abortedBeforeSending, failureFromTransport, RequestFailedError } from './errors/failures.ts';
-import type { Reply } from './request/call.ts';
+import { isUnrouted, isVaultsRedirect } from './errors/intermediary.ts';
+import { examineResponse } from './examine-response.ts';
+import type { Call, Reply } from './request/call.ts';
+import { dynamicHeaders } from './request/dynamic-headers.ts';
 import { hasHeader, mergeHeaders } from './request/headers.ts';
 import { alwaysRedirects } from './request/node-routes.ts';
 import { exchangeOf, headersOf, type PreparedRequest, transportRequest } from './request/prepare.ts';
 import { readResponse } from './response/read-response.ts';
+import { receive } from './response/receive.ts';
 import { type Attempt, classifyAttempt } from './retry/attempt.ts';
 import type { Choice } from './routing/choose-route.ts';
 import { followRedirect, isRedirect, RedirectRefusedError } from './routing/redirects.ts';
@@ -27,6 +31,7 @@ interface Failure {
   readonly error: VaultError;
   readonly target: Target;
   readonly headers: Readonly<Record<string, string>>;
+  readonly clientHeaders: Call['headers'];
   /** The status of the response, if there was one. */
   readonly status: number | undefined;
   /** The target of a redirect that may be followed. */
@@ -40,13 +45,24 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const { request, token, count } = next;
   const { call, route } = request;
   const { signal } = call;
+  let clientHeaders = options.headers;
+  let dynamic: Readonly<Record<string, string>> | undefined;
+  if (typeof clientHeaders === 'function') {
+    try {
+      const exchange = exchangeOf(request, router.current(request).origin, count);
+      clientHeaders = dynamic = await dynamicHeaders(clientHeaders, request, exchange);
+    } catch (error) {
+      if (!isVaultError(error)) throw error;
+      return classifyAttempt(error);
+    }
+  }
   const current = router.current(request);
   let target: Target;
   let headers: Readonly<Record<string, string>>;
   try {
     const found = next.redirect ?? router.findTarget(next);
     target = found instanceof Promise ? await found : found;
-    headers = mergeHeaders(options.headers, headersOf(request, token, target.headers));
+    headers = mergeHeaders(clientHeaders, headersOf(request, token, target.headers));
   } catch (error) {
     if (!isVaultError(error)) throw error;
     router.foundNoTarget(request, error, current);
@@ -56,6 +72,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const node = target.origin;
   const state = router.node(node);
   const responsesBefore = state.responses;
+  const outage = router.gateways.outageAt(node);
   const watch = router.watch(request, target, next.failover);
   const exchange = exchangeOf(request, node, count);
   const isObserved = options.onEvent !== undefined;
@@ -80,16 +97,32 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     inTransport = false;
     router.responded(state);
     if (isRedirect(status)) {
-      const mayBeElection = status === 307 && !asksForRedirect(context, request);
-      const to = { location: response.header('location'), mayBeElection };
+      const mayBeElection = status === 307 && !asksForRedirect(request, clientHeaders);
+      const to = {
+        location: response.header('location'),
+        mayBeElection,
+        isFromVault: isVaultsRedirect(response),
+      };
       const followed = followRedirect(exchange, target, to, options.origins);
       const isOutdated = router.isFormerLeader(followed.origin, node);
       if (!isOutdated) redirect = followed;
       const problem = isOutdated ? 'which does not respond' : 'instead of serving the request';
       throw electionError(exchange, `${node} redirects to ${followed.origin}, ${problem}`);
     }
-    const received = { response, text, exchange, headers };
-    const { body, warnings, result } = readResponse(request, received, options.clock);
+    let received = receive(request.method, response, text);
+    if (received.responder === 'unclear' || received.responder === 'no-route') {
+      watch?.stop();
+      inTransport = true;
+      received = await examineResponse(context, { request, origin: node, received, outage }, clientHeaders);
+      inTransport = false;
+    }
+    if (received.responder === 'vault') router.gateways.served(request, node, received);
+    const { body, warnings, result } = readResponse(
+      request,
+      { exchange, headers, dynamic },
+      received,
+      options.clock,
+    );
     if (isSuccess) router.succeeded(request, target, response, body);
     if (isObserved) {
       const durationMs = options.clock.monotonicMs() - startedMs;
@@ -102,7 +135,15 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     if (!isVaultError(error)) throw error;
     const hasTimedOut = inTransport && (error.code === 'ABORTED' || error.code === 'TIMEOUT');
     if (hasTimedOut && state.responses === responsesBefore) router.markOverdue(request, state);
-    return recordFailure(context, next, { error, target, headers, status, redirect, startedMs });
+    return recordFailure(context, next, {
+      error,
+      target,
+      headers,
+      clientHeaders,
+      status,
+      redirect,
+      startedMs,
+    });
   } finally {
     watch?.stop();
   }
@@ -130,7 +171,7 @@ function recordFailure(context: Context, { request, count }: NextAttempt, failur
     target.start !== router.current(request).origin &&
     hasHeader(target.headers, noForwarding) &&
     (error.code === 'PROTOCOL'
-      ? (status ?? 0) >= 400
+      ? (status ?? 0) >= 400 || isUnrouted(error)
       : ['NETWORK', 'REDIRECT_REFUSED'].includes(error.code) && !error.retryable);
   const attempt = classifyAttempt(error, {
     mayBeForwarded: !hasHeader(headers, noForwarding),
@@ -151,17 +192,18 @@ function explain(
 ): VaultError {
   const { error, target, status } = failure;
   if (status === undefined || !isRedirect(status)) return explainFormerLeader(error, exchange, target);
-  const isRefusedStandby = error instanceof RedirectRefusedError && status === 307;
+  const isRefusedStandby = error instanceof RedirectRefusedError && status === 307 && !error.isFromGateway;
   const hasForwardedBefore = target.headers !== undefined || context.router.mayBeBalancer(request);
-  if (!isRefusedStandby || !hasForwardedBefore || asksForRedirect(context, request)) return error;
+  if (!isRefusedStandby || !hasForwardedBefore || asksForRedirect(request, failure.clientHeaders))
+    return error;
   const advice = '. If this lasts, pass all nodes of the cluster to the client';
   const problem = `${exchange.node} cannot forward the request to the active node`;
   return electionError(exchange, problem, { cause: error, advice });
 }
 
 /** Returns whether a standby redirects this request even while the cluster is healthy. */
-function asksForRedirect({ options }: Context, request: PreparedRequest): boolean {
+function asksForRedirect(request: PreparedRequest, clientHeaders: Call['headers']): boolean {
   const { isNodeLocal, isStatusRead, path, headers } = request;
   if ((isNodeLocal && !isStatusRead) || alwaysRedirects(path)) return true;
-  return hasHeader(headers, noForwarding) || hasHeader(options.headers, noForwarding);
+  return hasHeader(headers, noForwarding) || hasHeader(clientHeaders, noForwarding);
 }

@@ -1,5 +1,5 @@
 import { VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { isGatewayFailure } from './intermediary.ts';
+import { isGatewayFailure, type Responder } from './intermediary.ts';
 import { adviceOnKvPath } from './kv-path-advice.ts';
 import { adviceOnDenial } from './required-capability.ts';
 
@@ -18,10 +18,12 @@ export interface ResponseErrorFields {
   readonly retryAfterMs?: number | undefined;
   /** @internal What the message begins with, from `describeRequest`. Default: `route`. */
   readonly request?: string | undefined;
-  /** @internal What looks wrong about the input, from `suspectInput`. It precedes any other advice. */
+  /** @internal What looks wrong about the input, or what an intermediary says. It precedes any other advice. */
   readonly hint?: string | undefined;
   /** @internal True if the body ends with a newline, as every error that a server encodes does. */
   readonly hasServerEncoding?: boolean | undefined;
+  /** @internal */
+  readonly responder?: Responder | undefined;
 }
 
 /**
@@ -48,6 +50,8 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
   declare readonly hint: string | undefined;
   /** @internal */
   declare readonly hasServerEncoding: boolean | undefined;
+  /** @internal */
+  declare readonly responder: Responder | undefined;
 
   constructor(
     code: VaultErrorCode,
@@ -76,6 +80,7 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
       request: { value: fields.request },
       hint: { value: fields.hint },
       hasServerEncoding: { value: fields.hasServerEncoding },
+      responder: { value: fields.responder },
     });
   }
 
@@ -194,9 +199,11 @@ export function errorFromResponse(
   if (status === 413 || tooLarge.test(message)) {
     return new InvalidRequestError('PAYLOAD_TOO_LARGE', fields, adviceOnSize(fields));
   }
-  if (isGatewayFailure(fields) && status !== 503) {
+  if (isGatewayFailure(fields) && (status !== 503 || fields.responder === 'other')) {
     const advice = `a proxy got no response from the server${isRead ? '' : ', which may have applied the request'}`;
-    return new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
+    return status === 503
+      ? new NoActiveNodeError('NO_ACTIVE_NODE', fields, advice, { retryable: true })
+      : new ServerError('SERVER_ERROR', fields, advice, { retryable: true });
   }
   if (
     mentions('operation unavailable in namespaces') ||

@@ -1,6 +1,7 @@
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { adviceOfTransport, isTlsFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
+import type { Responder } from './intermediary.ts';
 
 /** The request got no response, or an unusable one. `unsent` tells whether the server may have applied it. */
 export class RequestFailedError extends VaultError {
@@ -125,13 +126,18 @@ function safeCause(error: unknown, depth = 0): Error {
 }
 
 /** Returns the error for a response that does not come from Vault, such as the HTML page of a proxy. */
-export function protocolError(problem: string, exchange: Exchange): RequestFailedError {
+export function protocolError(
+  problem: string,
+  exchange: Exchange,
+  responder?: Responder,
+): RequestFailedError {
   const { route, node, attempts } = exchange;
-  return new RequestFailedError('PROTOCOL', `${describeRequest(exchange)}: ${node} ${problem}`, {
+  const error = new RequestFailedError('PROTOCOL', `${describeRequest(exchange)}: ${node} ${problem}`, {
     route,
     node,
     attempts,
     unsent: false,
-    retryable: false,
+    retryable: responder === 'lost-route',
   });
+  return Object.defineProperty(error, 'responder', { value: responder });
 }

@@ -43,6 +43,13 @@ export function redact(
   });
 }
 
+/** Returns the strings and numbers at any depth of a value, also those in a `Secret`. */
+export function allStrings(value: unknown): string[] {
+  if (value instanceof Secret) return [value.reveal()];
+  if (typeof value !== 'object') return value === undefined ? [] : [String(value)];
+  return value === null || value instanceof Uint8Array ? [] : Object.values(value).flatMap(allStrings);
+}
+
 function collect(value: unknown, secret: boolean, into: Set<string>): void {
   if (typeof value === 'string') {
     // A message can contain the plain value, or the quoted form that JSON and Go print.

@@ -101,6 +101,8 @@ export interface Call {
   readonly needs?: readonly string[] | undefined;
   /** Returns true for statuses outside 2xx that should not be treated as errors. */
   readonly accept?: ((status: number) => boolean) | undefined;
+  /** @internal True if `accept` does not apply to an intermediary's response. */
+  readonly acceptsOnlyVault?: boolean | undefined;
   readonly expect?: 'json' | 'stream' | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number | undefined;

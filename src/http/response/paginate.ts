@@ -2,7 +2,7 @@ import { amendError } from '../../core/amend-error.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
-import { isBlocked, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
+import { isBlocked, isGatewayFailure, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
 
@@ -132,7 +132,7 @@ async function joinPages(
 
 /** Returns whether a policy, a gateway or a mock may have rejected a request for its `after` or `limit`. */
 function mayRejectPaging(error: unknown): error is VaultError {
-  if (!isVaultError(error)) return false;
+  if (!isVaultError(error) || isGatewayFailure(error)) return false;
   if (error.code === 'PERMISSION_DENIED' || mayBeFromMock(error)) return true;
   if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') return true;
   if (error.code !== 'INVALID_REQUEST' && !isBlocked(error)) return false;

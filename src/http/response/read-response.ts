@@ -1,28 +1,27 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
-import { parseJson } from '../../core/json.ts';
 import { ApprovalPendingError, pendingApprovalWrapInfo } from '../errors/approval-pending.ts';
 import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
 import { failureFromTransport, protocolError } from '../errors/failures.ts';
-import { checkRejectionIsFromVault, isGatewayFailure } from '../errors/intermediary.ts';
-import { redact } from '../errors/redact.ts';
+import { isGatewayFailure, isRejectionStatus, type Received } from '../errors/intermediary.ts';
+import { protocolProblem } from '../errors/protocol-problem.ts';
+import { quoteIntermediary } from '../errors/quote.ts';
+import { allStrings, redact } from '../errors/redact.ts';
 import { suspectInput } from '../errors/suspect-input.ts';
 import { pulledStream } from '../pulled-stream.ts';
-import type { Reply } from '../request/call.ts';
+import type { Call, Reply } from '../request/call.ts';
 import { hasHeader } from '../request/headers.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
 import { parseRetryAfter } from '../retry/backoff.ts';
-import type { TransportResponse } from '../transport.ts';
 
-/** A response that was received. `text` is missing when the caller asked for a stream. */
-interface Received {
-  readonly response: TransportResponse;
-  readonly text: string | undefined;
+/** How a request was sent. */
+interface Sent {
   readonly exchange: Exchange;
-  /** The headers that the request was sent with. */
   readonly headers: Readonly<Record<string, string>>;
+  /** Those of `headers` that came from a function. They are secret, whatever their names. */
+  readonly dynamic: Readonly<Record<string, string>> | undefined;
 }
 
 /** What a response means to the caller: a reply or an error. */
@@ -35,25 +34,24 @@ interface Outcome {
 /**
  * Returns the reply in a response, or the error that it stands for. Throws when the response is not Vault's.
  */
-export function readResponse(request: PreparedRequest, received: Received, clock: Clock): Outcome {
+export function readResponse(
+  request: PreparedRequest,
+  sent: Sent,
+  received: Received,
+  clock: Clock,
+): Outcome {
   const { call } = request;
-  const { response, text, exchange, headers } = received;
+  const { exchange, headers } = sent;
+  const { response, text, body, responder } = received;
   const { status } = response;
   const isSuccess = status >= 200 && status < 300;
-  // A health check accepts 429 and 503 as states of a node, but not if they come with the error page of a
-  // proxy.
-  const isProxyPage =
-    !isSuccess &&
-    (status === 429 || isGatewayFailure({ status })) &&
-    Boolean(text) &&
-    parseObject(text ?? '') === undefined;
-  const accepted = isSuccess || (!isProxyPage && call.accept?.(status) === true);
-  const body = text === undefined ? undefined : readBody(text, response, accepted, exchange);
-  const rawWarnings = stringsOf(body, 'warnings');
-  const warnings =
-    rawWarnings.length === 0
-      ? rawWarnings
-      : redact(rawWarnings, headers, call.body, credentialParameters(call));
+  const accepted = isSuccess ? responder === 'vault' : accepts(call, received);
+  const quote =
+    responder === 'vault' ? '' : quoteIntermediary(response, text ?? '', body, textsOf(request, sent));
+  const problem = protocolProblem(received, accepted, exchange.node);
+  if (problem !== undefined)
+    throw protocolError(quote ? `${problem} (${quote})` : problem, exchange, responder);
+  const warnings = redacted(stringsOf(body, 'warnings'), call, sent);
   const pendingApproval =
     isSuccess && isWrapped(body) ? pendingApprovalWrapInfo(body, request, request.headers) : undefined;
   if (pendingApproval !== undefined) {
@@ -66,15 +64,17 @@ export function readResponse(request: PreparedRequest, received: Received, clock
     const header = (name: string): string | undefined => response.header(name);
     return { body, warnings, result: { status, body, stream, node: exchange.node, header } };
   }
-  if (request.method !== 'HEAD') checkRejectionIsFromVault(response, body, exchange);
   const rawErrors = stringsOf(body, 'errors');
   const described = describeRequest(exchange);
   const fields = {
     ...exchange,
     request: described,
-    hint: suspectInput({ request: described, call, headers, status, errors: rawErrors }),
+    hint: quote
+      ? `not from Vault: ${quote}`
+      : suspectInput({ request: described, call, headers, status, errors: rawErrors }),
+    responder,
     status,
-    errors: redact(rawErrors, headers, call.body, credentialParameters(call)),
+    errors: redacted(rawErrors, call, sent),
     warnings,
     hasServerEncoding: text?.endsWith('\n'),
     requestId: stringOf(body, 'request_id'),
@@ -93,47 +93,23 @@ function isWrapped(body: unknown): boolean {
   return Boolean((body as Partial<Envelope> | undefined)?.wrap_info);
 }
 
-/**
- * Returns the parsed JSON of a response, or `undefined` if it has no body. Throws if the body is not from
- * Vault. The one exception is the error page of a proxy, because its status says enough.
- */
-function readBody(text: string, response: TransportResponse, accepted: boolean, exchange: Exchange): unknown {
-  const { status } = response;
-  if (status < 200 || (status >= 300 && status < 400) || status > 599) {
-    throw protocolError(`responded with status ${status}, which Vault never sends`, exchange);
-  }
-  if (text === '') return undefined;
-  const body = parseObject(text);
-  if (body !== undefined) return body;
-  if (!accepted && (status >= 500 || status === 429 || status === 413 || status === 408)) return undefined;
-  if (text.startsWith('Client sent an HTTP request to an HTTPS server')) {
-    throw protocolError('speaks TLS; its address must begin with https://', exchange);
-  }
-  const webUi = /^(\w+:\/\/.+?)\/ui(?:\/|$)/.exec(exchange.node);
-  if (webUi !== null)
-    throw protocolError(`looks like a page of the web UI; use the address ${webUi[1]}`, exchange);
-  const type = (response.header('content-type') ?? 'an untyped body').split(';')[0];
-  // Servers send certificates, CRLs, public keys and metrics as they are, but no HTML.
-  const advice =
-    status === 200 && response.header('content-type') !== undefined && type !== 'text/html'
-      ? `if this endpoint returns PEM or other raw data, read it with vault.send({ route, expect: 'stream' }), and otherwise check the address`
-      : 'is there a proxy or another service at this address?';
-  throw protocolError(
-    type === 'application/json'
-      ? `responded with status ${status} and incomplete JSON, or JSON that is not an object`
-      : `responded with status ${status} and ${type}, which is not Vault's JSON; ${advice}`,
-    exchange,
-  );
+function accepts(call: Call, { response: { status }, text, body, responder }: Received): boolean {
+  if (responder === 'lost-route' || call.accept?.(status) !== true) return false;
+  if (responder === 'vault') return true;
+  if (call.acceptsOnlyVault && (body === undefined || isRejectionStatus(status))) return false;
+  // A health check accepts 429 and 503 as states of a node, but not if they come with the error page of a proxy.
+  return !(text && body === undefined && (status === 429 || isGatewayFailure({ status, responder })));
 }
 
-/** A `SyntaxError` is not passed on, because it quotes the text. */
-function parseObject(text: string): object | undefined {
-  try {
-    const body = parseJson(text);
-    return typeof body === 'object' && body !== null ? body : undefined;
-  } catch {
-    return undefined;
-  }
+function redacted(texts: string[], call: Call, { headers, dynamic }: Sent): string[] {
+  if (texts.length === 0) return texts;
+  const credentials = Object.values(dynamic ?? {}).flatMap(value => [value, ...value.split(/[\s;=]+/)]);
+  return redact(texts, headers, call.body, [...credentialParameters(call), ...credentials]);
+}
+
+/** Returns all that a request has sent, except for the public parts of its path. */
+function textsOf({ call }: PreparedRequest, { headers }: Sent): string[] {
+  return allStrings([headers, call.body, call.query, credentialParameters(call)]);
 }
 
 /** Throws if the response lacks one of these fields, for example `data.keys`. */

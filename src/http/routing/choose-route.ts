@@ -1,6 +1,6 @@
 import { overwritesNothing, type PreparedRequest } from '../request/prepare.ts';
 import type { Attempt } from '../retry/attempt.ts';
-import { delayMsOf, isMuchSlower, type NodeState } from './node-state.ts';
+import { delayMsOf, isMuchSlower, type NodeState, seemsDown } from './node-state.ts';
 import { briefWaitMs, longWaitMs } from './probe.ts';
 
 /** An attempt for which a node is being chosen. */
@@ -56,7 +56,7 @@ export function preferredActive(
  * better: being overdue rules out no node.
  */
 export function chooseNode(cluster: Cluster, preferred: NodeState, request: PreparedRequest): NodeState {
-  const isDown = preferred.role === 'down';
+  const isDown = seemsDown(preferred);
   if (!isDown && delayMsOf(preferred) === 0) return preferred;
   const isBetter = (other: NodeState): boolean => isDown || isMuchSlower(preferred, other);
   const active = activeOf(cluster);

@@ -1,5 +1,5 @@
 import { activeOf, type Choice, type Cluster, isAtRisk } from './choose-route.ts';
-import { delayMsOf, type NodeState } from './node-state.ts';
+import { delayMsOf, type NodeState, seemsDown } from './node-state.ts';
 
 /**
  * What a search is for. `node`: any that is running, or on Vault the active one. `active`: the active one, if it is
@@ -47,10 +47,10 @@ export function mayImprove(
   preferred: NodeState,
   nowMs: number,
 ): boolean {
-  const { role, probes, info } = preferred;
+  const { probes, info } = preferred;
   const mayBeVault = cluster.isVault || !(probes.leader?.hasResult || info?.edition === 'openbao');
   const lacksLeader = mayBeVault && request.reads !== 'any' && !activeOf(cluster)?.isNear;
-  const isAvoided = role === 'down' || delayMsOf(preferred) > 0;
+  const isAvoided = seemsDown(preferred) || delayMsOf(preferred) > 0;
   return (lacksLeader || isAvoided) && !probes.leader?.isPending && isDue(cluster, 30_000, nowMs);
 }
 

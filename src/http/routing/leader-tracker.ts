@@ -1,10 +1,10 @@
 import type { Clock } from '../../core/clock.ts';
-import { isGatewayFailure } from '../errors/intermediary.ts';
+import { isGatewayFailure, isUnrouted } from '../errors/intermediary.ts';
 import { uncached } from '../request/uncached.ts';
 import { activeOf, type Cluster, chooseLeader, standbyOf } from './choose-route.ts';
 import type { Search } from './choose-search.ts';
 import type { Consistency } from './consistency.ts';
-import { delayMsOf, isMuchSlower, type NodeState, observe } from './node-state.ts';
+import { delayMsOf, isMuchSlower, type NodeState, observe, seemsDown } from './node-state.ts';
 import {
   briefWaitMs,
   longWaitMs,
@@ -123,8 +123,7 @@ export class LeaderTracker implements Cluster {
     if (isTimely) {
       const probe = this.#probe(first);
       await probe.within(briefWaitMs);
-      if (isFound() || (purpose === 'node' && !this.isVault && !probe.isPending && first.role !== 'down'))
-        return;
+      if (isFound() || (purpose === 'node' && !this.isVault && !probe.isPending && !seemsDown(first))) return;
     }
     if (!isTimely || this.nodes.some(({ isBusy }) => isBusy)) this.poll();
     else for (const node of this.nodes) if (node !== first) this.#probe(node);
@@ -260,7 +259,8 @@ function observeFailedProbe(node: NodeState, { error, isBlocked, waitedMs, sentA
     isBusy: false,
     writeCount: 0,
   } as const;
-  if (error === undefined || isBlocked) observe(node, { ...status, role: 'unknown' });
+  if (error === undefined || isBlocked)
+    observe(node, { ...status, role: 'unknown', isUnrouted: isUnrouted(error) });
   else if (error.code === 'SEALED' || error.code === 'NETWORK' || isGatewayFailure(error))
     observe(node, { ...status, role: 'down' });
   else if (error.code !== 'TIMEOUT' && error.code !== 'ABORTED')

@@ -22,6 +22,8 @@ interface State {
   leader?: string;
   /** True if it has rejected the last probe for a reason that says nothing about its role, such as a rate limit. */
   isBusy: boolean;
+  /** True if its gateway had no route for the last probe. It may still route other paths. */
+  isUnrouted?: boolean;
   /** Its role was observed after this many writes of the client. If it was active, it keeps those writes. */
   writeCount: number;
   /** The number of its responses, to requests and probes alike. */
@@ -45,7 +47,7 @@ export type Observation =
   | { readonly is: 'overdue'; readonly forMs: number }
   | ({ readonly is: 'status' } & Pick<
       State,
-      'role' | 'leader' | 'isBusy' | 'latencyMs' | 'writeCount' | 'isNear'
+      'role' | 'leader' | 'isBusy' | 'isUnrouted' | 'latencyMs' | 'writeCount' | 'isNear'
     >)
   | { readonly is: 'info'; readonly info: NodeInfo }
   | { readonly is: 'forwarding'; readonly via: NodeState }
@@ -76,7 +78,10 @@ export function observe(node: State, observation: Observation): void {
       return;
     case 'status': {
       const { is: _, writeCount, ...status } = observation;
-      Object.assign(node, status, { overdueMs: 0, writeCount: Math.max(node.writeCount, writeCount) });
+      Object.assign(node, { isUnrouted: false }, status, {
+        overdueMs: 0,
+        writeCount: Math.max(node.writeCount, writeCount),
+      });
       if (status.latencyMs === 0) node.via = undefined;
       return;
     }
@@ -101,6 +106,11 @@ export function observe(node: State, observation: Observation): void {
       if (node.probes.health?.hasResult) node.probes.health = undefined;
       if (node.probes.storage?.hasResult) node.probes.storage = undefined;
   }
+}
+
+/** Returns whether any node that has reported its role is a better choice than this one. */
+export function seemsDown({ role, isUnrouted }: NodeState): boolean {
+  return role === 'down' || isUnrouted === true;
 }
 
 /** Returns how long a node is expected to take for a probe, or 0 if it responds in time. */

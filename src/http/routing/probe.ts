@@ -47,7 +47,9 @@ export class Probe<Body = unknown> {
     this.#request = request;
     // A transport may ignore `onStall`, so a timer takes its place until it is called.
     const withoutTransport = (): void => {
-      cancel = systemClock.schedule(stallMs, withoutTransport);
+      // A transport may ignore the abort too, and then never ends.
+      if (!signal.aborted || this.waitedMs < longWaitMs)
+        cancel = systemClock.schedule(stallMs, withoutTransport);
       this.#stalled(stallMs);
     };
     let cancel = systemClock.schedule(stallMs, withoutTransport);

@@ -7,6 +7,8 @@ export class RedirectRefusedError extends VaultError {
   /** @internal */
   static override readonly vaultBrand: string = 'RedirectRefusedError';
   override readonly name: string = 'RedirectRefusedError';
+  /** @internal True if the redirect leads to a login page or to https, so that no standby has sent it. */
+  declare readonly isFromGateway: true | undefined;
 
   constructor(message: string, options?: { readonly retryable?: boolean }) {
     super('REDIRECT_REFUSED', message, { retryable: options?.retryable ?? false });
@@ -33,10 +35,14 @@ export function isRedirect(status: number): boolean {
 export function followRedirect(
   exchange: Exchange,
   from: Target,
-  redirect: { readonly location: string | undefined; readonly mayBeElection: boolean },
+  redirect: {
+    readonly location: string | undefined;
+    readonly mayBeElection: boolean;
+    readonly isFromVault: boolean;
+  },
   allowed: readonly string[],
 ): Target {
-  const { location, mayBeElection } = redirect;
+  const { location, mayBeElection, isFromVault } = redirect;
   const request = describeRequest(exchange);
   if (location === undefined || location === '') {
     throw new RedirectRefusedError(`${request}: ${from.origin} redirects without a Location`);
@@ -48,26 +54,43 @@ export function followRedirect(
   } catch {
     throw new RedirectRefusedError(`${request}: ${from.origin} redirects to an invalid URL`);
   }
-  const { origin, pathname: base } = new URL(here);
+  const { origin, protocol, hostname, pathname: base } = new URL(here);
   const sameNode = to.origin === origin;
-  const isApi = to.pathname.includes('/v1/');
+  const isKnown = sameNode || allowed.includes(to.origin);
+  // A login page can have "/v1/" in its path too, as in /oauth2/v1/authorize.
+  const isApi =
+    isKnown || isFromVault
+      ? to.pathname.includes('/v1/')
+      : to.pathname.startsWith('/v1/') || to.pathname.endsWith(from.path.split('?')[0] as string);
+  const fromGateway = (problem: string): RedirectRefusedError => {
+    const error = new RedirectRefusedError(`${request}: ${from.origin} ${problem}. Nothing was sent there`);
+    return Object.defineProperty(error, 'isFromGateway', { value: true });
+  };
+  if (!isApi) {
+    throw fromGateway(
+      `redirects to a page outside the API${sameNode ? '' : `, at ${to.origin}`}; if a gateway needs credentials, ` +
+        'pass them as "headers" of the client',
+    );
+  }
+  if (
+    !isKnown &&
+    !isFromVault &&
+    protocol === 'http:' &&
+    to.protocol === 'https:' &&
+    to.hostname === hostname
+  )
+    throw fromGateway(`redirects to https; use the address ${to.origin}${base.replace(/\/$/, '')}`);
   const refusal = (problem: string): RedirectRefusedError =>
-    new RedirectRefusedError(`${request}: ${problem}`, { retryable: mayBeElection && isApi && !sameNode });
+    new RedirectRefusedError(`${request}: ${problem}`, { retryable: mayBeElection && !sameNode });
   if (from.redirects >= maxRedirects) throw refusal(`more than ${maxRedirects} redirects in a row`);
   if (here.startsWith('https:') && to.protocol !== 'https:')
     throw refusal(
       `a redirect from https to ${to.origin} was not followed; it would send the token unencrypted`,
     );
-  if (!sameNode && !allowed.includes(to.origin)) {
+  if (!isKnown) {
     throw refusal(
       `${from.origin} redirects to ${to.origin}, which is not among the nodes of this client; ` +
         `add it to "nodes" if it belongs to the cluster. Nothing was sent there`,
-    );
-  }
-  if (!isApi) {
-    throw refusal(
-      `${from.origin} redirects to a page outside the API; if a gateway needs credentials, ` +
-        'pass them as "headers" of the client. Nothing was sent there',
     );
   }
   const path = to.pathname + to.search;

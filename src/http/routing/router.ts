@@ -12,6 +12,7 @@ import { stallMs, type TransportResponse } from '../transport.ts';
 import { activeOf, type Choice, chooseLeader, chooseNode, preferredActive } from './choose-route.ts';
 import { chooseSearch, mayImprove, type Search } from './choose-search.ts';
 import { type Consistency, noRequirement, type Requirement } from './consistency.ts';
+import { GatewayRoutes } from './gateway-routes.ts';
 import { currentInfo, identify, needsIdentity, probeOnce } from './identify-node.ts';
 import { LeaderTracker } from './leader-tracker.ts';
 import { checkNamespaces } from './namespace-check.ts';
@@ -30,6 +31,7 @@ interface LookedUp {
 export class Router {
   readonly consistency: Consistency;
   readonly prober: Prober;
+  readonly gateways: GatewayRoutes = new GatewayRoutes();
   /** True after the first response: at least one address is right. */
   hasResponded = false;
   /** True from a successful request until one ends with `SEALED`. */
@@ -107,6 +109,15 @@ export class Router {
     const chooseOther = (): NodeState | undefined =>
       needsLeader ? activeOf(tracker) : chooseNode(tracker, node, request);
     return watchStall(tracker, this.#clock, node, chooseOther, failover);
+  }
+
+  /** Returns whether a gateway has no route for the probe of this node, while another node reports its role. */
+  async isOnlyOneUnrouted(request: PreparedRequest, origin: string): Promise<boolean> {
+    if (!this.#hasNodes(request)) return false;
+    const node = this.node(origin);
+    await waitForBackground(this.#tracker.search(node, 'consistency'), { signal: request.call.signal });
+    const hasRole = ({ role }: NodeState): boolean => role === 'active' || role === 'standby';
+    return node.isUnrouted === true && this.#tracker.nodes.some(hasRole);
   }
 
   /** Call this when {@link findTarget} has thrown. `node` was the current one. */

@@ -123,6 +123,7 @@ export class SurveyReader {
       route: 'LIST /{+path}',
       params: { path: this.namespace + path },
       accept: (status: number) => status === 404,
+      acceptsOnlyVault: true,
     };
     return this.attempt(node, path, async call => {
       const { data } = await paginate(

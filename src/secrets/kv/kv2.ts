@@ -12,7 +12,6 @@ import {
   NotFoundError,
   type ResponseErrorFields,
 } from '../../http/errors/error-from-response.ts';
-import { checkRejectionIsFromVault } from '../../http/errors/intermediary.ts';
 import { redact } from '../../http/errors/redact.ts';
 import type { Call, Reply } from '../../http/request/call.ts';
 import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
@@ -331,6 +330,7 @@ export class Kv2 {
       params,
       query: version === undefined ? undefined : { version: versionNumber('version', version) },
       accept: isNotFound, // A deleted version is a 404 with data.
+      acceptsOnlyVault: true,
     });
     const { status, body, node } = reply;
     const { data, errors, warnings } = (body ?? {}) as Partial<Envelope<Kv2Secret<Data>>> & {
@@ -338,7 +338,6 @@ export class Kv2 {
     };
     if (data?.metadata !== undefined) return { secret: data, reply };
     if (status !== 404) throw wrongVersion(2);
-    checkRejectionIsFromVault(reply, body, { route: readRoute, params, node, attempts: 1 });
     const fields = notFound(params, node, errors, warnings);
     if (fields.errors.length > 0) throw errorFromResponse(fields);
     await this.#check({ ...options, route: readRoute, params });

@@ -19,14 +19,18 @@ const streams = new WeakMap<ServerCore, Random>();
 
 /**
  * Returns a separate random stream for a check that the client adds by itself, so that it does not shift the seeded IDs.
- * Those are the checks of a node_id, of key shares, of an overdue leader, of a takeover and of replication.
+ * Those are the checks of a node_id, of key shares, of an overdue leader, of a takeover, of replication and of a
+ * gateway's routes.
  */
 export function addedRequestRandom(
   core: ServerCore,
   path: string,
   headers: WireRequest['headers'],
 ): Random | undefined {
-  const isCheck = checkedPaths.has(path) && headers['x-requested-with']?.startsWith('vault-lifecycle/');
+  const marker = headers['x-requested-with'];
+  const isCheck =
+    marker === 'vault-lifecycle/route-check' ||
+    (checkedPaths.has(path) && marker?.startsWith('vault-lifecycle/'));
   if (!isCheck && path !== 'sys/storage/raft/bootstrap/answer') return undefined;
   const random = streams.get(core) ?? seededRandom(path);
   streams.set(core, random);

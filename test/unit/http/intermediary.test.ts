@@ -51,7 +51,7 @@ test.each(['no-store', 'no-store, max-age=0'])(
 );
 
 describe.each([
-  ...[408, 502, 503, 504].map(status => ({ status, body: '<html>' })),
+  ...[408, 502, 503, 504, 521, 530].map(status => ({ status, body: '<html>' })),
   { status: 500, body: { errors: ['failed to get the response: connection refused'] } },
 ])("after a proxy's $status", page => {
   test('a read fails over at once, and the next read starts at the new node', async () => {

@@ -53,7 +53,7 @@ describe.each<[string, () => Transport]>([
     expect(error).toMatchObject({ name: 'RequestFailedError', code: 'PROTOCOL', retryable: false });
     expect(error.message).toBe(
       `GET /sys/seal-status: ${origin} responded with status ${status} and text/html, which is not Vault's JSON; ` +
-        'is there a proxy or another service at this address?',
+        'is there a proxy or another service at this address? (it says "It works!")',
     );
   });
 
@@ -77,7 +77,9 @@ describe.each<[string, () => Transport]>([
     });
     const error = await failure(client(origin).sys.sealStatus());
     expect(error).toMatchObject({ name: 'ServerError', code: 'SERVER_ERROR', status: 502, attempts: 2 });
-    expect(error.message).toBe('GET /sys/seal-status: 502 a proxy got no response from the server');
+    expect(error.message).toBe(
+      'GET /sys/seal-status: 502 not from Vault: it says "It works!"; a proxy got no response from the server',
+    );
     expect(requests).toBe(2);
   });
 

@@ -260,8 +260,8 @@ describe('a redirect', () => {
     ['https://evil.example/v1/sys/leader', 'redirects to https://evil.example, which is not among the nodes'],
     ['//evil.example/v1/x', 'redirects to http://evil.example'],
     ['http://node1:8201/v1/x', 'redirects to http://node1:8201'],
-    ['http://node1:8200@evil.example/', 'redirects to http://evil.example'],
-    ['file:///etc/passwd', 'redirects to null'],
+    ['http://node1:8200@evil.example/', 'outside the API, at http://evil.example'],
+    ['file:///etc/passwd', 'redirects to a page outside the API'],
     ['http://[', 'redirects to an invalid URL'],
     ['', 'without a Location'],
   ])('to %j throws REDIRECT_REFUSED, and nothing is sent there', async (location, message) => {

@@ -1,0 +1,113 @@
+import { hasVaultHeaders, type Received, type Responder, shapeOf } from '../errors/intermediary.ts';
+import type { PreparedRequest } from '../request/prepare.ts';
+
+/** An attempt whose response may have come from a gateway, with the means to find out. */
+export interface Inquiry {
+  readonly request: PreparedRequest;
+  readonly origin: string;
+  readonly received: Received;
+  /** What {@link GatewayRoutes.outageAt} returned before the attempt was sent. */
+  readonly outage: string | undefined;
+  /** Sends a GET without a token to the same address. Resolves with `undefined` if there is no response. */
+  get(path: string): Promise<Received | undefined>;
+  /** Returns whether a probe has no route at this address, and succeeds at another. */
+  isOnlyOneUnrouted(): Promise<boolean>;
+}
+
+/** Every node serves this in every state, without a token and without an audit entry. */
+const sealStatus = '/v1/sys/seal-status';
+
+const maxPaths = 256;
+
+/**
+ * Gathers the evidence that one response lacks: whether a 2xx is the gateway's own, and whether a gateway has lost
+ * its route to Vault or has never routed that path.
+ */
+export class GatewayRoutes {
+  /** The addresses that have passed on Vault's headers. A mock that runs out of responses is no outage. */
+  readonly #servers = new Set<string>();
+  /** The paths that have worked there, each with its method, or with `read` if it is harmless to send again. */
+  readonly #served = new Map<string, string>();
+  /** The requests that an address has rejected while it served others. */
+  readonly #blocked = new Set<string>();
+  /** The shape of the responses of each address whose route is lost. */
+  readonly #outages = new Map<string, string>();
+
+  outageAt(origin: string): string | undefined {
+    return this.#outages.get(origin);
+  }
+
+  /** Call this for each response of Vault. */
+  served(request: PreparedRequest, origin: string, { response }: Received): void {
+    if (this.#blocked.size > 0) this.#blocked.delete(keyOf(request, origin));
+    if (!this.#servers.has(origin)) {
+      if (!hasVaultHeaders(response)) return;
+      this.#servers.add(origin);
+    }
+    this.#outages.delete(origin);
+    if (this.#served.get(request.path) === 'read') return;
+    if (this.#served.size >= maxPaths) this.#served.clear();
+    const isRead = request.method === 'GET' && request.isRead && request.call.expect !== 'stream';
+    this.#served.set(request.path, isRead ? 'read' : request.method);
+  }
+
+  /** Settles a response that is `unclear` or `no-route`. */
+  async examine(inquiry: Inquiry): Promise<Responder> {
+    const { request, origin, received, outage } = inquiry;
+    const key = keyOf(request, origin);
+    if (this.#blocked.has(key)) return 'no-route';
+    const isClear = received.responder === 'no-route';
+    const hasWorked = request.isPinned ? this.#servers.has(origin) : this.#servers.size > 0;
+    const status = isClear && !hasWorked ? undefined : await inquiry.get(sealStatus);
+    // The route may have come back since the response, which would mislead the checks below.
+    const isKnownOutage = outage === shapeOf(received);
+    if (!isClear && !isKnownOutage && !(await isGatewaysOwn(inquiry, status))) return 'vault';
+
+    let isLost = hasWorked ? await this.#isLost(inquiry, status) : undefined;
+    if (isLost === undefined && (await inquiry.isOnlyOneUnrouted())) isLost = true;
+    if (isLost) this.#outages.set(origin, shapeOf(received));
+    else this.#outages.delete(origin);
+    if (isLost || isKnownOutage) return 'lost-route';
+    if (isLost === false && !this.#hasServed(request)) {
+      if (this.#blocked.size >= maxPaths) this.#blocked.clear();
+      this.#blocked.add(key);
+    }
+    return 'no-route';
+  }
+
+  /** Returns whether a path that has worked fails too, or `undefined` if that cannot be tested. */
+  async #isLost({ request, get }: Inquiry, status: Received | undefined): Promise<boolean | undefined> {
+    if (status === undefined) return undefined;
+    if (status.responder === 'vault') return false;
+    const [path] = [...this.#served].findLast(([one, how]) => how === 'read' && one !== request.path) ?? [];
+    if (path === undefined) return this.#hasServed(request) || undefined;
+    const other = await get(path);
+    // A gateway's 401 or 403 may only mean that the token is missing.
+    return (
+      other && other.responder !== 'vault' && (other.responder !== 'other' || other.response.status > 500)
+    );
+  }
+
+  #hasServed({ method, path }: PreparedRequest): boolean {
+    const how = this.#served.get(path);
+    return method === (how === 'read' ? 'GET' : how);
+  }
+}
+
+/** Returns whether an address gives the same 2xx to requests that Vault would answer differently. */
+async function isGatewaysOwn(
+  { request, received, get }: Inquiry,
+  status: Received | undefined,
+): Promise<boolean> {
+  if (status === undefined) return false;
+  const isAlike = (other: Received | undefined): boolean =>
+    other !== undefined && shapeOf(other) === shapeOf(received);
+  const routesSomePaths = hasVaultHeaders(status.response) && !hasVaultHeaders(received.response);
+  if (!isAlike(status) && !routesSomePaths) return false;
+  // Vault responds with its help text or an error, and does not run the operation.
+  return isAlike(await get(`${request.path.split('?')[0]}?help=1`));
+}
+
+function keyOf({ method, path }: PreparedRequest, origin: string): string {
+  return `${method} ${origin}${path}`;
+}
