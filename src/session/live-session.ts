@@ -125,8 +125,8 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     }
   }
 
-  async open(): Promise<void> {
-    const { openWithinMs = 30_000, signal, onEvent } = this.#options;
+  async open(defaultWithinMs = 30_000): Promise<void> {
+    const { openWithinMs = defaultWithinMs, signal, onEvent } = this.#options;
     try {
       signal?.throwIfAborted();
       checkNumber('openWithinMs', openWithinMs, { min: 0 });

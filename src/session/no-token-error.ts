@@ -1,6 +1,7 @@
 import { AuthMountMissingError } from '../auth/auth-mount-missing-error.ts';
 import { MfaRequiredError } from '../auth/mfa.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { isUnrouted } from '../http/errors/intermediary.ts';
 import type { RenewalState } from '../renewal/state.ts';
 
 /** Returns the error for a request that gets no token. `cause` is the last failure. */
@@ -17,6 +18,8 @@ export function noTokenError(
   const next = plan.action === 'login' ? dateOf(plan.atMs)?.toISOString() : undefined;
   // A redirect that outlasts an election shows that the client lacks an address, which its own error explains.
   if (lastSerial === 0 && isVaultError(cause, 'REDIRECT_REFUSED')) return cause;
+  // A wrong address has the same error, however long the session has waited for a route.
+  if (lastSerial === 0 && isVaultError(cause) && isUnrouted(cause)) return cause;
   if (!loginsRejected) {
     const code = lastSerial === 0 ? 'LOGIN_FAILED' : 'SESSION_EXPIRED';
     const message = `${where}: ${next === undefined && work === undefined ? '' : 'no token yet, still trying: '}${why}`;

@@ -70,10 +70,10 @@ export async function openSession<Client extends Requester>(
     throw new InvalidInputError('method', 'must be a login method, such as appRole(…)');
   }
   if (method.loginMs !== undefined) checkTimeLimit('method.loginMs', method.loginMs);
-  const { openWithinMs = method.loginMs, waitMs = method.loginMs } = options;
-  const session = new LiveSession(vault, method, { ...options, openWithinMs, waitMs });
+  const { waitMs = method.loginMs } = options;
+  const session = new LiveSession(vault, method, { ...options, waitMs });
   try {
-    await session.open();
+    await session.open(method.loginMs);
   } catch (error) {
     await session.close();
     throw error;

@@ -2,6 +2,7 @@ import { completeLogin } from '../auth/mfa.ts';
 import { clockJumps } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { priorityController } from '../core/priority.ts';
+import { isUnrouted } from '../http/errors/intermediary.ts';
 import { classifyLogin, classifyTokenRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../renewal/event.ts';
@@ -253,7 +254,8 @@ export class RenewalRunner {
       this.report.failed(kind, reason, error, failure);
       if (kind === 'renew' && isInvalidTokenError(error))
         this.step({ type: 'lost', serial: this.state.lastSerial });
-      if (this.state.lastSerial === 0 && isFatalAtFirstLogin(error)) this.waiting.reject(() => error);
+      if (this.state.lastSerial === 0 && isFatalAtFirstLogin(error, this.#options))
+        this.waiting.reject(() => error);
     }
   }
 
@@ -323,8 +325,10 @@ export class RenewalRunner {
  * Whether an error shows a wrong configuration if no login has succeeded yet, such as a wrong server or an
  * untrusted certificate. Waiting does not fix those.
  */
-function isFatalAtFirstLogin(error: unknown): error is VaultError {
+function isFatalAtFirstLogin(error: unknown, { openWithinMs = 0 }: SessionOptions): error is VaultError {
   if (!isVaultError(error)) return false;
+  // A gateway that has no route yet looks like a wrong address, so only the caller can decide to wait for it.
+  if (openWithinMs > 0 && isUnrouted(error)) return false;
   const { code, retryable } = error;
-  return code === 'PROTOCOL' || ((code === 'REDIRECT_REFUSED' || code === 'NETWORK') && !retryable);
+  return !retryable && (code === 'PROTOCOL' || code === 'REDIRECT_REFUSED' || code === 'NETWORK');
 }

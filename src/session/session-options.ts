@@ -19,7 +19,8 @@ export interface SessionOptions {
   readonly renewalFraction?: number | undefined;
   /**
    * How long `openSession` retries while the server is unreachable, sealed or has no leader. Default 30 000.
-   * With 0, it returns at once, and requests wait for the login.
+   * With 0, it returns at once, and requests wait for the login. If you set a time, it also waits for a gateway
+   * that has no route yet. By default, that 404 counts as a wrong address and throws at once.
    */
   readonly openWithinMs?: number | undefined;
   /**
