@@ -11,6 +11,7 @@ import type { HttpEvent, Reads, TokenAuthority } from './http/request/call.ts';
 import { checkOptions } from './http/request/check-options.ts';
 import type { HeadersFunction } from './http/request/dynamic-headers.ts';
 import { checkNamespace, checkToken, clientHeaders } from './http/request/headers.ts';
+import { warnOnce } from './http/response/warn-once.ts';
 import type { RetryOptions } from './http/retry/backoff.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
@@ -129,6 +130,11 @@ export function createScope(options: AnyClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
+  if (Object(options).auth)
+    warnOnce(
+      'auth',
+      'VaultClient: "auth" has no effect; log in with openSession(vault, method), and use session.vault',
+    );
   const { address, nodes = [], token, namespace, headers, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),
