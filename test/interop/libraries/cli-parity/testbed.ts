@@ -137,11 +137,18 @@ async function startServer(options: StartOptions, defer: Defer): Promise<Server>
   const cluster = await startCluster(options);
   defer(() => cluster.stop());
   const { rootToken: token } = await initAndUnseal(cluster);
-  return await seed({
+  const server = await seed({
     cluster,
     token,
     request: (method, path, body) => plainRequest(cluster.first, method, path, { token, body }),
   });
+  // OpenBao's standbys serve reads themselves, and set up a new mount later than the leader.
+  for (const node of cluster.nodes)
+    await waitUntil(
+      `${node.id} serves the secret`,
+      async () => (await plainRequest(node, 'GET', 'secret/data/greeting', { token })).status === 200,
+    );
+  return server;
 }
 
 async function addNamespace(server: Server, name: string): Promise<Server> {
