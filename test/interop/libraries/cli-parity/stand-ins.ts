@@ -6,7 +6,8 @@ import { type AddressInfo, connect, createServer as createTcpServer, type Server
 import { type Duplex, pipeline } from 'node:stream';
 
 /** The command applies neither its timeout nor its retries to a snapshot, so the stand-ins for those let it pass. */
-const isForSnapshot = ({ url = '' }: IncomingMessage): boolean => url.startsWith('/v1/sys/');
+const isForSnapshot = ({ url = '' }: IncomingMessage): boolean =>
+  /^\/v1\/sys\/(storage|leader|seal-status|health)/.test(url);
 
 /** Returns the address of each stand-in. They lead to the server's listeners `plain` and `tls`, and nowhere else. */
 export async function startStandIns(
