@@ -26,7 +26,7 @@ export interface FindLeaderOptions {
   readonly nodeTimeoutMs?: number | undefined;
 }
 
-interface LeaderWait extends FindLeaderOptions {
+export interface LeaderWait extends FindLeaderOptions {
   readonly onFailure?: OnFailure | undefined;
   /** Replaces the error's advice about elections and lost nodes. */
   readonly advice?: readonly string[];

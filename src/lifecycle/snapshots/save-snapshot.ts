@@ -3,9 +3,7 @@ import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectOneCluster, type NodeStatus } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
-import { isLeaderUnavailable, leaderFor } from '../../cluster/find-leader.ts';
-import { queryLeaderViews } from '../../cluster/leader-search.ts';
-import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isShamir, sealTypeOf } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
@@ -17,6 +15,7 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
+import { expectRecent, findSnapshotLeader, requestSnapshot, type SnapshotLeader } from './snapshot-leader.ts';
 import {
   combineSinks,
   type SnapshotFacts,
@@ -78,8 +77,8 @@ const discardMs = 5000;
  * leader.
  * Token: read. Retried: yes, up to `attempts`.
  *
- * @param client - A client with the addresses of the cluster's nodes. One that knows only a standby is
- *   rejected, because an OpenBao standby would return its own data, which may be stale.
+ * @param client - A client with the addresses of the cluster's nodes, or of a load balancer. One that knows
+ *   only a standby is rejected, because an OpenBao standby would return its own data, which may be stale.
  * @throws {@link VaultError} `SNAPSHOT_NOT_TAKEN` with the failure of each attempt or of the sink,
  *   `CLUSTER_MISMATCH` if the nodes belong to different clusters, `UNSUPPORTED_BY_SERVER` without raft
  *   storage, `NO_ACTIVE_NODE`, `PERMISSION_DENIED` or `ABORTED`. If every download is cut off on a cluster
@@ -117,16 +116,18 @@ export async function saveSnapshot(
   const withLastFailure = (error: unknown): never => {
     throw explainAbort(error, errors.at(-1));
   };
+  let leader: SnapshotLeader | undefined;
   for (let attempt = 1; attempt <= attempts; attempt++) {
     const onFailure = ({ message: problem }: Error): void =>
       notify(options.onProgress, { ...notStarted, attempt, problem });
     const search = { timeoutMs: leaderTimeoutMs, signal, onFailure };
-    const leader = await leaderFor(vault, where, search).catch(withLastFailure);
+    const earlier = { status: leader?.status, attempts: attempt - 1 };
+    leader = await findSnapshotLeader(vault, where, search, earlier).catch(withLastFailure);
     try {
       return { ...(await saveOnce(leader, target, options, attempt)), attempts: attempt };
     } catch (error) {
       if (!isRetryable(error)) return withLastFailure(error);
-      failures.push(`attempt ${attempt} at ${leader.nodes[0]}: ${(error as Error).message}`);
+      failures.push(`attempt ${attempt} at ${leader.client.nodes[0]}: ${(error as Error).message}`);
       errors.push(error);
     }
     if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where }).catch(withLastFailure);
@@ -139,13 +140,13 @@ export async function saveSnapshot(
 }
 
 async function saveOnce(
-  leader: VaultClient,
+  leader: SnapshotLeader,
   sink: SnapshotSink,
   options: SaveSnapshotOptions,
   attempt: number,
 ): Promise<Omit<SavedSnapshot, 'attempts'>> {
   const { signal, sinkTimeoutMs = 120_000 } = options;
-  const { clock } = leader;
+  const { clock } = leader.client;
   const limits = { clock, timeoutMs: sinkTimeoutMs, signal };
   // The sink is opened first, so that an unwritable target fails before the server has to create a snapshot.
   const opening = sink.open();
@@ -167,18 +168,18 @@ async function saveOnce(
 
 /** Reads the stream to its end. Each chunk is hashed while the sink stores the previous one. */
 async function download(
-  leader: VaultClient,
+  leader: SnapshotLeader,
   store: (chunk: Uint8Array) => Promise<void>,
   { signal, onProgress, idleTimeoutMs = 60_000, unsealKey }: SaveSnapshotOptions,
   attempt: number,
 ): Promise<SnapshotFacts> {
-  const { clock } = leader;
-  const node = leader.nodes[0] as string;
-  const { version, cluster_id: clusterId } = await leader.sys.sealStatus({ signal });
+  const { clock } = leader.client;
+  const node = leader.client.nodes[0] as string;
+  const { version, cluster_id: clusterId } = await leader.client.sys.sealStatus({ signal });
   const contents = new SnapshotContents();
   const verifier = archiveReader({ ...nativeChecksums, unsealKey }, contents);
   const startedMs = clock.monotonicMs();
-  const reader = (await leader.raft.snapshot({ signal, timeoutMs: idleTimeoutMs })).getReader();
+  const reader = (await requestSnapshot(leader, { signal, timeoutMs: idleTimeoutMs })).getReader();
   let stored = Promise.resolve();
   try {
     for (;;) {
@@ -207,7 +208,7 @@ async function download(
   }
   const verdict = await verifier.finish();
   if (!verdict.ok) throw new SnapshotInvalidError(verdict);
-  await expectStillLeader(leader, signal);
+  await expectRecent(leader, verdict.meta.index, signal);
   const { archiveBytes: bytes, sha256, meta } = verdict;
   const mark = contents.mark(clusterId);
   return {
@@ -221,19 +222,6 @@ async function download(
     members: meta.servers.map(({ id, address }) => `${id}@${address}`),
     ...(mark && { mark }),
   };
-}
-
-/**
- * Throws if the node lost leadership during the download, since its snapshot may be stale. A node that died
- * after the last byte passes.
- */
-async function expectStillLeader(leader: VaultClient, signal: AbortSignal | undefined): Promise<void> {
-  const [view] = await queryLeaderViews(leader, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
-  if (view?.leader === undefined || !view.leader.ha_enabled || view.leader.is_self === true) return;
-  throw new VaultError(
-    'NO_ACTIVE_NODE',
-    `${view.address} lost leadership during the download; its snapshot may lack the newest data`,
-  );
 }
 
 async function discardWriter(

@@ -1,0 +1,49 @@
+import { describe, expect, test } from 'vitest';
+import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
+import { saveSnapshot } from '../../../../src/lifecycle/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
+
+const sink = {
+  open: async () => ({ write: async () => {}, commit: async () => undefined, discard: async () => {} }),
+};
+const address = 'http://balancer:8200';
+
+describe.each(['openbao-2.7', 'vault-2.0'] as const)('through a load balancer in front of %s,', flavor => {
+  /** Returns a client of the balancer. `stale` nodes serve a snapshot from before the last write. */
+  async function balanced(choose: (request: TransportRequest) => number, stale: number[] = []) {
+    const { fake, vault, connect } = unsealedCluster({ flavor });
+    const old = await new Response(await vault.raft.snapshot()).arrayBuffer();
+    await vault.sys.mounts.enable('new', { type: 'kv' });
+    fake.clock.advance('5s');
+    const { index } = await saveSnapshot(vault, sink);
+    const transport: Transport = async request => {
+      expect(request.origin).toBe(address);
+      const at = choose(request) % 3;
+      const response = await fake.transport({ ...request, origin: fake.nodes[at]!.url });
+      if (!request.streams || response.status !== 200 || !stale.includes(at)) return response;
+      return { ...response, header: name => response.header(name), stream: () => new Response(old).body! };
+    };
+    return { index, client: connect({ address, nodes: [], transport }) };
+  }
+
+  test.each([0, 1, 2])('saveSnapshot needs one attempt if round robin begins at node %i', async turn => {
+    const { client, index } = await balanced(() => turn++);
+    expect(await saveSnapshot(client, sink)).toMatchObject({ attempts: 1, index });
+  });
+
+  test.each([0, 1, 2])(
+    'saveSnapshot gets past lagging standbys if round robin begins at node %i',
+    async turn => {
+      const { client, index } = await balanced(() => turn++, [1, 2]);
+      expect(await saveSnapshot(client, sink)).toMatchObject({ index });
+    },
+  );
+
+  test('saveSnapshot stores nothing if every download reaches a lagging standby', async () => {
+    let turn = 0;
+    const { client } = await balanced(({ streams }) => (streams ? 1 : turn++), [1]);
+    await expect(saveSnapshot(client, sink)).rejects.toThrow(
+      flavor === 'vault-2.0' ? 'redirects to' : 'lags behind',
+    );
+  });
+});
