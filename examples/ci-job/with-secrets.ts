@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { openSession, VaultClient } from '@org/vault-lifecycle';
 import { jwt } from '@org/vault-lifecycle/auth/methods';
-import { envCredential, fromEnv } from '@org/vault-lifecycle/node';
+import { envCredential, fromEnv, githubActionsIdToken } from '@org/vault-lifecycle/node';
 
 const [command, ...args] = process.argv.slice(2);
 if (command === undefined) throw new Error('usage: tsx with-secrets.ts COMMAND [ARGUMENT...]');
@@ -10,22 +10,12 @@ if (command === undefined) throw new Error('usage: tsx with-secrets.ts COMMAND [
 // The command does not inherit what it would need to log in.
 const { VAULT_ID_TOKEN, ACTIONS_ID_TOKEN_REQUEST_URL, ACTIONS_ID_TOKEN_REQUEST_TOKEN, ...env } = process.env;
 
-/** GitHub issues a JWT on request. GitLab puts it into a variable. */
-async function fromGithub(address: string): Promise<string> {
-  const url = new URL(address);
-  url.searchParams.set('audience', 'vault');
-  const response = await fetch(url, {
-    headers: { authorization: `Bearer ${ACTIONS_ID_TOKEN_REQUEST_TOKEN}` },
-  });
-  if (!response.ok) throw new Error(`GitHub denied the ID token with ${response.status}`);
-  return (await response.json()).value;
-}
-
 async function readDeployKey(): Promise<string> {
+  // GitHub issues a JWT on request. GitLab puts it into a variable.
   const github = ACTIONS_ID_TOKEN_REQUEST_URL;
   const login = jwt({
     role: 'deploy',
-    jwt: github ? await fromGithub(github) : envCredential('VAULT_ID_TOKEN'),
+    jwt: github ? githubActionsIdToken({ audience: 'vault' }) : envCredential('VAULT_ID_TOKEN'),
   });
   await using session = await openSession(new VaultClient(fromEnv()), login); // revoked on return
   const { data } = await session.vault.kv('secret').get('deploy');

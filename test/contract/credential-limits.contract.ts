@@ -1,6 +1,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import type { VaultClient } from '../../src/client.ts';
+import { rotateSecretId } from '../../src/lifecycle/index.ts';
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
@@ -47,4 +48,9 @@ it('createSecretId rejects the names of its own result, unless the right ones ar
   expect(await failure(roles.createSecretId('app', limits))).toMatchObject({ code: 'INVALID_INPUT' });
   expect(await roles.listSecretIdAccessors('app')).toEqual([]);
   expect(await roles.createSecretId('app', { ...limits, num_uses: 1, ttl: 600 })).toMatchObject(limits);
+});
+
+it('rotateSecretId rejects a limit beside "request"', async () => {
+  const plan = { role: 'app', store() {}, ttl: 600 };
+  expect(await failure(rotateSecretId(root, plan))).toMatchObject({ where: 'options.ttl' });
 });

@@ -343,7 +343,9 @@ function classify(error: VaultError): Failure {
   // Each attempt would create another request that people have to approve.
   if (code === 'APPROVAL_PENDING') return { kind: 'hopeless', code };
   const failure = classifyRenewal(error);
-  return failure.kind === 'refused' || code === 'PROTOCOL' ? { kind: 'denied', code } : failure;
+  return failure.kind === 'refused' || (code === 'PROTOCOL' && !error.retryable)
+    ? { kind: 'denied', code }
+    : failure;
 }
 
 /** Warns without the listener's error, which may quote the private key. */
