@@ -27,6 +27,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'connections',
     'failover',
     'tls',
+    'gateways',
     'api',
   ],
   Tests: ['testing', 'transport'],

@@ -9,7 +9,7 @@ export interface RetryOptions {
   readonly attempts: number;
   /**
    * How long to keep retrying after the first failure, in milliseconds. This applies to requests that were
-   * certainly not applied, and to reads to which a proxy responded with 408, 502, 503 or 504. Default 30 000,
+   * certainly not applied, and to reads that a gateway could not pass on to the server. Default 30 000,
    * which is longer than an election takes; no limit if `attempts` is set.
    *
    * There are at most three retries for a request that may have been applied, and for all requests of
