@@ -187,7 +187,7 @@ export function checkReads(reads: unknown): Reads {
 
 export function fixedToken(token: string | Secret): TokenAuthority {
   const text = checkToken(token instanceof Secret ? token.reveal() : token);
-  return { current: () => text };
+  return { isFixed: true, current: () => text };
 }
 
 /**

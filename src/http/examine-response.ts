@@ -22,13 +22,13 @@ export async function examineResponse(
   const timeoutMs = Math.min(request.timeoutMs ?? probeTimeoutMs, probeTimeoutMs);
   const limits = { signal, timeoutMs, totalTimeoutMs: timeoutMs, maxTextBytes: 2 ** 20 };
   const headers = mergeHeaders(ownHeaders, clientHeaders ?? {});
-  const get = async (path: string): Promise<Received | undefined> => {
+  const get = async (path: string, namespace = ''): Promise<Received | undefined> => {
     try {
       const response = await options.transport({
         method: 'GET',
         origin,
         path,
-        headers,
+        headers: namespace === '' ? headers : { ...headers, 'X-Vault-Namespace': namespace },
         streams: false,
         skipsQueue: true,
         ...limits,

@@ -53,6 +53,8 @@ export const stallMs = 500;
 /** A response whose body has not been read yet. Call either `text` or `stream`, once. */
 export interface TransportResponse {
   readonly status: number;
+  /** @internal The headers that the transport has added to the request. No error may quote them. */
+  readonly addedHeaders?: Readonly<Record<string, string>> | undefined;
   /** Returns a response header by its lower-case name. */
   header(name: string): string | undefined;
   /** Returns the complete body as a string. Called at most once, and not together with `stream`. */
@@ -94,7 +96,7 @@ export class TransportTimeout extends Error {
   readonly unsent: boolean;
 
   constructor(timeoutMs: number, unsent = false, missing = 'response') {
-    super(`no ${unsent ? 'connection' : missing} within ${timeoutMs} ms`);
+    super(`no ${unsent ? 'connection' : missing} within ${Math.round(timeoutMs)} ms`);
     this.unsent = unsent;
   }
 }

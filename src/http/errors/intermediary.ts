@@ -55,8 +55,17 @@ export function responderOf(
   return isNoRouteStatus(status) ? 'no-route' : 'other';
 }
 
-/** Fields of the envelope, of a node's status, and of the responses that hold keys, which no check may delay. */
-const vaultFields = ['lease_id', 'sealed', 'initialized', 'ha_enabled', 'root_token', 'nonce', 'complete'];
+/** Fields of the envelope, of a node's status, and of the one-time responses, which no check may delay. */
+const vaultFields = [
+  'lease_id',
+  'sealed',
+  'initialized',
+  'ha_enabled',
+  'root_token',
+  'access_token',
+  'nonce',
+  'complete',
+];
 
 function responderOfSuccess(head: Head, text: string | undefined, body: object | undefined): Responder {
   if (body !== undefined) {

@@ -16,12 +16,12 @@ const escapes = /%[\da-f]{2}|&#?\w{1,8};|\\(?:u[\da-f]{4}|x[\da-f]{2}|.)|\p{C}/g
  *   word that occurs in them is hidden.
  */
 export function quoteIntermediary(
-  response: Pick<TransportResponse, 'header'>,
+  response: Pick<TransportResponse, 'header' | 'addedHeaders'>,
   text: string,
   body: unknown,
   sent: readonly string[],
 ): string {
-  const haystack = sent.join('\n').toLowerCase();
+  const haystack = [...sent, ...Object.values(response.addedHeaders ?? {})].join('\n').toLowerCase();
   const isSecret = (word: string): boolean =>
     word.length >= 20 ||
     // Short words occur in any token by chance, so they count only as complete words.
@@ -31,6 +31,8 @@ export function quoteIntermediary(
   const clean = (raw: string): string =>
     hideCredentials(raw.slice(0, maxPageLength))
       .replaceAll('[not shown]', '…')
+      // A wrapper of the transport may have added a key, which is not among the texts.
+      .replace(/[\w+=-]{16,}/g, word => (/\d/.test(word) ? '…' : word))
       .replace(escapes, ' ')
       .replace(/\s+/g, ' ')
       .trim()

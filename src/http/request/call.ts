@@ -19,6 +19,8 @@ export type Reads = 'own-writes' | 'leader' | 'any';
 
 /** Supplies the token of each request. */
 export interface TokenAuthority {
+  /** @internal True if the token is the same for every request. */
+  readonly isFixed?: boolean;
   /** Returns the token to send. */
   current(signal: AbortSignal | undefined): string | undefined | Promise<string | undefined>;
   /**

@@ -1,4 +1,10 @@
-import { hasVaultHeaders, type Received, type Responder, shapeOf } from '../errors/intermediary.ts';
+import {
+  hasVaultHeaders,
+  isRejectionStatus,
+  type Received,
+  type Responder,
+  shapeOf,
+} from '../errors/intermediary.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
 
 /** An attempt whose response may have come from a gateway, with the means to find out. */
@@ -9,13 +15,21 @@ export interface Inquiry {
   /** What {@link GatewayRoutes.outageAt} returned before the attempt was sent. */
   readonly outage: string | undefined;
   /** Sends a GET without a token to the same address. Resolves with `undefined` if there is no response. */
-  get(path: string): Promise<Received | undefined>;
+  get(path: string, namespace?: string): Promise<Received | undefined>;
   /** Returns whether a probe has no route at this address, and succeeds at another. */
   isOnlyOneUnrouted(): Promise<boolean>;
 }
 
 /** Every node serves this in every state, without a token and without an audit entry. */
 const sealStatus = '/v1/sys/seal-status';
+
+/** A request that Vault has responded to. */
+interface Served {
+  readonly method: string;
+  readonly namespace: string;
+  /** True if it is harmless to send again. */
+  readonly isRead: boolean;
+}
 
 const maxPaths = 256;
 
@@ -26,10 +40,10 @@ const maxPaths = 256;
 export class GatewayRoutes {
   /** The addresses that have passed on Vault's headers. A mock that runs out of responses is no outage. */
   readonly #servers = new Set<string>();
-  /** The paths that have worked there, each with its method, or with `read` if it is harmless to send again. */
-  readonly #served = new Map<string, string>();
-  /** The requests that an address has rejected while it served others. */
-  readonly #blocked = new Set<string>();
+  /** The paths that have worked there. */
+  readonly #served = new Map<string, Served>();
+  /** The requests that an address has rejected while it served others, with the shape of that response. */
+  readonly #blocked = new Map<string, string>();
   /** The shape of the responses of each address whose route is lost. */
   readonly #outages = new Map<string, string>();
 
@@ -45,32 +59,35 @@ export class GatewayRoutes {
       this.#servers.add(origin);
     }
     this.#outages.delete(origin);
-    if (this.#served.get(request.path) === 'read') return;
+    const { method, path, namespace, call } = request;
+    if (this.#served.get(path)?.isRead) return;
     if (this.#served.size >= maxPaths) this.#served.clear();
-    const isRead = request.method === 'GET' && request.isRead && request.call.expect !== 'stream';
-    this.#served.set(request.path, isRead ? 'read' : request.method);
+    const isRead = method === 'GET' && request.isRead && call.expect !== 'stream';
+    this.#served.set(path, { method, namespace, isRead });
   }
 
   /** Settles a response that is `unclear` or `no-route`. */
   async examine(inquiry: Inquiry): Promise<Responder> {
     const { request, origin, received, outage } = inquiry;
     const key = keyOf(request, origin);
-    if (this.#blocked.has(key)) return 'no-route';
+    const shape = shapeOf(received);
+    if (this.#blocked.get(key) === shape) return 'no-route';
     const isClear = received.responder === 'no-route';
     const hasWorked = request.isPinned ? this.#servers.has(origin) : this.#servers.size > 0;
     const status = isClear && !hasWorked ? undefined : await inquiry.get(sealStatus);
     // The route may have come back since the response, which would mislead the checks below.
-    const isKnownOutage = outage === shapeOf(received);
-    if (!isClear && !isKnownOutage && !(await isGatewaysOwn(inquiry, status))) return 'vault';
+    const isKnownOutage = outage === shape;
+    if (!isClear && !isKnownOutage && !(await isGatewaysOwn(inquiry, status, this.#servers.has(origin))))
+      return 'vault';
 
     let isLost = hasWorked ? await this.#isLost(inquiry, status) : undefined;
     if (isLost === undefined && (await inquiry.isOnlyOneUnrouted())) isLost = true;
-    if (isLost) this.#outages.set(origin, shapeOf(received));
+    if (isLost) this.#outages.set(origin, shape);
     else this.#outages.delete(origin);
     if (isLost || isKnownOutage) return 'lost-route';
     if (isLost === false && !this.#hasServed(request)) {
       if (this.#blocked.size >= maxPaths) this.#blocked.clear();
-      this.#blocked.add(key);
+      this.#blocked.set(key, shape);
     }
     return 'no-route';
   }
@@ -79,9 +96,10 @@ export class GatewayRoutes {
   async #isLost({ request, get }: Inquiry, status: Received | undefined): Promise<boolean | undefined> {
     if (status === undefined) return undefined;
     if (status.responder === 'vault') return false;
-    const [path] = [...this.#served].findLast(([one, how]) => how === 'read' && one !== request.path) ?? [];
+    const [path, served] =
+      [...this.#served].findLast(([one, { isRead }]) => isRead && one !== request.path) ?? [];
     if (path === undefined) return this.#hasServed(request) || undefined;
-    const other = await get(path);
+    const other = await get(path, served?.namespace);
     // A gateway's 401 or 403 may only mean that the token is missing.
     return (
       other && other.responder !== 'vault' && (other.responder !== 'other' || other.response.status > 500)
@@ -89,20 +107,23 @@ export class GatewayRoutes {
   }
 
   #hasServed({ method, path }: PreparedRequest): boolean {
-    const how = this.#served.get(path);
-    return method === (how === 'read' ? 'GET' : how);
+    return this.#served.get(path)?.method === method;
   }
 }
 
-/** Returns whether an address gives the same 2xx to requests that Vault would answer differently. */
+/** Returns whether an address gives the same 2xx to requests that Vault would respond to differently. */
 async function isGatewaysOwn(
   { request, received, get }: Inquiry,
   status: Received | undefined,
+  hasServed: boolean,
 ): Promise<boolean> {
   if (status === undefined) return false;
   const isAlike = (other: Received | undefined): boolean =>
     other !== undefined && shapeOf(other) === shapeOf(received);
-  const routesSomePaths = hasVaultHeaders(status.response) && !hasVaultHeaders(received.response);
+  // A stub that matches by path would pass the last check too, so there must be a sign of a real gateway.
+  const isDenied = status.responder === 'other' && isRejectionStatus(status.response.status);
+  const routesSomePaths =
+    (hasServed || isDenied || hasVaultHeaders(status.response)) && !hasVaultHeaders(received.response);
   if (!isAlike(status) && !routesSomePaths) return false;
   // Vault responds with its help text or an error, and does not run the operation.
   return isAlike(await get(`${request.path.split('?')[0]}?help=1`));

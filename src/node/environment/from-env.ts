@@ -95,7 +95,10 @@ function connectionFrom(
 }
 
 function withHeaders(transport: Transport, headers: Readonly<Record<string, string>>): Transport {
-  return request => transport({ ...request, headers: mergeHeaders(headers, request.headers) });
+  return async request => {
+    const response = await transport({ ...request, headers: mergeHeaders(headers, request.headers) });
+    return Object.assign(response, { addedHeaders: headers });
+  };
 }
 
 function headersOf(setting: Setting | undefined): Readonly<Record<string, string>> | undefined {

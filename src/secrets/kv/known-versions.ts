@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { globalState } from '../../core/global-state.ts';
+import { sessionOf } from '../../core/session-link.ts';
 import type { Requester } from '../../routes.ts';
 import type { Kv2VersionInfo } from '../routes.ts';
 
@@ -26,6 +27,7 @@ export interface KnownMount {
 interface Place {
   readonly pipeline: { readonly options: { readonly clock: Clock } };
   readonly namespace: string | undefined;
+  readonly authority: { readonly isFixed?: boolean } | undefined;
 }
 
 /** The values are closures, because a client's `Place` also holds its token. */
@@ -33,6 +35,7 @@ const mountsOf = /* @__PURE__ */ globalState(
   'kv-mounts',
   new WeakMap<Requester, (mount: string) => KnownMount>(),
 );
+const withFixedToken = /* @__PURE__ */ globalState('fixed-token-clients', new WeakSet<Requester>());
 const known = new WeakMap<object, Map<string, KnownMount>>();
 
 /** Bounds the memory of a program that creates a mount or a namespace for each customer. */
@@ -41,6 +44,12 @@ const maxMounts = 10_000;
 /** Lets a client share the KV versions of mounts with all clients of the same pipeline and namespace. */
 export function shareKvVersions(client: Requester, place: Place): void {
   mountsOf.set(client, mount => recordOf(client, mount, place));
+  if (place.authority?.isFixed) withFixedToken.add(client);
+}
+
+/** Returns whether all callers of a client are known to send the same token. */
+export function sharesToken(client: Requester): boolean {
+  return withFixedToken.has(client) || sessionOf(client) !== undefined;
 }
 
 /** Returns the record of a mount, which the caller may change. */

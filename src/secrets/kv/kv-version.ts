@@ -1,14 +1,13 @@
 import { amendError } from '../../core/amend-error.ts';
 import { backgroundController } from '../../core/background.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { sessionOf } from '../../core/session-link.ts';
 import { waitForBackground } from '../../core/wait.ts';
 import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import type { Call } from '../../http/request/call.ts';
 import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { type KnownMount, type KvVersion, knownMount } from './known-versions.ts';
+import { type KnownMount, type KvVersion, knownMount, sharesToken } from './known-versions.ts';
 
 const route = 'GET /sys/internal/ui/mounts/{+mount}';
 
@@ -67,7 +66,7 @@ export async function kvVersion(
   if (lookup === undefined) {
     lookup = lookUp().finally(() => known.lookups.delete(client));
     known.lookups.set(client, lookup);
-  } else if (sessionOf(client) === undefined) {
+  } else if (!sharesToken(client)) {
     // Each caller may have a token of its own, so only the version is shared, and not a denial or an error.
     lookup = lookup.then(found => (found === 'denied' ? lookUp() : found), lookUp);
   }

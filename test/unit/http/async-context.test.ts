@@ -74,3 +74,10 @@ test.each(['an-expired-token', 'not a token'])(
     expect(results).toMatchObject([{ status: 'rejected' }, { value: ['app'] }]);
   },
 );
+
+test('callers with one fixed token share a denied KV version lookup', async () => {
+  const { url: address, transport, requests } = createFakeVault();
+  const kv = new VaultClient({ address, transport, token: 'an-expired-token' }).kv('secret');
+  await Promise.allSettled(users.map(user => kv.write(user, {})));
+  expect(requests.match({ path: 'sys/internal/ui/mounts/secret' })).toHaveLength(1);
+});

@@ -2,8 +2,10 @@ import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
 import { VaultClient, type VaultClientOptions } from '../../../src/index.ts';
+import { fromEnv } from '../../../src/node/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
+import { loopback } from '../node/loopback.ts';
 import { manualClock } from './manual-clock.ts';
 import { type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
 
@@ -140,6 +142,49 @@ test.each([/./, /cubbyhole/])(
   },
 );
 
+test('a single 404 does not fail the later successes of a gateway that rewrites them', async () => {
+  const { vault, gateway, sent, get } = await behind(traefik);
+  await get();
+  gateway.routes = () => sent.length !== 2;
+  await expect(vault.delete('cubbyhole/a')).rejects.toMatchObject({ code: 'PROTOCOL' });
+  gateway.rewrites = true;
+  await expect(vault.delete('cubbyhole/a')).resolves.toBeDefined();
+});
+
+test("Caddy's empty 200 is no success if it also denies sys/", async () => {
+  const transport = scriptedTransport(({ path }) => ({
+    ...caddy,
+    status: path.includes('/sys/') ? 403 : 200,
+  }));
+  await expect(new VaultClient({ address, transport }).auth.token.revoke('other')).rejects.toThrow(
+    'in place of Vault',
+  );
+});
+
+test('a blocked path fails at once if the gateway routes by namespace', async () => {
+  const { vault, gateway } = await behind(traefik, { namespace: 'team' });
+  gateway.routes = ({ path, headers }) => path.includes('/secret/') && 'X-Vault-Namespace' in headers;
+  await expect(vault.read('secret/data/app')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  await expect(vault.read('cubbyhole/a')).rejects.toMatchObject({ code: 'PROTOCOL', attempts: 1 });
+});
+
+test.each(['root_token', 'nonce', 'access_token'])(
+  'no check delays a one-time response with %s',
+  async field => {
+    const transport = scriptedTransport({ ...caddy, body: { [field]: 'a' } });
+    await new VaultClient({ address, transport }).send({ route: 'POST /once' });
+    expect(transport.sent).toHaveLength(1);
+  },
+);
+
+test('a quote hides the values of VAULT_HEADERS', async () => {
+  const { origin } = await loopback(
+    ({ headers }, response) => void response.writeHead(401).end(`bad key ${headers['gate']}`),
+  );
+  const vault = new VaultClient(fromEnv({ VAULT_ADDR: origin, VAULT_HEADERS: '{"Gate":"CANARY"}' }));
+  await expect(vault.read('kv/a')).rejects.toThrow('"bad key …"');
+});
+
 test("Caddy's empty 200 is no empty stream", async () => {
   const { vault, gateway } = await behind({ headers: { server: 'Caddy', 'content-length': '0' } });
   gateway.routes = () => false;
@@ -226,6 +271,7 @@ describe('the error for', () => {
     '{"data":{"password":"CANARY4',
     { upstream: { password: 'CANARY4' } },
     'token hvs.CANARY5',
+    'key of a wrapper: CANARY6e-9d4a-4e7b-a6c5',
     'long \u001b[2J'.repeat(5000),
   ])('a page is short, and shows no secret (%#)', async body => {
     const error = await errorFor({ status: 502, body });
