@@ -5,9 +5,10 @@
 import type { VaultClient } from '../../client.ts';
 import { findLeader, type LeaderWait, waitForLeader } from '../../cluster/find-leader.ts';
 import { isActive, queryLeaderViews } from '../../cluster/leader-search.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
 import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { isGatewayFailure, isUnmocked } from '../../http/errors/intermediary.ts';
+import { isUnmocked } from '../../http/errors/intermediary.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Leader } from '../../sys/routes.ts';
 
@@ -18,6 +19,8 @@ export interface SnapshotLeader {
   readonly client: VaultClient;
   /** What the leader reported before the download. Only a client with one address queries this. */
   readonly status?: Leader | undefined;
+  /** True if a standby has responded at the same address. */
+  readonly hasStandbys?: boolean;
 }
 
 /** @param earlier - The leader of the previous attempt, and the number of attempts so far. */
@@ -39,13 +42,18 @@ export async function findSnapshotLeader(
     if (!isStandby) throw error;
     rejection = error;
   }
-  const status = await findStatus(vault, isActive, wait.signal);
+  let hasStandbys: boolean = isStandby;
+  const isLeader = (one: Leader): boolean => {
+    hasStandbys ||= !isActive(one);
+    return isActive(one);
+  };
+  const status = await findStatus(vault, isLeader, wait.signal);
   if (status === undefined && isStandby) throw rejection;
   // Otherwise, round robin would send the download of every attempt to the same node.
   for (let turn = 0; turn < earlier.attempts; turn++) await findStatus(vault, () => true, wait.signal);
   // A retry keeps the first index, because the standbys of a busy cluster never have the newest.
   const isSame = status === undefined || status.leader_address === earlier.status?.leader_address;
-  return { client: vault, status: (isSame && earlier.status) || status };
+  return { client: vault, status: (isSame && earlier.status) || status, hasStandbys };
 }
 
 /** Begins the download. It is requested again while it reaches standbys that redirect to an unknown address. */
@@ -71,14 +79,14 @@ export async function requestSnapshot(
  * leadership during the download. A node that died after the last byte passes.
  */
 export async function expectRecent(
-  { client, status }: SnapshotLeader,
+  { client, status, hasStandbys }: SnapshotLeader,
   index: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const stale = (problem: string): VaultError =>
     new VaultError('NO_ACTIVE_NODE', `${client.nodes[0]} ${problem}; its snapshot may lack the newest data`);
   const isBehind = status !== undefined && index < (status.raft_applied_index ?? Number.POSITIVE_INFINITY);
-  if (isBehind && (await findStatus(client, one => !isActive(one), signal)))
+  if (isBehind && (hasStandbys || (await findStatus(client, one => !isActive(one), signal))))
     throw stale('leads to a standby that lags behind the leader');
   const [view] = await queryLeaderViews(client, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
   if (view?.leader === undefined || isActive(view.leader)) return;
@@ -102,7 +110,8 @@ async function findStatus(
     });
     const status = response?.body as Leader | undefined;
     if (status !== undefined && isWanted(status)) return status;
-    if (error !== undefined && error.code !== 'SEALED' && !isGatewayFailure(error)) return undefined;
+    if (error !== undefined && (!isOutage(error) || error.code === 'TIMEOUT' || isUnmocked(error)))
+      return undefined;
   }
   return undefined;
 }

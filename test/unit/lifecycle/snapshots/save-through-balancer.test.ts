@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { networkError } from '../../http/scripted-transport.ts';
 
 const sink = {
   open: async () => ({ write: async () => {}, commit: async () => undefined, discard: async () => {} }),
@@ -38,6 +39,27 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('through a load balancer in
       expect(await saveSnapshot(client, sink)).toMatchObject({ index });
     },
   );
+
+  test.each(['before', 'after'])('a reset %s the download does not let a stale snapshot pass', async when => {
+    let [turn, isDone, wasReset] = [0, false, false];
+    const { client } = await balanced(
+      ({ streams, onCertificate }) => {
+        isDone ||= streams === true;
+        if (!onCertificate || wasReset || isDone !== (when === 'after'))
+          return streams ? 1 : onCertificate ? turn++ : 0;
+        wasReset = true;
+        throw networkError('ECONNRESET');
+      },
+      [1],
+    );
+    await expect(saveSnapshot(client, sink, { attempts: 1 })).rejects.toThrow(/redirects to|lags behind/);
+  });
+
+  test('a stale snapshot does not pass if the standbys leave the pool after the download', async () => {
+    let turn = 0;
+    const { client } = await balanced(({ streams }) => (streams || turn++ < 2 ? 1 : 0), [1]);
+    await expect(saveSnapshot(client, sink, { attempts: 1 })).rejects.toThrow(/redirects to|lags behind/);
+  });
 
   test('saveSnapshot stores nothing if every download reaches a lagging standby', async () => {
     let turn = 0;
