@@ -185,6 +185,7 @@ export class TokenApi {
   #create(body: TokenCreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
     if (options.role === undefined) rejectRoleFields(body);
     checkLimits(tokenLimits, body, options);
+    rejectMisplacedFields(body, options);
     const { role, orphan = false, ...rest } = options;
     const call = uncached({ ...rest, body });
     if (role !== undefined)
@@ -261,4 +262,15 @@ function rejectRoleFields(request: TokenCreateRequest): void {
   if (Object(request).role_name && !request.policies?.length)
     throw new InvalidInputError('request.role_name', 'has no effect here; pass it as the option "role"');
   rejectBoundCidrs(request);
+}
+
+/** Rejects fields among the options, even empty ones: `policies: []` there would still inherit all policies. */
+function rejectMisplacedFields(request: TokenCreateRequest, options: CreateOptions): void {
+  for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses', 'renewable'] as const) {
+    const value: unknown = Reflect.get(options, name);
+    // Tokens are renewable by default.
+    if (value !== undefined && value !== true && request?.[name] === undefined)
+      throw new InvalidInputError(`options.${name}`, `has no effect here; pass "${name}" in the request`);
+  }
+  if (options.role === undefined) rejectBoundCidrs(options, 'options');
 }

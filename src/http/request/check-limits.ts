@@ -69,11 +69,11 @@ export function checkLimits(limits: Limits, request: unknown, options?: unknown)
 }
 
 /** Rejects CIDR blocks for a token without a role, because only a role can bind a token to addresses. */
-export function rejectBoundCidrs(request: unknown): void {
+export function rejectBoundCidrs(request: unknown, argument = 'request'): void {
   const key = findLimit(request, ['token_bound_cidrs', 'bound_cidrs', 'cidr_list']);
   if (key === undefined) return;
   const advice = 'create the token with a token role that has "token_bound_cidrs"';
-  throw new InvalidInputError(`request.${key}`, `has no effect here; ${advice}`);
+  throw new InvalidInputError(`${argument}.${key}`, `has no effect here; ${advice}`);
 }
 
 /** Returns the key under which one of these names restricts something. */

@@ -56,7 +56,11 @@ export function externalTokenHelper(
 function mayHoldCredential(configured: string): boolean {
   if (existsSync(configured)) return false;
   const parts = [configured, ...configured.split(/[\s"'=/\\]/)];
-  return /\s/.test(basename(configured)) || parts.some(part => shownName(part) !== part);
+  return (
+    /\s/.test(basename(configured)) ||
+    /^\w+\s|\s[-/~.]/.test(configured) ||
+    parts.some(part => shownName(part) !== part)
+  );
 }
 
 function outputOf(

@@ -361,7 +361,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     if (typeof leaseId !== 'string' || leaseId === '') {
       throw new VaultError(
         'PROTOCOL',
-        `${this.#name}: the response has no lease and is not from a static role; to follow a KV secret, use watchSecret`,
+        `${this.#name}: the response has no lease and is not from a static role; pass the role's path, or for a KV secret use watchSecret`,
       );
     }
     if (!this.#issued?.has(leaseId, data)) return leaseId;

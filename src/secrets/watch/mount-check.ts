@@ -24,12 +24,16 @@ export function mountCheck(
   path: string,
   call: CallOptions,
 ): () => Promise<void> {
-  let hasPassed = !credentialPaths.test(path);
+  // The server sees only the joined path, so the caller may have split it anywhere.
+  const segments = mount.split('/').filter(Boolean);
+  const rests = segments.map((_, at) => [...segments.slice(at + 1), path.replace(/^\//, '')].join('/'));
+  const below = rests.findLast(rest => credentialPaths.test(rest));
+  let hasPassed = below === undefined;
   return async () => {
     if (hasPassed) return;
     const type = await mountType(vault, mount, call);
     if (type === undefined) return;
-    hasPassed = storedPaths.test(`${type}/${path}`);
+    hasPassed = storedPaths.test(`${type}/${below}`);
     if (hasPassed) return;
     throw new InvalidInputError(
       'mount',

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 
 /** By default, a server forgets a user's failed logins after 15 minutes without one. */
-const minDelayMs = 960_000;
+const delayMs = 960_000;
 
 /**
  * Decides when to resend a password that has worked and is now rejected. Nothing tells a changed password from
@@ -10,12 +10,10 @@ const minDelayMs = 960_000;
  */
 export class PasswordRetry {
   readonly #time: ElapsedTime;
-  readonly #firstRejectedMs: number;
   #dueMs = 0;
 
   constructor(clock: Clock) {
     this.#time = new ElapsedTime(clock);
-    this.#firstRejectedMs = this.#time.nowMs();
   }
 
   get isDue(): boolean {
@@ -27,9 +25,8 @@ export class PasswordRetry {
     return `the password has worked before, so either it has changed or the directory is down; it is sent again in ${minutes} min`;
   }
 
-  /** Call this after each rejection. The delay grows, because the failures of forgotten replicas add up. */
+  /** Call this after each rejection. */
   postpone(): void {
-    const nowMs = this.#time.nowMs();
-    this.#dueMs = nowMs + Math.max(minDelayMs, (nowMs - this.#firstRejectedMs) / 10);
+    this.#dueMs = this.#time.nowMs() + delayMs;
   }
 }

@@ -93,3 +93,14 @@ test('api sends max_ttl to a PKI role that is called "issue"', async () => {
   const write = api(vault, 'pki').write('roles/{name}', { name: 'issue', max_ttl: '1h' });
   expect(await failure(write)).toMatchObject({ code: 'PERMISSION_DENIED' });
 });
+
+test.for<[object, object]>([
+  [{ period: '24h' }, { ttl: '5m' }],
+  [{}, { policies: [] }],
+  [{}, { renewable: false }],
+  [{}, { bound_cidrs: ['10.0.0.0/8'] }],
+])('token.create rejects %j with the options %j', async ([request, options]) => {
+  expect(await failure(token.create(request, options))).toMatchObject({
+    where: `options.${Object.keys(options)}`,
+  });
+});

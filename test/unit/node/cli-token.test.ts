@@ -92,6 +92,7 @@ describe('cliToken', () => {
     ['a helper that is only on PATH', { '.vault': 'token_helper = "true"' }, 'absolute path'],
     ['the path of a missing helper', { '.vault': 'token_helper = "/no such/Vault-helper"' }, 'Vault-helper'],
     ['a command line as the helper', { '.vault': `token_helper = "echo ${canary}"` }, 'without arguments'],
+    ['a password before a path', { '.vault': `token_helper = "@/helper -p ${canary} /a"` }, 'not shown'],
     ['a token as the helper', { '.vault': `token_helper = "${token}"` }, 'not shown'],
     ['a token before a path', { '.vault': `token_helper = "@/helper --token=${token} /a"` }, 'not shown'],
     ['a key share as the helper', { '.vault': `token_helper = "${'/Qk+'.repeat(11)}"` }, 'not shown'],

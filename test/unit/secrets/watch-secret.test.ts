@@ -160,6 +160,7 @@ function mountOfType(type: string, lookupStatus: (lookup: number) => number = ()
 it.each([
   ['aws', 'creds/app'],
   ['aws', 'sts/app'],
+  ['database', '/creds/app'],
   ['rabbitmq', 'creds/app'],
   ['totp', 'code/app'],
   ['ldap', 'static-cred/app'],
@@ -183,6 +184,11 @@ it.each([
   await using watch = await watchSecret(vault, 'team', path, () => {});
   await watch.check();
   expect([watch.current?.data, counts]).toEqual([{ n: 1 }, { lookups, reads: 2 }]);
+});
+
+it('watchSecret rejects a dynamic role whose path begins in the mount', async () => {
+  const { vault } = mountOfType('database');
+  await expect(watchSecret(vault, 'team/creds', 'app', () => {})).rejects.toThrow('LeaseSet');
 });
 
 it('watchSecret stops reading a dynamic role as soon as a failing mount lookup succeeds', async () => {

@@ -115,12 +115,12 @@ describe('a rejected password', () => {
     expect([session.health().state, lease.usable]).toEqual(['fresh', true]);
   });
 
-  it('is resent less often after hours, and after 16 minutes again in the next outage', async () => {
+  it('is still resent every 16 minutes after hours, and in the next outage', async () => {
     const { clock, server, failed, session } = await opened(ldap(ada));
     server.errors = noBind;
     await clock.advance(300 * minute);
     const lastGap = () => failed.login.slice(-2).reduce((before, last) => last - before);
-    expect(lastGap()).toBeGreaterThan(20);
+    expect(lastGap()).toBe(16);
     server.errors = {};
     await session.login();
     server.errors = noBind;
