@@ -34,13 +34,13 @@ export function openHandles(): OpenHandle[] {
 }
 
 /** Forgets closed handles. Servers stay, because one that does not listen may still be looking up its host name. */
-function prune(): void {
+export function forgetClosedHandles(): void {
   for (const handle of handles) if (handle.kind !== 'a server' && !handle.isOpen()) handles.delete(handle);
   pruneAt = 2 * handles.size + 100;
 }
 
 function record(kind: string, { isOpen, close }: Pick<OpenHandle, 'isOpen' | 'close'>): void {
-  if (handles.size >= pruneAt) prune();
+  if (handles.size >= pruneAt) forgetClosedHandles();
   const handle: OpenHandle = {
     kind,
     test: TestRunner.getCurrentTest()?.name,

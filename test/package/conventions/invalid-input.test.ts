@@ -11,6 +11,7 @@ import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { untilReplicated } from '../../../src/seal/until-replicated.ts';
 import { failure } from '../../support/failure.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
 import { memoryStore } from '../../unit/seal/memory-store.ts';
 import { openCluster } from '../../unit/seal/open-cluster.ts';
 
@@ -99,6 +100,7 @@ it('untilReplicated reports every node as not caught up ("missed") for an invali
 it('token.create rejects a role_name in the request, unless the role or the policies are given too', async () => {
   const { token } = openCluster().vault.auth;
   await token.roles.write('ci', { allowed_policies: ['app'] });
+  captureWarnings();
   const request = { ttl: '1h', role_name: 'ci' } as const;
   expect(await failure(token.create(request))).toMatchObject({ where: 'request.role_name' });
   expect((await token.create(request, { role: 'ci' })).policies).toContain('app');

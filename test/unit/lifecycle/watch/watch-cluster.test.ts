@@ -6,6 +6,7 @@ import type { Clock } from '../../../../src/core/clock.ts';
 import { type Transport, type TransportResponse, TransportTimeout } from '../../../../src/http/transport.ts';
 import type { ClusterEvent, ClusterView } from '../../../../src/lifecycle/watch/cluster-view.ts';
 import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
+import { forgetClosedHandles } from '../../../support/open-handles.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -87,6 +88,7 @@ describe('watchCluster', () => {
       requests.push(seen.requests);
       polls += 1;
       if (polls % 10 === 0) {
+        forgetClosedHandles();
         collectGarbage();
         heaps.push(getHeapStatistics().used_heap_size);
       }
