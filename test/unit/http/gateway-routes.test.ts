@@ -7,7 +7,7 @@ import { createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { loopback } from '../node/loopback.ts';
 import { manualClock } from './manual-clock.ts';
-import { type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
+import { type ScriptedResponse, type Step, scriptedTransport } from './scripted-transport.ts';
 
 const [address, other] = ['http://gateway:8200', 'http://other:8200'];
 const html = { 'content-type': 'text/html' };
@@ -192,7 +192,7 @@ test("Caddy's empty 200 is no empty stream", async () => {
 });
 
 describe('a stub', () => {
-  const open = (...steps: Parameters<typeof scriptedTransport>) => {
+  const open = (...steps: Step[]) => {
     const transport = scriptedTransport(...steps);
     return { vault: new VaultClient({ address, transport, clock: manualClock() }), sent: transport.sent };
   };
