@@ -61,7 +61,8 @@ export function checkHeaders(headers: Readonly<Record<string, string>>): void {
     const instead = reserved[name.toLowerCase()];
     if (instead !== undefined)
       throw new InvalidInputError(`headers.${name}`, `cannot be set here; ${instead}`);
-    if (typeof value !== 'string' || !headerValue.test(value)) {
+    if (typeof value !== 'string') throw new InvalidInputError(`headers.${name}`, 'must be a string');
+    if (!headerValue.test(value)) {
       throw new InvalidInputError(
         `headers.${name}`,
         'has a value with characters that a header cannot contain',

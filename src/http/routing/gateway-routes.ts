@@ -52,10 +52,11 @@ export class GatewayRoutes {
   }
 
   /** Call this for each response of Vault. */
-  served(request: PreparedRequest, origin: string, { response }: Received): void {
+  served(request: PreparedRequest, origin: string, { response, text }: Received): void {
     if (this.#blocked.size > 0) this.#blocked.delete(keyOf(request, origin));
     if (!this.#servers.has(origin)) {
-      if (!hasVaultHeaders(response)) return;
+      // Servers end their JSON with a newline, unlike a stub that copies their headers.
+      if ((text && !text.endsWith('\n')) || !hasVaultHeaders(response)) return;
       this.#servers.add(origin);
     }
     this.#outages.delete(origin);

@@ -211,12 +211,15 @@ describe('a stub', () => {
     },
   );
 
-  test('that has run out of responses is no outage', async () => {
-    const { vault, sent } = open({ body: { data: {} } }, { status: 404 });
-    await vault.read('kv/a');
-    await expect(vault.read('kv/a')).rejects.toMatchObject({ code: 'PROTOCOL' });
-    expect(sent).toHaveLength(2);
-  });
+  test.each([{}, { 'cache-control': 'no-store' }])(
+    'with the headers %j that runs out of responses is no outage',
+    async headers => {
+      const { vault, sent } = open({ body: { data: {} }, headers }, { status: 404 });
+      await vault.read('kv/a');
+      await expect(vault.read('kv/a')).rejects.toMatchObject({ code: 'PROTOCOL' });
+      expect(sent).toHaveLength(2);
+    },
+  );
 });
 
 describe('the error for', () => {
