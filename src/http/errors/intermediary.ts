@@ -58,6 +58,7 @@ export function responderOf(
 /** Fields of the envelope, of a node's status, and of the one-time responses, which no check may delay. */
 const vaultFields = [
   'lease_id',
+  'wrap_info',
   'sealed',
   'initialized',
   'ha_enabled',

@@ -13,7 +13,7 @@ it("the program of docs/gateways.md sends the gateway's current token", async ()
     seen.push(`${url} ${headers.authorization}`);
     response.end('{"data":{}}');
   });
-  const code = `${blockOf('gateways.md', 'For a token that expires').code.replace('https://gateway.example', origin)}
+  const code = `${blockOf('gateways.md', 'The client works through').code.replace('https://gateway.example', origin)}
     for (const token of ['first', 'second']) {
       process.getBuiltinModule('fs').writeFileSync('gateway-token', token);
       await vault.read('kv/a');

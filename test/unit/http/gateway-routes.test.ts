@@ -168,7 +168,7 @@ test('a blocked path fails at once if the gateway routes by namespace', async ()
   await expect(vault.read('cubbyhole/a')).rejects.toMatchObject({ code: 'PROTOCOL', attempts: 1 });
 });
 
-test.each(['root_token', 'nonce', 'access_token'])(
+test.each(['root_token', 'nonce', 'access_token', 'wrap_info'])(
   'no check delays a one-time response with %s',
   async field => {
     const transport = scriptedTransport({ ...caddy, body: { [field]: 'a' } });

@@ -294,7 +294,7 @@ describe('LeaseSet', () => {
     expect(lease.problem).toBeUndefined();
     let requests = 0;
     fault = what => (what.startsWith('GET') ? { held: ++requests } : undefined);
-    await clock.advance(3 * 24 * hour);
+    await clock.advance(30 * 24 * hour);
     expect([requests, lease.usable]).toEqual([1, false]);
     const failed = events.filter(({ type }) => type === 'issue-failed');
     expect(failed).toMatchObject([
