@@ -125,7 +125,7 @@ class Derived {
 export class VaultClient implements Requester {
   readonly #scope: Scope;
 
-  constructor(options: AnyClientOptions);
+  constructor(options: VaultClientOptions<AnyClientOptions['headers']>);
   constructor(options: AnyClientOptions | Derived) {
     this.#scope = options instanceof Derived ? options.scope : createScope(options);
     shareKvVersions(this, this.#scope);
