@@ -5,11 +5,13 @@
  */
 import type { VaultClient } from '../client.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
-import { isBlocked, mayBeFromMock } from '../http/errors/intermediary.ts';
-import { uncached } from '../http/request/uncached.ts';
+import { isGatewayFailure } from '../http/errors/intermediary.ts';
+import { addedCheck } from '../http/request/added-check.ts';
 import type { CallOptions } from '../routes.ts';
 import { mainFailure } from './node-failure.ts';
 import { describeNode, type NodeState } from './node-state.ts';
+import { optionalRequest } from './optional-request.ts';
+import { type CheckResult, runCheck, whyBlocked } from './run-check.ts';
 import {
   latestIndex,
   type Replica,
@@ -31,61 +33,79 @@ async function writeProbe(leader: VaultClient, where: string, call: CallOptions)
 /** Like {@link writeProbe}, for an address that may belong to a standby or a load balancer. */
 async function writeProbeAnywhere(vault: VaultClient, where: string, call: CallOptions): Promise<void> {
   // Nobody needs the token, so a lost response can be retried.
-  const wrapped = uncached({ ...call, wrapTtl: '1s', needs: ['wrap_info'], repeat: 'safe' } as const);
+  const wrapped = addedCheck({ ...call, wrapTtl: '1s', needs: ['wrap_info'], repeat: 'safe' } as const);
   try {
     await vault.send({ ...wrapped, route: 'POST /sys/wrapping/wrap', body: { probe: where } });
   } catch (error) {
     if (!isVaultError(error, 'SERVER_ERROR')) throw error;
     // An OpenBao standby fails on `sys/wrapping/wrap`, but forwards other wrapped requests. The default policy allows both.
-    await vault.send({ ...wrapped, route: 'POST /sys/tools/hash', body: { input: 'AA==' } });
+    await vault
+      .send({ ...wrapped, route: 'POST /sys/tools/hash', body: { input: 'AA==' } })
+      .catch(async (second: unknown) => {
+        const status = await optionalRequest(vault, (node, options) => node.sys.leader(options), call.signal);
+        // Only a standby's server error is harmless, so a blocked fallback must not hide any other.
+        throw status?.is_self || isGatewayFailure(error) ? error : second;
+      });
   }
 }
 
-/**
- * Writes a new entry, and waits until the nodes have applied it. Returns `undefined` if a policy, a gateway or a mock
- * keeps that wait from starting.
- */
+/** Writes a new entry, and waits until the nodes have applied it, unless that check is blocked. */
 export async function checkSpareIfAllowed<Node extends Replica>(
   leader: VaultClient,
   wait: SpareCheck<Node>,
-): Promise<ReplicationStatus<Node> | undefined> {
+): Promise<CheckResult<ReplicationStatus<Node>>> {
   const call = { signal: wait.signal };
-  if (!(await confirmCommit(leader, wait.where, call))) return undefined;
-  const status = await leader.sys.leader(call).catch(undefinedIfBlocked);
-  if (status === undefined && wait.earlierIndex === undefined) return undefined;
+  const commit = await confirmCommit(leader, wait.where, call);
+  if (commit.blockedBy) return commit;
+  const { value: status, blockedBy } = await runWithRetries(
+    leader,
+    options => leader.sys.leader(options),
+    call,
+  );
+  if (blockedBy && wait.earlierIndex === undefined) return { blockedBy };
   const reported = BigInt(status?.raft_committed_index ?? 0);
   // A standby reports its own index, and it may be the very node that is stuck.
   const { earlierIndex = -1n } = wait;
-  return await untilApplied(status?.is_self || reported > earlierIndex ? reported : earlierIndex + 1n, wait);
+  const index = status?.is_self || reported > earlierIndex ? reported : earlierIndex + 1n;
+  return { value: await untilApplied(index, wait) };
 }
 
-/**
- * Proves that the leader's earlier entries are committed, by committing another. Returns `undefined` if the write is
- * blocked.
- */
-export async function confirmCommit(
+/** Proves that the leader's earlier entries are committed, by committing another. */
+export function confirmCommit(
   leader: VaultClient,
   where: string,
   call: CallOptions,
-): Promise<true | undefined> {
-  return await writeProbeAnywhere(leader, where, call).then(() => true, undefinedIfBlocked);
+): Promise<CheckResult<void>> {
+  return runWithRetries(leader, options => writeProbeAnywhere(leader, where, options), call);
 }
 
 /** Commits a new entry without a token, by wrapping a public response. It does nothing if a gateway blocks that. */
 export async function writeProbeWithoutToken(leader: VaultClient, call: CallOptions): Promise<void> {
-  await leader
-    .withToken(undefined)
-    .send(uncached({ ...call, route: 'GET /sys/internal/ui/mounts', wrapTtl: '1s' }))
-    .catch(undefinedIfBlocked);
+  const node = leader.withToken(undefined);
+  const request = { route: 'GET /sys/internal/ui/mounts', wrapTtl: '1s' };
+  await runWithRetries(node, options => node.send(addedCheck({ ...options, ...request })), call);
 }
 
-function undefinedIfBlocked(error: unknown): undefined {
-  if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
+/** Runs an idempotent check. Backoff cannot help one that is blocked, so it begins only after another kind of failure. */
+async function runWithRetries<Value>(
+  node: VaultClient,
+  check: (call: CallOptions) => Promise<Value>,
+  call: CallOptions,
+): Promise<CheckResult<Value>> {
+  const withoutBackoff = { ...call, retryWaits: false };
+  try {
+    return await runCheck(node, () => check(withoutBackoff), call.signal);
+  } catch (error) {
+    if (!isVaultError(error) || !error.retryable) throw error;
+    return await runCheck(node, () => check(call), call.signal);
+  }
 }
 
-/** The next step for a report whose check was blocked. */
-export const uncheckedStep: string =
-  'check that the cluster accepts writes and that every voter applies them. That was not verified, because the check needs "update" on sys/wrapping/wrap';
+/** Returns the next step for a report whose check was blocked. */
+export function uncheckedStep(blockedBy: VaultError): string {
+  const reason = whyBlocked(blockedBy, '"update" on sys/wrapping/wrap');
+  return `check that the cluster accepts writes and that every voter applies them. That was not verified, because ${reason}`;
+}
 
 /**
  * Writes a new entry, waits until the nodes at `addresses` have applied it under one leader, and returns the leader's

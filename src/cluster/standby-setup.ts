@@ -6,7 +6,7 @@
 import type { VaultClient } from '../client.ts';
 import { VaultError } from '../core/errors.ts';
 import { productOf } from '../core/product.ts';
-import { uncached } from '../http/request/uncached.ts';
+import { addedCheck } from '../http/request/added-check.ts';
 import { noForwarding } from '../http/routing/target.ts';
 import { forwardsReads } from './forwards-reads.ts';
 import { optionalRequest } from './optional-request.ts';
@@ -31,7 +31,7 @@ export async function expectStandbySetup(
 /** A slow setup looks like a failed one, so this waits for it until `limitMs` or the procedure's time limit. */
 export async function hasFailedSetup(waits: NodeWaits, address: string, limitMs?: number): Promise<boolean> {
   const { vault, call } = waits;
-  const read = async () => ({ forwards: await forwardsReads(vault, address, call.signal, uncached({})) });
+  const read = async () => ({ forwards: await forwardsReads(vault, address, call.signal, addedCheck({})) });
   if ((await read()).forwards !== true || !(await hasStandbyReads(vault, address, call.signal))) return false;
   return (await pollNodes(waits, read, ({ forwards }) => forwards === false, limitMs)).forwards !== false;
 }

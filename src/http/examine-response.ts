@@ -1,11 +1,10 @@
 import type { Context } from './context.ts';
 import type { Received } from './errors/intermediary.ts';
+import { addedCheck } from './request/added-check.ts';
 import { mergeHeaders } from './request/headers.ts';
 import { receive } from './response/receive.ts';
 import type { Inquiry } from './routing/gateway-routes.ts';
 import { probeTimeoutMs } from './routing/probe.ts';
-
-const ownHeaders = { 'X-Vault-Request': 'true', 'X-Requested-With': 'vault-lifecycle/route-check' };
 
 /**
  * Settles who has sent a response, with requests of its own. They emit no events and are not retried.
@@ -21,7 +20,8 @@ export async function examineResponse(
   const { signal } = request.call;
   const timeoutMs = Math.min(request.timeoutMs ?? probeTimeoutMs, probeTimeoutMs);
   const limits = { signal, timeoutMs, totalTimeoutMs: timeoutMs, maxTextBytes: 2 ** 20 };
-  const headers = mergeHeaders(ownHeaders, clientHeaders ?? {});
+  const own = addedCheck({ headers: { 'X-Vault-Request': 'true' } });
+  const headers = mergeHeaders(own.headers, clientHeaders ?? {});
   const get = async (path: string, namespace = ''): Promise<Received | undefined> => {
     try {
       const response = await options.transport({

@@ -9,8 +9,11 @@ type Headers = Readonly<Record<string, string>>;
  * The servers allow this header in cross-origin requests. Its value does not come from the client's `random`,
  * which may produce the same values in two processes.
  */
-export function uncached<const Options extends object>(options: Options): Options & { headers: Headers } {
+export function uncached<const Options extends object>(
+  options: Options,
+  prefix: string = '',
+): Options & { headers: Headers } {
   const { headers } = options as { readonly headers?: Headers };
   const unique = toHex(crypto.getRandomValues(new Uint8Array(12)));
-  return { ...options, headers: { 'X-Requested-With': `vault-lifecycle/${unique}`, ...headers } };
+  return { ...options, headers: { 'X-Requested-With': `vault-lifecycle/${prefix}${unique}`, ...headers } };
 }

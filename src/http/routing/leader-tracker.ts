@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { isGatewayFailure, isUnrouted } from '../errors/intermediary.ts';
-import { uncached } from '../request/uncached.ts';
+import { addedCheck } from '../request/added-check.ts';
 import { activeOf, type Cluster, chooseLeader, standbyOf } from './choose-route.ts';
 import type { Search } from './choose-search.ts';
 import type { Consistency } from './consistency.ts';
@@ -241,7 +241,7 @@ export class LeaderTracker implements Cluster {
     if (!this.isVault || !isUnusual || !mayLead || !standby || !isMuchSlower(node, standby)) return false;
     const timeoutMs = 1000 + 2 * node.latencyMs;
     const request = { route: 'GET /sys/internal/ui/mounts', origin: standby.origin, timeoutMs };
-    this.#prober.send(uncached(request), ({ error }) => {
+    this.#prober.send(addedCheck(request), ({ error }) => {
       // If a gateway rejects the probe, only the requests themselves can find out.
       const hasForwarded = !error?.retryable || error.code === 'RATE_LIMITED';
       if (hasForwarded && error?.code !== 'ABORTED' && node.overdueMs > 0)

@@ -212,8 +212,8 @@ async function untilCommitted(
     missing =
       'the cluster does not commit writes; check the disks and logs of the voters, and keep every server running';
     // A write waits for slow voters, so it gets the client's timeout instead of the short one for reads.
-    const isConfirmed = await confirmCommit(current, where, { ...call, timeoutMs: undefined });
-    return [...(isConfirmed ? [] : [uncheckedStep]), ...nextSteps(status.state)];
+    const { blockedBy } = await confirmCommit(current, where, { ...call, timeoutMs: undefined });
+    return [...(blockedBy ? [uncheckedStep(blockedBy)] : []), ...nextSteps(status.state)];
   };
   const remaining = await pollUntil(pollLeader(vault, leader, poll), steps => steps !== undefined, {
     clock: vault.clock,

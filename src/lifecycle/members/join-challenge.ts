@@ -12,7 +12,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../../core/poll.ts';
 import { mayBeFromMock } from '../../http/errors/intermediary.ts';
-import { uncached } from '../../http/request/uncached.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import type { TakenShare } from '../../seal/shares/share-intake.ts';
 import { combine } from '../../shamir/combine.ts';
@@ -39,7 +39,7 @@ export async function currentChallenge(
     };
     const { response, error } = await queryNode(
       leader.withNamespace(''),
-      (node, options) => node.send({ ...uncached(options), ...request }),
+      (node, options) => node.send({ ...addedCheck(options), ...request }),
       { signal, nodeTimeoutMs: slowNodeTimeoutMs },
     );
     failed(error);

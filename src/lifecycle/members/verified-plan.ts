@@ -4,7 +4,7 @@ import { readNode } from '../../cluster/node-state.ts';
 import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { OnFailure } from '../../core/poll.ts';
-import { uncached } from '../../http/request/uncached.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { leaderRefusals } from './leader-refusals.ts';
 import type { MembershipOptions } from './membership-options.ts';
 import { type Member, type MembershipChange, type MembershipPlan, planMembership } from './quorum.ts';
@@ -48,7 +48,7 @@ export async function verifiedPlan(
   };
   const startedMs = vault.clock.monotonicMs();
   const waitedMs = (): number => vault.clock.monotonicMs() - startedMs;
-  const status = await checkSpareIfAllowed(leader, {
+  const { value: status, blockedBy } = await checkSpareIfAllowed(leader, {
     clock: vault.clock,
     where: `${change.kind} ${change.id}`,
     signal,
@@ -71,7 +71,7 @@ export async function verifiedPlan(
       return isSafe(stuck) && isSafe(stuck.filter(({ id }) => id !== change.id));
     },
   });
-  if (status === undefined) return { plan: settled, unverified: [uncheckedStep] };
+  if (blockedBy) return { plan: settled, unverified: [uncheckedStep(blockedBy)] };
 
   const stuck = status.done ? [] : status.behind.filter(isCheckable);
   const plan = planWith(status.nodes, stuck);
@@ -115,5 +115,5 @@ async function readReplicas(
     const { appliedIndex = 0n } = await readNode(vault.withNode(address), signal);
     return { ...member, appliedIndex };
   };
-  return await Promise.all((await readMembers(leader, uncached({ signal }))).map(withOwnIndex));
+  return await Promise.all((await readMembers(leader, addedCheck({ signal }))).map(withOwnIndex));
 }

@@ -122,10 +122,10 @@ export function replicate(
     readNodes: () => readNodes(waits, addresses),
   };
   return onLeader({ vault, call: wait }, async leader => {
-    const status = await checkSpareIfAllowed(leader, wait).catch((error: unknown): undefined => {
+    const checked = await checkSpareIfAllowed(leader, wait).catch((error: unknown): undefined => {
       if (!isRejectedLogin(error)) throw error;
     });
-    if (status !== undefined) return status;
+    if (checked?.value !== undefined) return checked.value;
     const { signal } = call;
     await writeProbeWithoutToken(leader, { signal });
     return await untilApplied(await latestIndex(withoutSession(leader), { signal }), wait);

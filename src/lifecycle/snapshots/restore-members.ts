@@ -5,7 +5,7 @@ import type { NodeState } from '../../cluster/node-state.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
-import { uncached } from '../../http/request/uncached.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
@@ -22,7 +22,7 @@ export interface Members {
 interface Nodes {
   readonly leader: VaultClient;
   readonly statuses: readonly NodeStatus[];
-  readonly isOpenBao: boolean;
+  readonly isOpenBao?: boolean;
   readonly available: readonly string[];
 }
 
@@ -33,7 +33,7 @@ interface Nodes {
  */
 export async function findMembers(
   waits: NodeWaits,
-  { leader, statuses, available, isOpenBao }: Nodes,
+  { leader, statuses, available }: Nodes,
   { restart, addresses, signal }: RestoreSnapshotOptions,
 ): Promise<Members> {
   const [active] = leader.nodes as readonly [string];
@@ -48,12 +48,11 @@ export async function findMembers(
       appliedIndex: undefined,
     }),
   );
-  // A seeded fake draws no IDs for `uncached` checks. Its released sequence includes this read only on OpenBao.
   const configuration = restart
     ? await leader.raft.configuration({ signal })
     : await optionalRequest(
         leader,
-        (node, call) => node.raft.configuration(isOpenBao ? call : uncached(call)),
+        (node, call) => node.raft.configuration(addedCheck(call, 'restore-members')),
         signal,
       );
   const servers = configuration?.servers;
@@ -63,7 +62,11 @@ export async function findMembers(
   if (!servers?.[0] || !needsIds) return { servers, identified: [], others: [] };
   const given = servers.length === 1 ? { [servers[0].node_id]: active, ...addresses } : { ...addresses };
   const match = async (): Promise<Members & { readonly isComplete: boolean }> => {
-    const haNodes = await optionalRequest(leader, (node, call) => node.sys.haStatus(uncached(call)), signal);
+    const haNodes = await optionalRequest(
+      leader,
+      (node, call) => node.sys.haStatus(addedCheck(call)),
+      signal,
+    );
     const identified = matchNodes(nodes, servers, haNodes ?? [], given);
     const rest = nodes.filter(node => !identified.some(({ address }) => address === node.address));
     if (identified.length === servers.length) return { servers, identified, others: rest, isComplete: true };

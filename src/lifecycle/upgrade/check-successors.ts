@@ -9,7 +9,7 @@ import { transferLeadership } from '../../cluster/transfer-leadership.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { VaultError } from '../../core/errors.ts';
 import { isBlocked, mayBeFromMock } from '../../http/errors/intermediary.ts';
-import { uncached } from '../../http/request/uncached.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { restartMember, unsealMember } from './restart-member.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
@@ -45,7 +45,7 @@ export async function stepDownBeforeRestart(
     await unsealMember(run, voter, prepared);
   };
   try {
-    await transferLeadership(nodeOf(leader), others.map(nodeOf), run.call, uncached({ endLoop }));
+    await transferLeadership(nodeOf(leader), others.map(nodeOf), run.call, addedCheck({ endLoop }, where));
   } catch (error) {
     if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
     run.unchecked.add(
@@ -55,7 +55,9 @@ export async function stepDownBeforeRestart(
   }
   // A node may have crashed in its attempt to take over.
   const wait = { ...run.call, clock: run.vault.clock, readNodes: () => readNodes(run) };
-  const spare = await onActiveNode(run.vault, run.call, active => checkSpareIfAllowed(active, wait));
+  const { value: spare } = await onActiveNode(run.vault, run.call, active =>
+    checkSpareIfAllowed(active, wait),
+  );
   if (spare?.done === false)
     throw new VaultError(
       'NOT_CONVERGED',

@@ -56,7 +56,7 @@ export class MigrationRun {
   #steps = 0;
   #progress: SealMigrationProgress | undefined;
   #hasBegun = false;
-  #isProbeBlocked = false;
+  #probeBlockedBy: VaultError | undefined;
 
   constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
     this.#nodes = nodes;
@@ -117,7 +117,10 @@ export class MigrationRun {
     return {
       shares: to === 'shamir' ? 'unseal' : 'recovery',
       wrongShares: wrong,
-      nextSteps: [...stepsAfter(this.#plan), ...(this.#isProbeBlocked ? [uncheckedStep] : [])],
+      nextSteps: [
+        ...stepsAfter(this.#plan),
+        ...(this.#probeBlockedBy ? [uncheckedStep(this.#probeBlockedBy)] : []),
+      ],
     };
   }
 
@@ -296,8 +299,8 @@ export class MigrationRun {
       const { node, appliedIndex = 0n } = await this.#until(what, leaderAmong);
       try {
         const probed = await checkSpareIfAllowed(node.vault, wait);
-        this.#isProbeBlocked ||= probed === undefined;
-        const { done, nodes } = probed ?? (await untilApplied(appliedIndex, wait));
+        this.#probeBlockedBy ??= probed.blockedBy;
+        const { done, nodes } = probed.value ?? (await untilApplied(appliedIndex, wait));
         if (done) return (leaderAmong(nodes) as MigratingNode).node;
         throw new VaultError('NOT_CONVERGED', `${where}: timed out ${waitingFor(what, nodes)}`, {
           cause: mainFailure(nodes),

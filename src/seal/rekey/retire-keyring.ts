@@ -3,7 +3,7 @@ import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { VaultError } from '../../core/errors.ts';
 import { pollUntil, type RecordFailure } from '../../core/poll.ts';
-import { uncached } from '../../http/request/uncached.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { readCoreRecords } from '../key-generation/read-key-generation.ts';
 import { addEncryptionKey } from '../rotate-keyring.ts';
 import { untilReplicated } from '../until-replicated.ts';
@@ -17,7 +17,7 @@ export async function expectRotatePermission(vault: VaultClient, call: RekeyCall
   const needs = { 'sys/key-status': ['read'], 'sys/rotate': ['update', 'sudo'] };
   const granted = await optionalRequest(
     await activeNode(vault, call),
-    (leader, options) => leader.sys.capabilities.self(Object.keys(needs), uncached(options)),
+    (leader, options) => leader.sys.capabilities.self(Object.keys(needs), addedCheck(options)),
     call.signal,
   );
   for (const [path, needed] of Object.entries(needs)) {

@@ -2,37 +2,26 @@ import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import type { WireRequest } from '../wire/message.ts';
 import type { ServerCore } from './server-core.ts';
 
-/** Programs request these paths too, so only a header identifies the client's own checks. */
-const checkedPaths: ReadonlySet<string> = new Set([
-  'sys/capabilities-self',
-  'sys/ha-status',
-  'sys/internal/ui/mounts',
-  'sys/step-down',
-  'sys/storage/raft/autopilot/state',
-  'sys/storage/raft/bootstrap/challenge',
-  'sys/storage/raft/configuration',
-  'sys/tools/hash',
-  'sys/wrapping/wrap',
-]);
+const checkMarker = /^vault-lifecycle\/check\/(?:(.+)\/)?/;
 
 const streams = new WeakMap<ServerCore, Random>();
 
-/**
- * Returns a separate random stream for a check that the client adds by itself, so that it does not shift the seeded IDs.
- * Those are the checks of a node_id, of key shares, of an overdue leader, of a takeover, of replication and of a
- * gateway's routes.
- */
+/** Returns a separate random stream for a check that the client adds by itself, so that it does not shift the seeded IDs. */
 export function addedRequestRandom(
   core: ServerCore,
   path: string,
   headers: WireRequest['headers'],
 ): Random | undefined {
-  const marker = headers['x-requested-with'];
-  const isCheck =
-    marker === 'vault-lifecycle/route-check' ||
-    (checkedPaths.has(path) && marker?.startsWith('vault-lifecycle/'));
+  const marker = checkMarker.exec(headers['x-requested-with'] ?? '');
+  const isCheck = marker !== null && !isInReleasedSequence(core, path, marker[1]);
   if (!isCheck && path !== 'sys/storage/raft/bootstrap/answer') return undefined;
   const random = streams.get(core) ?? seededRandom(path);
   streams.set(core, random);
   return random;
+}
+
+/** These checks drew from the seeded sequence when they were released, so the IDs after them depend on it. */
+function isInReleasedSequence(core: ServerCore, path: string, name: string | undefined): boolean {
+  if (path === 'sys/step-down') return name !== 'upgradeCluster';
+  return name === 'restore-members' && core.facts.openbao;
 }

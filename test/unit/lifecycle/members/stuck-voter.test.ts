@@ -173,7 +173,8 @@ describe('removeNode says what it could not verify', () => {
     const { fake, vault } = clusterWithSpare();
     fake.faults.on(probe).respond(status);
     const { nextSteps } = await removeNode(vault, 'node3');
-    expect(nextSteps).toEqual([expect.stringContaining('"update" on sys/wrapping/wrap'), wipe]);
+    const reason = status === 403 ? 'needs "update" on sys/wrapping/wrap' : 'was blocked';
+    expect(nextSteps).toEqual([expect.stringContaining(`${reason} (POST /sys/wrapping/wrap: `), wipe]);
   });
 
   it.each([false, true])(
