@@ -1,5 +1,6 @@
 import { exec } from 'node:child_process';
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { type VaultClient, VaultError } from '@org/vault-lifecycle';
@@ -16,6 +17,14 @@ import { backupFolder, promptShares } from '@org/vault-lifecycle/node';
 import { inspectSnapshot, SnapshotInvalidError } from '@org/vault-lifecycle/raft/archive';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
 import { plain, table } from './print.ts';
+import { explainUnfinished, restoreCommand, withFlags } from './restore-advice.ts';
+import {
+  clearUnfinished,
+  findUnfinished,
+  markerPath,
+  markUnfinished,
+  type UndoPoint,
+} from './restore-undo.ts';
 
 export const restore: Command = {
   usage: `restore DIR [NAME]  lists the backups, or replaces all data with backup NAME
@@ -32,16 +41,12 @@ export const restore: Command = {
     'allow-downtime': 'boolean',
     'undo-dir': 'string',
   },
-  withFlags: advice =>
-    advice
-      .replaceAll(/"(force|restart)"/g, '--$1')
-      .replace('"allowDowntime"', '--allow-downtime')
-      .replace(/"(allowVersionMismatch|addresses|probe)"/, '$& in restore.ts'),
+  withFlags,
   run,
 };
 
 async function run(context: Context): Promise<Outcome> {
-  const { connect, paths, signal, has, value } = context;
+  const { connect, paths, signal, timeoutMs, has, value } = context;
   const [folder = '', name] = paths;
   if (name === undefined) return await list(folder);
   const store = backupFolder(folder);
@@ -58,6 +63,9 @@ async function run(context: Context): Promise<Outcome> {
   // In a folder of its own, the safety backup is neither pruned nor mistaken for the newest good one.
   const undoDir =
     value('undo-dir') ?? (basename(folder) === 'before-restore' ? folder : join(folder, 'before-restore'));
+  const { servers } = await vault.raft.configuration({ signal, timeoutMs });
+  const members = servers.map(({ node_id, address }) => `${node_id}@${address}`);
+  const earlier = findUnfinished(undoDir, members);
   const steps = [
     `Save the current data in ${undoDir}.`,
     ...(threshold ? [`Ask for ${threshold} of the key shares from the backup's time, and verify them.`] : []),
@@ -67,19 +75,22 @@ async function run(context: Context): Promise<Outcome> {
       : 'Leave the restarts to you, because --restart is missing.',
   ];
   console.error(`Backup  ${name}\nTaken   ${manifest ? when(manifest) : 'unknown: it has no manifest'}\n`);
-  console.error((await describeTarget(vault, manifest, context)).join('\n'));
-  console.error(`\n${steps.map((step, at) => `${at + 1}. ${step}`).join('\n')}\n`);
+  console.error((await describeTarget(vault, members, manifest, context)).join('\n'));
+  if (earlier)
+    console.error(`
+This continues the unfinished restore of ${when(earlier)}, and keeps its undo.
+If that one was given up or finished by hand, first delete ${markerPath(undoDir, earlier)}`);
+  console.error(`\n${numbered(steps).join('\n')}\n`);
   if (!has('yes') && !(await confirm(signal)))
     return { code: exit.warning, data: { state: 'cancelled' }, lines: ['Nothing was changed.'] };
 
   const safety = await takeBackup(vault, backupFolder(undoDir), { signal });
   console.error(`Saved and verified ${join(undoDir, safety.snapshot)}`);
-  const undo = undoCommand(undoDir, safety.snapshot, context);
-  const undoLines = [
-    '',
-    'To undo the restore, run this with a token that is valid in the restored data:',
-    `  ${undo}`,
-  ];
+  const point = earlier ?? { snapshot: safety.snapshot, takenAt: safety.takenAt, members };
+  const { undo, undoLines } = describeUndo(undoDir, point, context);
+  if (earlier)
+    undoLines.unshift('', `The data from just before this run is in ${join(undoDir, safety.snapshot)}`);
+  let hasUploadBegun = false;
   const bar = progressBar();
   try {
     const report = await restoreSnapshot(vault, source, {
@@ -87,9 +98,14 @@ async function run(context: Context): Promise<Outcome> {
       shares: threshold ? promptShares({ threshold }) : undefined,
       force: has('force'),
       allowDowntime: has('allow-downtime'),
-      onProgress: bar.show,
+      onProgress(progress) {
+        bar.show(progress);
+        hasUploadBegun ||= progress.phase !== 'verify';
+        if (hasUploadBegun) markUnfinished(undoDir, point);
+      },
       signal,
     }).finally(bar.end);
+    clearUnfinished(undoDir, point);
     const rows = report.nodes.map(({ address, state, stale }) => [address, stale ? 'stale' : state]);
     const isFinished = report.nextSteps.length === 0;
     const summary = `Restored ${name}. ${isFinished ? 'Nothing is left to do.' : 'Follow the next steps.'}`;
@@ -100,24 +116,68 @@ async function run(context: Context): Promise<Outcome> {
     };
   } catch (error) {
     const { code, message } = error as VaultError;
-    if (!bar.hasStarted() || code === 'RESTORE_NOT_APPLIED') {
-      console.error('Nothing was restored.');
+    const isUnconfirmed = message.includes('If the snapshot was applied');
+    const isRejected = code === 'RESTORE_NOT_APPLIED' || code === 'PERMISSION_DENIED';
+    if (!isUnconfirmed && (isRejected || !hasUploadBegun)) {
+      if (!earlier) clearUnfinished(undoDir, point);
+      console.error(
+        `Nothing was restored${earlier ? ' by this run. The earlier restore is still NOT finished' : ''}.`,
+      );
       throw error;
     }
-    const [cause, remaining] = message.split(/, and these steps remain: |(?<=If the snapshot was applied), /);
+    // A small snapshot can reach the server before the first progress event.
+    markUnfinished(undoDir, point);
+    const { cause, steps } = explainUnfinished(message, context);
+    // The signal may be aborted already, and the token may not be in the restored data.
+    const { nodes } = await surveyCluster(await connect({ anonymous: true }), {
+      depth: 'status',
+      timeoutMs: 2000,
+    });
     return {
       code: signal.aborted ? exit.interrupted : exit.unknown,
       data: { error: { code, message }, undo },
       lines: [
         '',
-        'The restore is NOT finished. Finish it, also before an undo.',
-        plain(cause),
-        'Follow the next steps, or fix the cause, unseal every node and run this again.',
+        `The restore of ${name} is NOT finished.`,
+        signal.aborted ? 'It was interrupted.' : `Error: ${cause}`,
+        isUnconfirmed
+          ? 'It is unknown whether the data was replaced, so read a known secret.'
+          : 'The backup was uploaded.',
+        ...table(
+          ['ADDRESS', 'STATE'],
+          nodes.map(({ address, state }) => [address, state]),
+        ),
+        '',
+        `${isUnconfirmed ? 'If it was, finish' : 'Finish'} the restore, also before an undo:`,
+        ...numbered(steps),
+        `If you do without the rerun (docs/restore.md), delete ${markerPath(undoDir, point)}`,
         ...undoLines,
       ],
-      nextSteps: remaining?.split('; ').map((step, at) => `${at + 1}. ${step}`) ?? [],
     };
   }
+}
+
+function describeUndo(
+  folder: string,
+  point: UndoPoint,
+  context: Context,
+): { undo?: string; undoLines: string[] } {
+  const path = join(folder, point.snapshot);
+  if (resolve(path) === resolve(...context.paths))
+    return { undoLines: ['', 'This backup is itself the undo of the earlier restore.'] };
+  if (!existsSync(path)) return { undoLines: ['', `There is no undo, because ${path} was deleted.`] };
+  const undo = restoreCommand(context, [folder, point.snapshot]);
+  const undoLines = [
+    '',
+    `To undo the restore and return to the data of ${when(point)},`,
+    'run this with a token that is valid in the restored data:',
+    `  ${undo}`,
+  ];
+  return { undo, undoLines };
+}
+
+function numbered(steps: readonly string[]): string[] {
+  return steps.map((step, at) => `${at + 1}. ${step}`);
 }
 
 async function list(folder: string): Promise<Outcome> {
@@ -139,7 +199,7 @@ async function list(folder: string): Promise<Outcome> {
   return { code: exit.fine, data, lines };
 }
 
-function when({ takenAt }: BackupManifest): string {
+function when({ takenAt }: BackupManifest | UndoPoint): string {
   const time = new Date(takenAt);
   const minutes = Math.floor((Date.now() - time.getTime()) / 60_000);
   const hours = Math.floor(minutes / 60);
@@ -149,10 +209,10 @@ function when({ takenAt }: BackupManifest): string {
 
 async function describeTarget(
   vault: VaultClient,
+  members: readonly string[],
   manifest: BackupManifest | undefined,
   { signal, timeoutMs }: Context,
 ): Promise<string[]> {
-  const { servers } = await vault.raft.configuration({ signal, timeoutMs });
   const { nodes } = await surveyCluster(vault, { depth: 'status', signal, timeoutMs });
   const lines = table(
     ['RESTORE INTO', 'STATE'],
@@ -161,7 +221,7 @@ async function describeTarget(
   // A copy that was filled before has the cluster ID of the original, so the members count too.
   const isOwn =
     nodes.some(({ seal }) => seal.value?.cluster_id === manifest?.clusterId) &&
-    servers.some(({ node_id, address }) => manifest?.members?.includes(`${node_id}@${address}`));
+    members.some(member => manifest?.members?.includes(member));
   const warning = `
 WARNING: this backup may be of another cluster. A copy must reach nothing but
 its KMS, or it revokes and rotates credentials in the original's databases,
@@ -188,24 +248,6 @@ function restartWith(command: string): RestoreSnapshotOptions['restart'] {
   };
 }
 
-function undoCommand(folder: string, name: string, { has, values }: Context): string {
-  const flags = [
-    ...['node', 'restart'].flatMap(flag => values(flag).flatMap(value => [`--${flag}`, value])),
-    ...['force', 'allow-downtime'].filter(has).map(flag => `--${flag}`),
-  ];
-  const program = process.argv[1] ?? '';
-  return [
-    ...(program.endsWith('.ts') ? ['npx', 'tsx'] : ['node']),
-    program,
-    'restore',
-    folder,
-    name,
-    ...flags,
-  ]
-    .map(word => (/^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
-    .join(' ');
-}
-
 /** Prints a line for each step from the upload on. On a terminal, the current one has a bar and the elapsed time. */
 function progressBar() {
   const { stderr } = process;
@@ -221,7 +263,6 @@ function progressBar() {
   };
   const timer = setInterval(draw, 200).unref();
   return {
-    hasStarted: () => startedMs !== undefined,
     show({ phase, transferredBytes, totalBytes = 1, restarting, problem }: RestoreProgress): void {
       if (problem && problem !== lastProblem) stderr.write(`${clear}  waiting: ${plain(problem)}\n`);
       lastProblem = problem;

@@ -1,17 +1,15 @@
-import { execFile } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { buildSync } from 'esbuild';
 import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { rehearseShares, takeBackup } from '../../../src/lifecycle/index.ts';
 import { backupFolder } from '../../../src/node/index.ts';
+import { restorePageIn } from '../../package/examples/run-restore-page.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { restartCommand } from '../../support/restart-command.ts';
 import { type HardenedCluster, startHardenedCluster } from '../live/hardened-cluster.ts';
 import { startTransitSeal } from '../live/transit-seal.ts';
-import { programOf } from './manual-on-terminal.ts';
 
 interface Run {
   readonly cluster: HardenedCluster;
@@ -20,35 +18,18 @@ interface Run {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Runs the page's program that has these words, with the variables that the page assumes, and returns its output. */
+/** Runs the page's program that has these words, and returns its output. */
 async function run(words: string, { cluster, cwd, input, env }: Run, ...args: string[]): Promise<string> {
   await using restarts = await restartCommand(id => cluster.node(id).restart());
-  const options = {
-    address: cluster.first.address,
-    nodes: cluster.vault.nodes.slice(1),
-    tls: { ca: cluster.caPem },
-  };
-  const contents = `
-    import { VaultClient } from '@org/vault-lifecycle';
-    const vault = new VaultClient({ ...${JSON.stringify(options)}, token: process.env.VAULT_TOKEN });
-    const staging = vault;
-    const nodes = vault.nodes.map((address, at) => ({ id: 'node' + (at + 1), vault: vault.withNode(address) }));
-    const restart = ({ id }) => fetch('${restarts.url}/' + id);
-    ${programOf('restore.md', words)}`;
-  const outfile = join(cwd, 'program.mjs');
-  buildSync({
-    stdin: { contents, resolveDir: import.meta.dirname },
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    target: 'node20',
-    outfile,
+  const program = restorePageIn(cwd, words, {
+    addresses: cluster.vault.nodes,
+    ca: cluster.caPem,
+    restartUrl: restarts.url,
   });
-  const running = promisify(execFile)(process.execPath, [outfile, ...args], { cwd, env });
-  running.child.stdin?.end(input);
-  const { stdout } = await running;
-  console.info(stdout);
-  return stdout;
+  const { code, out, err } = await program.run(args, { input, env });
+  expect(code, err).toBe(0);
+  console.info(out);
+  return out;
 }
 
 /** Expects three voters, each of which serves the value and then a new write. */
@@ -116,4 +97,36 @@ describeOnServers('the programs of docs/restore.md', flavor => {
       await expectServed(staging.vault.withToken(token), 'newest');
     },
   );
+
+  it('a rerun after Ctrl-C names the undo of the first run', { timeout: 600_000, retry: 0 }, async () => {
+    await using cluster = await startHardenedCluster(flavor);
+    const { keys, root_token: token } = await cluster.bootstrap();
+    const vault = cluster.vault.withToken(token);
+    const cwd = cluster.folder;
+    await vault.sys.mounts.enable('kv', { type: 'kv' });
+    await vault.write('kv/app', { word: 'last night' });
+    const { snapshot } = await takeBackup(vault, backupFolder(join(cwd, 'backups')));
+    await vault.write('kv/app', { word: 'today' });
+    const production = {
+      cluster,
+      cwd,
+      input: `${keys.slice(0, 3).join('\n')}\n`,
+      env: { VAULT_TOKEN: token },
+    };
+
+    let child: ChildProcess | undefined;
+    await using ctrlC = await restartCommand(() => child?.kill('SIGINT'));
+    const program = restorePageIn(cwd, 'listBackups', {
+      addresses: vault.nodes,
+      ca: cluster.caPem,
+      restartUrl: ctrlC.url,
+    });
+    const first = await program.run([snapshot], { ...production, onStart: started => (child = started) });
+    expect(first.code, first.err).toBe('SIGINT');
+
+    const rerun = await run('listBackups', production, snapshot);
+    await expectServed(vault, 'last night');
+    await run('listBackups', production, /To undo, restore (\S+)/.exec(rerun)![1]!);
+    await expectServed(vault, 'today');
+  });
 });

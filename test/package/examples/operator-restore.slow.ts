@@ -1,18 +1,20 @@
-import { exec, spawn } from 'node:child_process';
+import { type ChildProcess, exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { findUnfinished, markUnfinished } from '../../../examples/07-operator/restore-undo.ts';
 import { VaultClient } from '../../../src/client.ts';
-import { takeBackup } from '../../../src/lifecycle/index.ts';
-import { backupFolder } from '../../../src/node/index.ts';
+import { openSnapshot, pruneBackups, takeBackup } from '../../../src/lifecycle/index.ts';
+import { backupFolder, fileSource } from '../../../src/node/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
 import { needsProgram } from '../../support/needs-program.ts';
 import { restartCommand } from '../../support/restart-command.ts';
 import { mistyped } from '../../unit/node/keys/scripted-holders.ts';
 import { operatorIn } from './run-operator.ts';
+import { restorePageIn } from './run-restore-page.ts';
 
 /** Starts a cluster that has a backup from before a secret was damaged, and one from afterwards. */
 async function damagedCluster() {
@@ -59,6 +61,8 @@ async function damagedCluster() {
     folder,
     env,
     snapshot,
+    vault,
+    store,
     onTerminal,
     secrets: [token, ...keys],
     input: `${keys.slice(0, 3).join('\n')}\n`,
@@ -124,8 +128,132 @@ it('the restore command prints the undo and the remaining steps if a restart fai
   const { snapshot, input, run } = await damagedCluster();
   expect(await run(`restore backups ${snapshot} --restart=false --yes`, { input })).toMatchObject({
     code: 3,
-    out: expect.stringMatching(/NOT finished.*To undo.*before-restore.*Next steps:\s+1\. restart/s),
+    out: expect.stringMatching(/NOT finished.*Error: .*--restart.*Fix the cause.*To undo.*before-restore/s),
   });
+});
+
+/** Restores with the example or with the manual's program, and sends a signal in place of the first restart. */
+async function interruptible(program: string) {
+  const setup = await damagedCluster();
+  const { cluster, folder, vault, input, env } = setup;
+  let interrupt: (() => void) | undefined;
+  const restarts = await restartCommand(id => (interrupt ? interrupt() : cluster.restart(id)));
+  onTestFinished(async () => await restarts[Symbol.asyncDispose]());
+  const page = restorePageIn(folder, 'listBackups', { addresses: vault.nodes, restartUrl: restarts.url });
+
+  /** `name` and the returned `undo` are relative to the folder of backups. */
+  async function restore(
+    name: string,
+    how: { signal?: NodeJS.Signals; input?: string; token?: string } = {},
+  ) {
+    const onStart = (child: ChildProcess): void => {
+      interrupt = how.signal && (() => child.kill(how.signal));
+    };
+    const options = {
+      input: how.input ?? input,
+      env: { VAULT_TOKEN: how.token ?? env.VAULT_TOKEN },
+      onStart,
+    };
+    const words = [
+      'restore',
+      join('backups', dirname(name)),
+      basename(name),
+      '--yes',
+      '--restart',
+      restarts.command,
+    ];
+    const result = await (program === 'the example' ? setup.run(words, options) : page.run([name], options));
+    const undo = /To undo.*?restore (?:backups\/)?(undo|before-restore)[ /](\S+)/s
+      .exec(result.out)
+      ?.slice(1)
+      .join('/');
+    return { ...result, undo };
+  }
+
+  async function wordIn(undo: string | undefined): Promise<unknown> {
+    await using backup = await openSnapshot(fileSource(join(folder, 'backups', `${undo}`)), {
+      shares: input.trim().split('\n'),
+    });
+    return (await backup.secrets('kv').get('app'))?.data?.['word'];
+  }
+  await vault.write('kv/app', { word: 'today' });
+  return { ...setup, restore, wordIn };
+}
+
+describe.each(['the example', 'docs/restore.md'])('the undo of %s', program => {
+  it('has the data from before the first upload after a kill, a failed rerun, pruning and a rerun with another backup', async () => {
+    const { vault, store, snapshot, input, restore, wordIn } = await interruptible(program);
+    expect(await restore(snapshot, { signal: 'SIGKILL' })).toMatchObject({ code: 'SIGKILL' });
+    expect((await restore(snapshot, { input: mistyped(input) })).code).not.toBe(0);
+    const other = await takeBackup(vault, store);
+    await pruneBackups(store, { last: 1 });
+    expect(await store.list()).not.toContain(snapshot);
+    const { code, undo } = await restore(other.snapshot);
+    expect([code, await wordIn(undo)]).toEqual([0, 'today']);
+  });
+
+  it('is new after runs that changed nothing, and after a finished restore of the same backup', async () => {
+    const { vault, snapshot, input, restore, wordIn } = await interruptible(program);
+    await vault.sys.policies.write('reader', 'path "sys/*" { capabilities = ["read"] }');
+    const reader = await vault.write('auth/token/create', { policies: ['reader'] });
+    expect((await restore(snapshot, { input: mistyped(input) })).err).toContain('shares');
+    expect((await restore(snapshot, { token: reader!.auth!.client_token })).err).toMatch(
+      /POST .*snapshot: 403/,
+    );
+    for (const word of ['days later', 'weeks later']) {
+      await vault.write('kv/app', { word });
+      const { code, undo } = await restore(snapshot);
+      expect([code, await wordIn(undo)]).toEqual([0, word]);
+    }
+  });
+
+  it('works right after Ctrl-C, and does not offer itself as its own undo', async () => {
+    const { snapshot, restore, word } = await interruptible(program);
+    const { undo } = await restore(snapshot, { signal: 'SIGINT' });
+    expect(await restore(undo!)).toMatchObject({ code: 0, undo: undefined });
+    expect(await word()).toBe('today');
+  });
+});
+
+it('after Ctrl-C, the restore command shows the nodes and its own commands, and --json keeps the undo', async () => {
+  const { snapshot, restore, run } = await interruptible('the example');
+  const { code, out, undo } = await restore(snapshot, { signal: 'SIGINT' });
+  expect(code).toBe(130);
+  expect(out.match(/^http\S+ +(active|standby)$/gm)).toHaveLength(3);
+  expect(out.match(/(?<=operator\.mjs )\w+/g)).toEqual(['unseal', 'restore', 'restore']);
+  expect(out.replaceAll(/^ +node .*/gm, '')).not.toMatch(/[a-z][A-Z]|raft_applied_index/);
+  const rerun = await run(`restore backups ${snapshot} --yes --json`);
+  expect(JSON.parse(rerun.out).undo).toContain(basename(undo!));
+});
+
+it('the restore command keeps the undo after Ctrl-C during the upload', async () => {
+  const { snapshot, input, restore, run, wordIn } = await interruptible('the example');
+  const first = await run(['restore', 'backups', snapshot, '--yes', '--restart=exec sleep 600'], {
+    input,
+    onStart: child => child.stderr?.on('data', text => text.includes('Uploading') && child.kill('SIGINT')),
+  });
+  expect(first).toMatchObject({ code: 130, out: expect.stringContaining('NOT finished') });
+  expect(await wordIn((await restore(snapshot)).undo)).toBe('today');
+});
+
+it('the restore command offers no undo whose backup was deleted', async () => {
+  const { folder, snapshot, restore } = await interruptible('the example');
+  const { undo } = await restore(snapshot, { signal: 'SIGINT' });
+  rmSync(join(folder, 'backups', undo!));
+  expect(await restore(snapshot)).toMatchObject({
+    code: 0,
+    undo: undefined,
+    out: expect.stringContaining('There is no undo'),
+  });
+});
+
+it('an unfinished restore counts for a cluster with a replaced member, and not for another cluster', () => {
+  const folder = createDoomedFolder();
+  onTestFinished(() => removeDoomedFolder(folder));
+  const point = { snapshot: 'a.snap', takenAt: '2026-01-01T00:00:00Z', members: ['a@one', 'b@two'] };
+  markUnfinished(folder, point);
+  expect(findUnfinished(folder, ['a@one', 'c@three'])).toEqual(point);
+  expect(findUnfinished(folder, ['a@staging'])).toBeUndefined();
 });
 
 it("the restore command warns before it restores another cluster's backup", async () => {

@@ -31,22 +31,30 @@ export function operatorIn(
     target: 'node20',
     outfile: program,
   });
+  return runnerOf(folder, token, words => [
+    program,
+    '--timeout=60',
+    ...words,
+    ...addresses.map(address => `--node=${address}`),
+  ]);
+}
+
+/** Runs Node in `folder`. The `code` of a run is its exit code, or the signal that ended it. */
+export function runnerOf(
+  folder: string,
+  token: string | undefined,
+  argsOf: (words: readonly string[]) => string[],
+): Operator {
   let printed = '';
   return {
     printed: () => printed,
     run: (words, { input = '', keepsInputOpen, env, onStart } = {}) =>
       new Promise(resolve => {
-        const nodes = addresses.map(address => `--node=${address}`);
-        const args = [
-          program,
-          '--timeout=60',
-          ...(typeof words === 'string' ? words.split(' ') : words),
-          ...nodes,
-        ];
+        const args = argsOf(typeof words === 'string' ? words.split(' ') : words);
         const options = { cwd: folder, env: { HOME: folder, VAULT_TOKEN: token, ...env } };
         const child = execFile(process.execPath, args, options, (error, out, err) => {
           printed += out + err;
-          resolve({ code: error?.code ?? 0, out, err });
+          resolve({ code: error?.code ?? error?.signal ?? 0, out, err });
         });
         child.stdin?.[keepsInputOpen ? 'write' : 'end'](input);
         onStart?.(child);
