@@ -89,6 +89,7 @@ async function run({ connect, timeoutMs, signal, has, value }: Context): Promise
   const unnamed = (survey.members.value?.length ?? 0) - survey.nodes.length;
   const lines = [
     `Verdict: ${paint(verdict)} (${counts.join(', ')})`,
+    ...having('pass').flatMap(({ id, evidence }) => evidence.map(line => `${id}: ${line}`)),
     ...(denied > 0 ? [`Denied reads: ${denied}. ${tokenHint}`] : []),
     ...(unnamed > 0 ? [`Members not queried: ${unnamed}. Name every node with --node.`] : []),
     ...having('fail').flatMap(describe),
