@@ -1,7 +1,6 @@
 import type { HaNode } from '../sys/routes.ts';
 import { hostAndPort, hostOf } from './host-and-port.ts';
 import type { NodeState } from './node-state.ts';
-import { isUnsealed } from './poll-nodes.ts';
 
 /** An entry of the raft configuration. */
 interface RaftServer {
@@ -10,8 +9,20 @@ interface RaftServer {
   readonly voter: boolean;
 }
 
+/** A server without a `node_id` generates a UUID, which the caller cannot know before the server has joined. */
+export const generatedId: RegExp = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
+
+interface Candidate {
+  readonly address: string;
+  readonly status?: NodeState['status'];
+  /** What the caller calls the node: its `node_id`, or its host name if that ID is generated. */
+  readonly name?: string;
+}
+
 /** A raft member, as it was when the run began. */
-export interface MemberState extends NodeState {
+export type MemberState = NodeState & Membership;
+
+interface Membership {
   readonly id: string;
   readonly voter: boolean;
   /** True if the client reaches it at its `api_addr`. Any other address may be that of a proxy. */
@@ -22,18 +33,20 @@ export interface MemberState extends NodeState {
  * Returns the nodes that match exactly one member. The rules are applied from the strongest evidence to the
  * weakest.
  */
-export function matchNodes(
-  nodes: readonly NodeState[],
+export function matchNodes<Node extends Candidate>(
+  nodes: readonly Node[],
   servers: readonly RaftServer[],
   haNodes: readonly HaNode[],
   given: Readonly<Record<string, string>>,
-): MemberState[] {
+): (Node & Membership)[] {
   const apiAddresses = new Map(
     haNodes.map(node => [hostAndPort(node.cluster_address), hostAndPort(node.api_address)]),
   );
-  const isAtApiAddress = (node: NodeState, server: RaftServer): boolean =>
+  const isAtApiAddress = (node: Node, server: RaftServer): boolean =>
     hostAndPort(node.address) === apiAddresses.get(server.address);
-  const rules: ((node: NodeState, server: RaftServer) => boolean)[] = [
+  const rules: ((node: Node, server: RaftServer) => boolean)[] = [
+    (node, server) => node.name === server.node_id,
+    ({ name }, server) => name !== undefined && machineOf({ address: name }) === machineOf(server),
     (node, server) => hostAndPort(node.address) === hostAndPort(given[server.node_id] ?? ''),
     isAtApiAddress,
     (node, server) =>
@@ -42,13 +55,15 @@ export function matchNodes(
     (node, server) => machineOf(node) === server.node_id,
     // The leader does not list a node that is down, so that one is matched by elimination. This is not safe
     // for an address that responds, which could be a load balancer.
-    node => nodes.length === 1 || (!isUnsealed(node) && paired.size === nodes.length - 1),
+    ({ name, status }) =>
+      nodes.length === 1 ||
+      (name === undefined && status?.sealed !== false && paired.size === nodes.length - 1),
   ];
-  const paired = new Map<NodeState, RaftServer>();
+  const paired = new Map<Node, RaftServer>();
   const unmatched = new Set(servers);
   for (const matches of rules) {
     for (const node of nodes) {
-      const [server, second] = [...unmatched].filter(one => matches(node, one));
+      const [server, second] = [...unmatched].filter(one => mayBe(node, one) && matches(node, one));
       if (paired.has(node) || server === undefined || second !== undefined) continue;
       paired.set(node, server);
       unmatched.delete(server);
@@ -61,6 +76,11 @@ export function matchNodes(
       { ...node, id: server.node_id, voter: server.voter, isAtApiAddress: isAtApiAddress(node, server) },
     ];
   });
+}
+
+/** An ID that the caller has given outweighs every address. */
+function mayBe({ name }: Candidate, { node_id }: RaftServer): boolean {
+  return name === undefined || name === node_id || (generatedId.test(node_id) && !generatedId.test(name));
 }
 
 /** Returns the IP address, or the host name without its domain. */

@@ -1,17 +1,19 @@
 import type { SealStatus } from '../sys/routes.ts';
 
+type Seal = Pick<SealStatus, 'type' | 'recovery_seal'>;
+
 /**
  * Returns the seal type of a node. It is `undefined` for auto-unseal on OpenBao 2.3 or older, which reports
  * the type of its recovery seal instead.
  */
-export function sealTypeOf({ type, recovery_seal }: SealStatus): string | undefined {
+export function sealTypeOf({ type, recovery_seal }: Seal): string | undefined {
   return recovery_seal && type === 'shamir' ? undefined : type;
 }
 
 /**
  * Returns whether two nodes have the same seal type. An auto-unseal of unknown type matches any auto-unseal.
  */
-export function isSameSeal(one: SealStatus, other: SealStatus): boolean {
+export function isSameSeal(one: Seal, other: Seal): boolean {
   const [left, right] = [one, other].map(sealTypeOf);
   return left === undefined || right === undefined
     ? one.recovery_seal === other.recovery_seal
@@ -19,6 +21,6 @@ export function isSameSeal(one: SealStatus, other: SealStatus): boolean {
 }
 
 /** Returns whether the node is unsealed with key shares rather than by a KMS. */
-export function isShamir(status: SealStatus): boolean {
+export function isShamir(status: Seal): boolean {
   return sealTypeOf(status) === 'shamir';
 }

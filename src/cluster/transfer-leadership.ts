@@ -1,13 +1,14 @@
 import { withFailure } from '../core/amend-error.ts';
-import { VaultError } from '../core/errors.ts';
+import { isVaultError, VaultError } from '../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../core/poll.ts';
-import { mayBeFromMock } from '../http/errors/intermediary.ts';
+import { addedCheck } from '../http/request/added-check.ts';
 import { addressOf, type ClusterNode } from './cluster-node.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
 import { isActive } from './leader-search.ts';
 import { mainFailure } from './node-failure.ts';
-import type { NodeWaits } from './poll-nodes.ts';
+import { graceMs, type NodeWaits } from './poll-nodes.ts';
 import { queryNode } from './query-nodes.ts';
+import { runCheck } from './run-check.ts';
 import { setupAdvice } from './standby-setup.ts';
 
 /**
@@ -20,28 +21,32 @@ const stepDownAgainMs = 15_000;
  * - `returned`: another node was elected and failed, and the old leader is active again.
  * - `looping`: the other nodes are elected in turn, and each fails.
  */
-type Outcome = 'transferred' | 'returned' | 'looping' | 'not-transferred' | 'no-leader';
+type Outcome = 'transferred' | 'returned' | 'looping' | 'not-transferred' | 'no-leader' | 'blocked';
 
 interface TransferOptions {
-  /** The headers of the step-down request. */
-  readonly headers?: Readonly<Record<string, string>>;
-  /** Restarts one of two nodes that keep electing each other. Meanwhile the other can elect only the old leader. */
-  readonly endLoop?: () => Promise<void>;
+  /** Whether the procedure can go on if the step-down is blocked. */
+  readonly isOptional: boolean;
+  /**
+   * Restarts one of two nodes that keep electing each other, and awaits `untilActive` before it unseals it. Meanwhile the
+   * other can elect only the old leader.
+   */
+  readonly endLoop: (untilActive: () => Promise<unknown>) => Promise<void>;
 }
 
 /**
  * Lets the leader step down, and waits until another node is active. Only that proves that a node's configuration lets
  * it lead. If none can, the old leader is active again after 10 s, unless raft keeps passing it over.
  *
+ * @returns The error that has blocked an optional step-down.
  * @throws {@link VaultError} `NOT_CONVERGED`, or the error of the step-down.
  */
 export async function transferLeadership(
   leader: ClusterNode,
   others: readonly ClusterNode[],
   call: NodeWaits['call'],
-  { endLoop, ...request }: TransferOptions = {},
-): Promise<void> {
-  const { clock, sys } = leader.vault;
+  { isOptional, endLoop }: TransferOptions,
+): Promise<VaultError | undefined> {
+  const { clock } = leader.vault;
   const { where, signal } = call;
   /** The successors that the old leader has named, in order. A node announces itself before it runs its setup. */
   const elected: string[] = [];
@@ -70,24 +75,45 @@ export async function transferLeadership(
     if (isOverdue) {
       ownAddress = named;
       requestedAtMs = clock.monotonicMs();
-      rejection = undefined;
-      await sys.stepDown({ ...request, signal }).catch(error => {
-        if (!isLeaderUnavailable(error) || mayBeFromMock(error)) throw error;
+      try {
+        rejection = await requestStepDown(leader, call);
+        if (rejection !== undefined && isOptional) return 'blocked';
+      } catch (error) {
+        if (!isVaultError(error)) throw error;
         rejection = error;
-      });
+      }
+      if (rejection !== undefined && !rejection.retryable && !isLeaderUnavailable(rejection)) throw rejection;
     }
     return 'not-transferred';
   };
-  const until = (...outcomes: Outcome[]): Promise<Outcome> =>
-    pollAtMost(poll, seen => outcomes.includes(seen), { ...call, clock, intervalMs: 250 });
+  const until = (outcomes: readonly Outcome[], timeoutMs = call.timeoutMs): Promise<Outcome> =>
+    pollAtMost(poll, seen => outcomes.includes(seen), { ...call, clock, timeoutMs, intervalMs: 250 });
+  const settled = ['transferred', 'returned'] as const;
 
-  let outcome = await until('transferred', 'returned', 'looping');
+  let outcome = await until([...settled, 'looping', 'blocked']);
+  if (outcome === 'blocked') return rejection;
   if (outcome === 'looping') {
-    await endLoop?.();
-    outcome = await until('transferred', 'returned');
+    await endLoop(() => until(settled, Math.min(graceMs, call.timeoutMs)));
+    outcome = await until(settled);
   }
-  if (outcome === 'transferred') return;
+  if (outcome === 'transferred') return undefined;
   const state = outcome === 'returned' ? ', which is active again' : '';
   const message = `${where}: could not get another node to take over from ${leader.id}${state}; ${setupAdvice}`;
   throw new VaultError('NOT_CONVERGED', withFailure(message, cause), { cause });
+}
+
+/** Returns the error that has blocked the request, if any. */
+async function requestStepDown(
+  { vault }: ClusterNode,
+  { where, signal }: NodeWaits['call'],
+): Promise<VaultError | undefined> {
+  const call = { signal, retryWaits: false };
+  let isRetry = false;
+  const request = async (): Promise<void> => {
+    // If only the response was lost, the node would forward a second request to its successor.
+    if (isRetry && !isActive(await vault.sys.leader(call))) return;
+    isRetry = true;
+    await vault.sys.stepDown(addedCheck(call, where));
+  };
+  return (await runCheck(vault, request, signal)).blockedBy;
 }

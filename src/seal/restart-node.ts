@@ -1,11 +1,11 @@
 import type { ClusterNode } from '../cluster/cluster-node.ts';
-import { describeNode, type NodeState, readNode } from '../cluster/node-state.ts';
-import { graceMs, isUnsealed, type NodeWaits, needsShares, pollNodes } from '../cluster/poll-nodes.ts';
+import { describeNode } from '../cluster/node-state.ts';
+import { graceMs, type NodeWaits, needsShares, pollNodes } from '../cluster/poll-nodes.ts';
 import { sealTypeOf } from '../cluster/seal-type.ts';
 import { VaultError } from '../core/errors.ts';
 import { messageOf } from '../core/is-error.ts';
 import { runAtMost } from '../core/wait.ts';
-import type { SealStatus } from '../sys/routes.ts';
+import { type NodeSeal, type NodeWithSeal, readSeal } from './node-seal.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealNode } from './unseal-node.ts';
 import { isShuttingDown } from './watch/is-shutting-down.ts';
@@ -23,17 +23,30 @@ interface Member {
 
 interface MemberBeforeRestart extends Member {
   /** `undefined` if it is down. */
-  readonly status: SealStatus | undefined;
+  readonly status: NodeSeal | undefined;
   /** True if the client reaches it at its `api_addr`. Any other address may be that of a proxy. */
   readonly isAtApiAddress: boolean;
 }
 
+interface RestartOptions {
+  readonly restart: Restart;
+  readonly changesVersion?: boolean;
+  /** The time limit of `restart`. Default: that of the procedure's waits. */
+  readonly timeoutMs?: number;
+  /** Takes a node that still runs when `restart` returns as skipped, and does not wait for it to exit. */
+  readonly maySkip?: boolean;
+  /** Throws the error of `restart` as it is, instead of `NOT_CONVERGED`. */
+  readonly rethrows?: boolean;
+}
+
 interface UnsealAfterRestart {
-  readonly shares: ShareSource | undefined;
+  readonly shares?: ShareSource | undefined;
   /** Behind a proxy, only the version tells the new process from the old one. */
-  readonly isExpectedVersion?: (version: string) => boolean;
+  readonly isExpectedVersion?: (version: string | undefined) => boolean;
   /** Throws if the new process must not get a key share. */
-  readonly check?: (status: SealStatus) => void | Promise<void>;
+  readonly check?: (status: NodeSeal) => void | Promise<void>;
+  /** Sends the shares, if that differs from the unseal of a node with a Shamir seal. */
+  readonly unseal?: (status: NodeSeal) => Promise<void>;
 }
 
 /** The time between polls while a node restarts. A standby is back in as little as 150 ms. */
@@ -46,24 +59,25 @@ const watchIntervalMs = 100;
 export async function restartNode(
   waits: NodeWaits,
   member: MemberBeforeRestart,
-  { restart, changesVersion = false }: { readonly restart: Restart; readonly changesVersion?: boolean },
+  options: RestartOptions,
 ): Promise<boolean> {
   const { id, address, status: before } = member;
   const { signal } = waits.call;
   if (before?.sealed !== false) {
-    await callRestart(waits, member, restart);
+    await callRestart(waits, member, options);
     return true;
   }
 
   const watcher = new NodeWatcher(waits.vault.withNode(address));
   const isNewProcess = ({ wasDown, status }: Observation): boolean =>
-    wasDown || (status !== undefined && status.version !== before.version);
+    wasDown || (status !== undefined && status.version !== (before.version ?? status.version));
   // The first poll opens the connection that the restart will close.
   await watcher.poll(signal);
-  if (await seenDuring(watcher, isNewProcess, () => callRestart(waits, member, restart))) return true;
+  if (await seenDuring(watcher, isNewProcess, () => callRestart(waits, member, options))) return true;
+  if (options.maySkip) return isNewProcess(await watcher.poll(signal));
 
   // With auto-unseal and the same version, the new process looks like the old one.
-  const isRestartDetectable = changesVersion || !before.recovery_seal;
+  const isRestartDetectable = options.changesVersion || !before.recovery_seal;
   // This outlasts the connection, which the client replaces after a minute.
   let wasSealedWhileRunning = false;
   const isDecided = (seen: Observation): boolean => {
@@ -91,19 +105,21 @@ export async function restartNode(
 export async function unsealRestarted(
   waits: NodeWaits,
   { id, address }: Member,
-  { shares = [], isExpectedVersion = () => true, check }: UnsealAfterRestart,
-): Promise<SealStatus> {
+  { shares = [], isExpectedVersion = () => true, check, unseal }: UnsealAfterRestart,
+): Promise<NodeSeal> {
   const node = waits.vault.withNode(address);
   const started = await untilStarted(waits, address, isExpectedVersion);
-  const { status } = started;
+  const { seal: status } = started;
   if (status === undefined)
     throw restartError(waits, `${id} did not come back: ${describeNode(started)}`, started.error);
   if (!status.initialized)
     throw restartError(waits, `${id} came back without its data; check its storage path`);
   await check?.(status);
 
-  if (needsShares(started)) await unsealNode(node, shares, waits.call);
-  const unsealed = await pollNodes(waits, () => readNode(node, waits.call.signal), isUnsealed);
+  if (unseal) await unseal(status);
+  else if (needsShares(started)) await unsealNode(node, shares, waits.call);
+  const isUnsealed = ({ seal }: NodeWithSeal): boolean => seal?.sealed === false;
+  const unsealed = await pollNodes(waits, () => readSeal(node, waits.call.signal), isUnsealed);
   if (!isUnsealed(unsealed))
     throw restartError(
       waits,
@@ -117,20 +133,20 @@ export async function unsealRestarted(
 async function untilStarted(
   waits: NodeWaits,
   address: string,
-  isExpectedVersion: (version: string) => boolean,
-): Promise<NodeState> {
+  isExpectedVersion: (version: string | undefined) => boolean,
+): Promise<NodeWithSeal> {
   const node = waits.vault.withNode(address);
   const { signal } = waits.call;
-  const read = async (): Promise<NodeState> => {
-    const state = await readNode(node, signal);
+  const read = async (): Promise<NodeWithSeal> => {
+    const state = await readSeal(node, signal);
     const isOldProcess = state.status?.sealed === true && (await isShuttingDown(node, signal)) !== 'no';
-    return isOldProcess ? { ...state, status: undefined } : state;
+    return isOldProcess ? { ...state, status: undefined, seal: undefined } : state;
   };
-  const responds = ({ status }: NodeState): boolean => status !== undefined;
+  const responds = ({ seal }: NodeWithSeal): boolean => seal !== undefined;
   const seen = await pollNodes(
     waits,
     read,
-    ({ status }) => status === undefined || isExpectedVersion(status.version),
+    ({ seal }) => seal === undefined || isExpectedVersion(seal.version),
     graceMs,
   );
   return responds(seen) ? seen : await pollNodes(waits, read, responds);
@@ -155,19 +171,24 @@ async function seenDuring(
   return seen;
 }
 
-async function callRestart(waits: NodeWaits, { id, address }: Member, restart: Restart): Promise<void> {
+async function callRestart(
+  waits: NodeWaits,
+  { id, address }: Member,
+  options: RestartOptions,
+): Promise<void> {
   const { vault, call } = waits;
+  const { restart, rethrows, timeoutMs = call.timeoutMs } = options;
   const work = async (signal: AbortSignal): Promise<void> => {
     try {
       await restart({ id, address, vault: vault.withNode(address) }, { signal });
     } catch (cause) {
-      throw restartError(waits, `"restart" failed for ${id} (${messageOf(cause)})`, cause);
+      throw rethrows ? cause : restartError(waits, `"restart" failed for ${id} (${messageOf(cause)})`, cause);
     }
   };
-  if ((await runAtMost(call.timeoutMs, work, call)) !== undefined) return;
+  if ((await runAtMost(timeoutMs, work, call)) !== undefined) return;
   throw restartError(
     waits,
-    `"restart" did not return for ${id} within ${call.timeoutMs} ms; it must not wait until the node is unsealed`,
+    `"restart" did not return for ${id} within ${timeoutMs} ms; it must not wait until the node is unsealed`,
   );
 }
 

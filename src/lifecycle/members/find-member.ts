@@ -1,10 +1,8 @@
 /** Finds a node in the raft configuration. No endpoint reports a node's own ID, so the caller has to name it. */
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { hostOf } from '../../cluster/host-and-port.ts';
+import { generatedId } from '../../cluster/match-members.ts';
 import type { RaftServer } from '../../raft/routes.ts';
-
-/** A server without a `node_id` generates a UUID, which the caller cannot know before the server has joined. */
-const generatedId = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /** A forwarded port has one of these hosts, wherever its node runs. */
 const localHosts: readonly string[] = ['localhost', '127.0.0.1', '[::1]'];

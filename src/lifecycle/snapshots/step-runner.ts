@@ -1,15 +1,13 @@
-import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import type { MemberState } from '../../cluster/match-members.ts';
 import { mainFailure } from '../../cluster/node-failure.ts';
-import { describeNode, type NodeState, readNode } from '../../cluster/node-state.ts';
+import { describeNode, readNode } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed, type NodeWaits, pollNodes } from '../../cluster/poll-nodes.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
-import { transferLeadership } from '../../cluster/transfer-leadership.ts';
 import { amendError, withFailure } from '../../core/amend-error.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import { isBlocked, mayBeFromMock } from '../../http/errors/intermediary.ts';
 import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
+import { rollingRestart } from '../../seal/rolling-restart.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { type Poll, pollNode, withoutSession } from '../../seal/watch/poll-node.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
@@ -120,27 +118,44 @@ export class StepRunner {
   }
 
   async #restartAll(step: RestartStep): Promise<void> {
+    const { vault, call, members, result, onRestart } = this.#context;
     const nodes = [...this.#restarted, ...step.nodes];
     let current = step;
-    for (const address of step.nodes) {
-      this.#context.onRestart({
-        id: this.#memberAt(address).id,
-        done: this.#restarted.length,
-        total: nodes.length,
-      });
-      // A sealed cluster has no quorum to lose.
-      if (!this.#context.result.isSealed || step.hasBegun) await this.#expectSpare(address, nodes);
-      await this.#expectSetup(this.#restarted.slice(-1));
-      // A node may have crashed in its attempt to take over.
-      if (await this.#stepDown(address)) await this.#expectSpare(address, nodes);
-      const isProven = await this.#restartOne(address);
-      this.#restarted.push(address);
-      this.#hasStaleNode ||= !isProven;
-      const rest = { ...step, nodes: current.nodes.slice(1), hasBegun: true };
-      const unproven: RestoreStep[] = isProven ? [] : [{ do: 'confirm-restart', nodes: [address] }];
-      this.#replace(current, ...unproven, ...(rest.nodes.length > 0 ? [rest] : []));
-      current = rest;
-    }
+    let isProven = false;
+    await rollingRestart<string>({
+      call,
+      members: addressesOf(members.identified),
+      nodeOf: address => ({ id: this.#memberAt(address).id, vault: vault.withNode(address) }),
+      candidates: async () => {
+        const [next] = current.nodes;
+        if (next === undefined) return [];
+        onRestart({ id: this.#memberAt(next).id, done: this.#restarted.length, total: nodes.length });
+        return [next];
+      },
+      expectSpare: async (address, { hasSteppedDown }) => {
+        // A sealed cluster has no quorum to lose.
+        if (!result.isSealed || step.hasBegun || hasSteppedDown) await this.#expectSpare(address, nodes);
+        if (!hasSteppedDown) await this.#expectSetup(this.#restarted.slice(-1));
+        // This read also fails for a session that cannot log in, and so cannot step down.
+        return (await readNode(vault.withNode(address), call.signal)).active;
+      },
+      successorsOf: address => this.#successorsOf(address),
+      // The token may not be in the snapshot. The last step verifies that a restarted node leads.
+      onStepDownBlocked(_, error) {
+        if (error.code !== 'PERMISSION_DENIED') call.onFailure?.(error);
+      },
+      restart: async (address, beforeUnseal) => {
+        isProven = await this.#restartOne(address, beforeUnseal);
+      },
+      finish: address => {
+        this.#restarted.push(address);
+        this.#hasStaleNode ||= !isProven;
+        const rest = { ...step, nodes: current.nodes.slice(1), hasBegun: true };
+        const unproven: RestoreStep[] = isProven ? [] : [{ do: 'confirm-restart', nodes: [address] }];
+        this.#replace(current, ...unproven, ...(rest.nodes.length > 0 ? [rest] : []));
+        current = rest;
+      },
+    });
   }
 
   /** A node that an interrupted restore has left locked out receives the snapshot once the others have been restarted. */
@@ -164,7 +179,7 @@ export class StepRunner {
     await this.#restartAll(late);
   }
 
-  async #restartOne(address: string, whileSealed?: () => Promise<unknown>): Promise<boolean> {
+  async #restartOne(address: string, beforeUnseal?: () => Promise<unknown>): Promise<boolean> {
     const { vault, call, restart, shares } = this.#context;
     const waits = { vault: withoutSession(vault), call };
     const isKnown = ({ status, outcome }: Poll): boolean => status !== undefined || outcome === 'down';
@@ -174,40 +189,17 @@ export class StepRunner {
     const isProven = await restartNode(waits, member, {
       restart: (node, options) => restart({ ...node, vault: vault.withNode(address) }, options),
     });
-    await whileSealed?.();
+    await beforeUnseal?.();
     const started = await unsealRestarted(waits, member, { shares });
     // A restart can go unseen behind a proxy, but an unseal loads the restored keys and policies too.
     return started.sealed || (isProven && isKnown(before));
   }
 
-  /** Lets a restarted node take over while the leader still runs, if a quorum of them follows it and the token may. */
-  async #stepDown(address: string): Promise<boolean> {
-    const { vault, call, members } = this.#context;
-    const nodeOf = (node: string): ClusterNode => ({
-      id: this.#memberAt(node).id,
-      vault: vault.withNode(node),
-    });
-    // This read also fails for a session that cannot log in.
-    if (!(await readNode(vault.withNode(address), call.signal)).active) return false;
+  /** Restarted voters can take over only if a quorum of them follows the leader. */
+  async #successorsOf(leader: string): Promise<readonly string[]> {
     const following = await this.#following(this.#restarted, rejoinMs);
-    const voter = following.find(node => this.#memberAt(node).voter);
-    if (voter === undefined || quorumRisk(members, following, address, '') !== undefined) return false;
-    const all = addressesOf(members.identified);
-    const endLoop = async (): Promise<void> => {
-      const read = (): Promise<NodeState[]> => readNodes(this.#context, all);
-      await this.#restartOne(voter, () =>
-        pollNodes(this.#context, read, seen => seen.some(({ active }) => active), graceMs),
-      );
-    };
-    try {
-      await transferLeadership(nodeOf(address), all.filter(node => node !== address).map(nodeOf), call, {
-        endLoop,
-      });
-      return true;
-    } catch (error) {
-      if (!isBlocked(error) && !mayBeFromMock(error)) throw error;
-      return false;
-    }
+    if (quorumRisk(this.#context.members, following, leader, '') !== undefined) return [];
+    return following.filter(node => this.#memberAt(node).voter);
   }
 
   /** Throws if one of these voters shows that it cannot become active. */

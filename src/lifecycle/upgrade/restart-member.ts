@@ -2,8 +2,8 @@ import type { MemberState } from '../../cluster/match-members.ts';
 import { isSameSeal } from '../../cluster/seal-type.ts';
 import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
+import type { NodeSeal } from '../../seal/node-seal.ts';
 import { restartNode, unsealRestarted } from '../../seal/restart-node.ts';
-import type { SealStatus } from '../../sys/routes.ts';
 import { isUpgraded } from './check-nodes.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
@@ -41,16 +41,17 @@ export async function unsealMember(
 
 async function unexpectedChange(
   { vault, plan, call }: UpgradeRun,
-  { address, status }: { readonly address: string; readonly status: SealStatus },
+  { address, status }: { readonly address: string; readonly status: NodeSeal },
   { oldest, product }: CheckedNodes,
 ): Promise<string | undefined> {
   const expected = plan.to ?? oldest.version;
+  const otherSeal = 'with another seal; use migrateSeal to change the seal';
+  if (status.version === undefined) return otherSeal;
   if (!matchesVersion(status.version, expected))
     return `with ${status.version} instead of ${expected}, and got no share`;
   if (changesEdition(oldest.version, status.version, expected))
     return `with ${status.version}, another edition than ${oldest.version}, and got no share`;
-  if (status.migration || !isSameSeal(status, oldest))
-    return 'with another seal; use migrateSeal to change the seal';
+  if (status.migration || !isSameSeal(status, oldest)) return otherSeal;
   const health = await vault.withNode(address).sys.health({ signal: call.signal });
   return productOf(health) === product ? undefined : 'as another product, and got no share';
 }

@@ -1,22 +1,14 @@
 import type { VaultClient } from '../../client.ts';
-import type { MemberState } from '../../cluster/match-members.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
-import { isUnsealed } from '../../cluster/poll-nodes.ts';
-import { expectStandbySetup } from '../../cluster/standby-setup.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { VaultError } from '../../core/errors.ts';
+import type { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { sleep } from '../../core/wait.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
-import { checkAdmin } from './check-admin.ts';
-import { awaitsUnseal, isUpgraded } from './check-nodes.ts';
-import { standbysRunSetup, stepDownBeforeRestart } from './check-successors.ts';
+import { isUpgraded } from './check-nodes.ts';
 import { nextSteps } from './next-steps.ts';
-import type { PreparedUpgrade } from './preflight-types.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
-import { isPluginMissing, readMounts } from './read-mounts.ts';
-import { restartMember, unsealMember } from './restart-member.ts';
-import { rollbackOf, withRollback } from './rollback.ts';
+import { restartMembers, restartOrder } from './restart-members.ts';
+import { rollbackOf } from './rollback.ts';
 import {
   checkUpgradeOptions,
   checkUpgradePlan,
@@ -26,7 +18,6 @@ import {
   type UpgradeReport,
 } from './upgrade-plan.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { verifyMembers } from './verify-members.ts';
 
 /**
  * Upgrades a running cluster one node at a time, with the leader last. Without `to`, it performs a rolling
@@ -135,61 +126,4 @@ export async function upgradeCluster(
       nextSteps: [...nextSteps(run, prepared), ...rollback],
     };
   });
-}
-
-/** Restarts the pending members, and returns them in the order in which they were restarted. */
-async function restartMembers(
-  run: UpgradeRun,
-  prepared: PreparedUpgrade,
-  pauseMs: number,
-): Promise<MemberState[]> {
-  const { members, pending } = prepared;
-  const restarted: MemberState[] = [];
-  try {
-    while (restarted.length < pending.length) {
-      if (restarted.length > 0) await sleep(run.vault.clock, pauseMs, run.call);
-      // A node may have died, or the leader changed, during the pause or the backup.
-      const leader = await verifyMembers(
-        run,
-        members.filter(member => isUnsealed(member) || restarted.includes(member)),
-      );
-      const next = restartOrder(pending, leader).find(member => !restarted.includes(member)) as MemberState;
-      if (next.address === leader) await stepDownBeforeRestart(run, next, prepared);
-      restarted.push(next);
-      // A rolling restart cannot know that a sealed node has the new configuration.
-      if (run.plan.to === undefined || !awaitsUnseal(run, next)) await restartMember(run, next);
-      await unsealMember(run, next, prepared);
-      run.progress('catch-up', next.id);
-      await verifyMembers(run, members);
-      if (next.voter && standbysRunSetup(prepared)) await expectStandbySetup(run, next);
-      run.finished.add(next.address);
-    }
-    await checkPluginsRunning(run, prepared);
-    await checkAdmin(run, false);
-    return restarted;
-  } catch (error) {
-    throw await withRollback(error, run, prepared, restarted);
-  }
-}
-
-/** A node that is out of service comes first, and the leader last. */
-function restartOrder(members: readonly MemberState[], leader: string): MemberState[] {
-  const rank = (member: MemberState): number => (isUnsealed(member) ? Number(member.address === leader) : -1);
-  return [...members].sort((one, other) => rank(one) - rank(other));
-}
-
-async function checkPluginsRunning(
-  run: UpgradeRun,
-  { mounts, hasNamespaces }: PreparedUpgrade,
-): Promise<void> {
-  const brokenBefore = new Set(mounts.filter(isPluginMissing).map(({ path }) => path));
-  const newlyBroken = (await readMounts(run, hasNamespaces)).filter(
-    mount => isPluginMissing(mount) && !brokenBefore.has(mount.path),
-  );
-  if (newlyBroken.length === 0) return;
-  const paths = newlyBroken.map(({ path, type }) => `${path} (${type})`).join(', ');
-  throw new VaultError(
-    'NOT_CONVERGED',
-    `${where}: every node is back, but the plugin of ${paths} does not run; install it`,
-  );
 }

@@ -1,11 +1,12 @@
-import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { matchNodes } from '../../cluster/match-members.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { MigratingNode } from './migrating-nodes.ts';
 import type { SealMigrationPlan } from './migration-plan.ts';
 import { storedSealOf } from './stored-seal.ts';
 
 /** Rejects nodes whose state or seal does not match the plan. It runs before any node is sent a key share. */
-export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMigrationPlan): void {
+export function checkSeals(nodes: readonly MigratingNode[], { from, to }: SealMigrationPlan<never>): void {
   const stored = storedSealOf(nodes);
   for (const { node, seal } of nodes) {
     if (seal === undefined) continue;
@@ -51,13 +52,15 @@ export async function checkMembers(
 ): Promise<readonly ClusterNode[]> {
   const { servers } = await leader.vault.raft.configuration({ signal });
   const members = servers.map(server => server.node_id).sort();
-  if (members.length !== nodes.length || nodes.some(({ id }) => !members.includes(id))) {
+  const named = nodes.map(node => ({ node, name: node.id, address: node.apiAddress ?? addressOf(node) }));
+  const matched = matchNodes(named, servers, [], {});
+  if (members.length !== nodes.length || matched.length !== nodes.length) {
     throw new VaultError(
       'CLUSTER_MISMATCH',
       `migrateSeal: the members are ${members.join(', ')}; pass exactly these nodes, because one that keeps the old seal cannot start again`,
     );
   }
-  const voters = nodes.filter(({ id }) => servers.some(server => server.node_id === id && server.voter));
+  const voters = matched.filter(({ voter }) => voter).map(({ node }) => node);
   if (voters.length < 3 && !allowDowntime) {
     throw new VaultError(
       'QUORUM_AT_RISK',

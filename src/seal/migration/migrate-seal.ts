@@ -41,7 +41,7 @@ import { MigrationRun } from './migration-run.ts';
  * @param nodes - All members of the cluster, each with a client that has the token.
  * @throws {@link VaultError} before any restart: `SHARES_REJECTED`, `PERMISSION_DENIED`, `CLUSTER_MISMATCH`
  *   when the nodes or their seals differ from the plan, `QUORUM_AT_RISK` for fewer than three voters. Later:
- *   `NOT_CONVERGED` with the state of every node, `ABORTED`, and any error that `restart` throws.
+ *   `NOT_CONVERGED` with the state of the nodes, `ABORTED`, and any error that `restart` throws.
  *
  * @example
  * ```ts
@@ -54,7 +54,7 @@ import { MigrationRun } from './migration-run.ts';
  */
 export async function migrateSeal(
   nodes: readonly ClusterNode[],
-  plan: SealMigrationPlan,
+  plan: SealMigrationPlan<ClusterNode & { readonly address: string }>,
   options: MigrateSealOptions = {},
 ): Promise<SealMigrationReport> {
   checkNodes(nodes);
@@ -62,7 +62,11 @@ export async function migrateSeal(
   for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
   const timeoutMs = checkTimeLimit('timeoutMs', options.timeoutMs ?? 120_000);
   return await withReusableShares(plan.shares, async (shares = plan.shares) => {
-    const migration = new MigrationRun(nodes, { ...plan, shares }, { ...options, timeoutMs });
+    const migration = new MigrationRun(
+      nodes,
+      { ...plan, shares },
+      { ...options, timeoutMs, restartTimeoutMs: options.timeoutMs ?? undefined },
+    );
     try {
       return await migration.run();
     } catch (cause) {

@@ -1,18 +1,22 @@
 import { appliedIndexOf } from '../../cluster/applied-index.ts';
-import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isActive } from '../../cluster/leader-search.ts';
 import { describeFailure } from '../../cluster/node-failure.ts';
 import { queryNode } from '../../cluster/query-nodes.ts';
-import { isVaultError, type VaultError } from '../../core/errors.ts';
-import type { SealStatus } from '../../sys/routes.ts';
+import type { VaultError } from '../../core/errors.ts';
+import { type NodeSeal, sealFromError } from '../node-seal.ts';
 
-export type NodeSeal = Pick<
-  SealStatus,
-  'type' | 'initialized' | 'sealed' | 'migration' | 'recovery_seal' | 'storage_type' | 'cluster_id'
-> & {
-  /** The seal type in the node's storage, if the node reported that it differs from `type`. */
-  readonly storedType?: string;
-};
+export type AddressedNode = ClusterNode & { readonly address: string };
+
+/**
+ * Returns the caller's own object with an `address`, because `restart` may look it up by identity or use its other
+ * fields. An `address` that it has already stays.
+ */
+export function withAddress(node: ClusterNode): AddressedNode {
+  const descriptor = { value: addressOf(node), configurable: true, writable: true };
+  if ('address' in node || Reflect.defineProperty(node, 'address', descriptor)) return node as AddressedNode;
+  return { ...node, address: descriptor.value };
+}
 
 /** The state of one node during a seal migration. */
 export interface MigratingNode {
@@ -41,24 +45,6 @@ export async function readNodeState(
     error: known === undefined ? seal.error : undefined,
     active: leader !== undefined && isActive(leader),
     appliedIndex: leader?.leader_address ? appliedIndexOf(leader) : undefined,
-  };
-}
-
-/**
- * Extracts the seal state from an error. An unsealed OpenBao standby responds with 500 instead of its status
- * while the stored seal type differs from the configured one.
- */
-export function sealFromError(error: unknown): NodeSeal | undefined {
-  const mismatch = /seal type of "([\w-]+)" does not match \w+ type of "([\w-]+)"/;
-  const [, storedType, type] = mismatch.exec(isVaultError(error) ? error.message : '') ?? [];
-  if (storedType === undefined || type === undefined) return undefined;
-  return {
-    type,
-    storedType,
-    initialized: true,
-    sealed: false,
-    migration: true,
-    recovery_seal: type !== 'shamir',
   };
 }
 

@@ -12,7 +12,8 @@ export interface SealRestart {
   readonly signal: AbortSignal | undefined;
 }
 
-export interface SealMigrationPlan {
+/** @typeParam Node - What `restart` expects. `migrateSeal` passes each of its nodes with an `address`. */
+export interface SealMigrationPlan<Node = ClusterNode> {
   /** The current seal type of the cluster, such as `shamir`. */
   readonly from: string;
   /**
@@ -30,7 +31,7 @@ export interface SealMigrationPlan {
    * previous seal. If this throws, or the node does not respond within `timeoutMs`, this is called again with
    * `keepPreviousSeal`.
    */
-  readonly restart: (node: ClusterNode, how: SealRestart) => void | Promise<void>;
+  readonly restart: (node: Node, how: SealRestart) => void | Promise<void>;
   /** Accepts a cluster of fewer than three voters, which is unavailable during each restart. */
   readonly allowDowntime?: boolean | undefined;
 }
@@ -50,7 +51,7 @@ export interface MigrateSealOptions {
   readonly onProgress?: ((progress: SealMigrationProgress) => void) | undefined;
   /**
    * The time limit for each wait: for a node to respond, unseal or catch up, and for an election. Default
-   * 120 000.
+   * 120 000. If you set it, it also limits `restart`.
    */
   readonly timeoutMs?: number | undefined;
   /**
@@ -72,7 +73,7 @@ export interface SealMigrationReport {
   readonly nextSteps?: readonly string[];
 }
 
-export function checkMigrationPlan(plan: SealMigrationPlan): void {
+export function checkMigrationPlan(plan: SealMigrationPlan<never>): void {
   for (const name of ['from', 'to'] as const) {
     if (typeof plan?.[name] !== 'string' || !/^[a-z][\w-]*$/.test(plan[name]))
       throw new InvalidInputError(name, 'must be the type of a seal, such as "shamir" or "transit"');

@@ -4,27 +4,29 @@ import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import type { NodeWaits } from '../../cluster/poll-nodes.ts';
 import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
-import { transferLeadership } from '../../cluster/transfer-leadership.ts';
 import { type ReplicationWait, untilApplied } from '../../cluster/until-applied.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { sleep, waitFor } from '../../core/wait.ts';
+import { sleep } from '../../core/wait.ts';
 import { SharesRejectedError } from '../errors.ts';
+import { type NodeSeal, readSeal, sealFromError } from '../node-seal.ts';
+import { restartNode, unsealRestarted } from '../restart-node.ts';
+import { type RollingRestart, rollingRestart, stepDown } from '../rolling-restart.ts';
 import { rehearseShares } from '../shares/rehearse-shares.ts';
 import { unsealEach } from '../unseal-each.ts';
 import { unsealNode } from '../unseal-node.ts';
 import { checkMembers, checkSeals } from './check-migration.ts';
 import {
+  type AddressedNode,
   describeNode,
   leaderAmong,
   type MigratingNode,
-  type NodeSeal,
   nextToRestart,
   readNodeState,
-  sealFromError,
+  withAddress,
 } from './migrating-nodes.ts';
 import type {
   MigrateSealOptions,
@@ -32,10 +34,26 @@ import type {
   SealMigrationProgress,
   SealMigrationReport,
 } from './migration-plan.ts';
+import { stepsAfter, unprovenStep } from './next-steps.ts';
 import { findUnprepared, storedSealOf, storesUnder } from './stored-seal.ts';
 
 type NodeStates = readonly MigratingNode[];
-type RunOptions = MigrateSealOptions & { readonly timeoutMs: number };
+type RunOptions = MigrateSealOptions & {
+  readonly timeoutMs: number;
+  /** `restart` has a time limit only if the caller has set one. */
+  readonly restartTimeoutMs: number | undefined;
+};
+
+interface NodeRestart {
+  readonly keepPreviousSeal: boolean;
+  /**
+   * For a node that is down, and so does not show whether it has missed the migration. If it has, it does not start
+   * without the previous seal, and gets a second restart with it. `restart` may throw because the node did not start,
+   * so its error counts as that too.
+   */
+  readonly orKeep?: boolean;
+  readonly beforeUnseal?: (() => Promise<unknown>) | undefined;
+}
 
 const where = 'migrateSeal';
 const intervalMs = 250;
@@ -46,11 +64,12 @@ const intervalMs = 250;
  */
 export class MigrationRun {
   readonly #nodes: readonly ClusterNode[];
-  readonly #plan: SealMigrationPlan;
+  readonly #plan: SealMigrationPlan<AddressedNode>;
   readonly #options: RunOptions;
   readonly #call: NodeWaits['call'];
-  /** The nodes that this run has restarted, each with its last `keepPreviousSeal`. */
-  readonly #restarted = new Map<ClusterNode, boolean>();
+  readonly #restarted = new Set<ClusterNode>();
+  /** The nodes whose last restart went unseen. */
+  readonly #unproven = new Set<ClusterNode>();
   /** The nodes that this run has seen start and unseal with only the new seal configured. */
   readonly #verified = new Set<ClusterNode>();
   #steps = 0;
@@ -58,7 +77,7 @@ export class MigrationRun {
   #hasBegun = false;
   #probeBlockedBy: VaultError | undefined;
 
-  constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan, options: RunOptions) {
+  constructor(nodes: readonly ClusterNode[], plan: SealMigrationPlan<AddressedNode>, options: RunOptions) {
     this.#nodes = nodes;
     this.#plan = plan;
     this.#options = options;
@@ -74,7 +93,7 @@ export class MigrationRun {
   get unfinished(): string | undefined {
     if (!this.#hasBegun) return undefined;
     const left = this.#nodes.filter(node => !this.#verified.has(node)).map(({ id }) => id);
-    const ids = [...this.#restarted.keys()].map(({ id }) => id).join(', ');
+    const ids = [...this.#restarted].map(({ id }) => id).join(', ');
     const restarted = ids && `Restarted nodes: ${ids}. `;
     return `${restarted}The migration is unfinished (not yet verified: ${left.join(', ') || 'none'}): keep both seals and the shares until a run with the same plan succeeds`;
   }
@@ -93,7 +112,9 @@ export class MigrationRun {
     if (first?.seal?.sealed !== true) await this.#untilCaughtUp(first?.node);
     // A successor migrates the keys even if it then fails. The old leader returns, but cannot verify shares any more.
     const isOutdated = active.seal?.storedType !== undefined && voters.length > 1;
-    const leader = isOutdated ? await this.#stepDown(active.node, voters) : active.node;
+    // No node is restarted before the shares are proven.
+    if (isOutdated) await stepDown({ ...this.#round(voters), async restart() {} }, active.node);
+    const { node: leader } = isOutdated ? await this.#until('an active node', leaderAmong) : active;
     const { proven: verified, wrong } = await rehearseShares(leader.vault, shares, {
       signal,
       timeoutMs,
@@ -118,6 +139,7 @@ export class MigrationRun {
       shares: to === 'shamir' ? 'unseal' : 'recovery',
       wrongShares: wrong,
       nextSteps: [
+        ...(this.#unproven.size > 0 ? [unprovenStep([...this.#unproven], to)] : []),
         ...stepsAfter(this.#plan),
         ...(this.#probeBlockedBy ? [uncheckedStep(this.#probeBlockedBy)] : []),
       ],
@@ -133,8 +155,7 @@ export class MigrationRun {
       throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
     await unsealEach(this.#nodes, async node => {
       const seal = sealOf(states, node);
-      if (seal?.sealed && seal.type === this.#plan.to)
-        await this.#unseal(node, seal, { keepPreviousSeal: true });
+      if (seal?.sealed && seal.type === this.#plan.to) await this.#unseal(node, { keepPreviousSeal: true });
     });
   }
 
@@ -143,111 +164,124 @@ export class MigrationRun {
     const { from, to } = this.#plan;
     const { signal } = this.#options;
     const restarted: ClusterNode[] = [];
+    let states: NodeStates = [];
     let stored: string | undefined;
-    for (;;) {
-      const states = await this.#readStates(signal);
-      stored = storedSealOf(states) ?? stored;
-      // These come first, because the cluster cannot continue once such a node is elected.
-      const unprepared = storedSealOf(states) === from ? await findUnprepared(states, to, signal) : [];
-      const due = states.filter(
-        ({ node, seal }) => !restarted.includes(node) && (seal?.type !== to || seal.sealed),
-      );
-      const next = nextToRestart([...unprepared, ...due]);
-      if (next === undefined) return;
-      const { node, seal } = next;
-      // A node that had not caught up before its first restart needs a second one.
-      if (restarted.filter(one => one === node).length === 2) {
+    await rollingRestart({
+      ...this.#round(voters),
+      candidates: async () => {
+        states = await this.#readStates(signal);
+        stored = storedSealOf(states) ?? stored;
+        // These come first, because the cluster cannot continue once such a node is elected.
+        const unprepared = storedSealOf(states) === from ? await findUnprepared(states, to, signal) : [];
+        const due = states.filter(
+          ({ node, seal }) => !restarted.includes(node) && (seal?.type !== to || seal.sealed),
+        );
+        const node = nextToRestart([...unprepared, ...due])?.node;
+        if (node === undefined) return [];
+        // A node that had not caught up before its first restart needs a second one.
+        if (restarted.filter(one => one === node).length < 2) return [node];
         throw new VaultError(
           'NOT_CONVERGED',
           `${where}: ${node.id} has no pending migration after its restart; make "restart" obey "keepPreviousSeal", and run this again`,
         );
-      }
-      await this.#takeOutOfService(next, voters);
-      // If the keys are stored under the new seal already, as in a rollback, the previous seal is left out
-      // wherever possible: a node does not start with a seal whose KMS rejects it, even a disabled one.
-      if (stored !== to || from === 'shamir') await this.#restart(node, true);
-      else if (seal !== undefined) await this.#restart(node, storesUnder(from, seal));
-      else await this.#restart(node, false, { orKeep: true });
-      restarted.push(node);
-    }
+      },
+      restart: (node, beforeUnseal) => {
+        const seal = sealOf(states, node);
+        // If the keys are stored under the new seal already, as in a rollback, the previous seal is left out
+        // wherever possible: a node does not start with a seal whose KMS rejects it, even a disabled one.
+        const keepPreviousSeal =
+          stored !== to || from === 'shamir' || (seal !== undefined && storesUnder(from, seal));
+        const orKeep = !keepPreviousSeal && seal === undefined;
+        return this.#restart(node, { keepPreviousSeal, orKeep, beforeUnseal });
+      },
+      finish: node => void restarted.push(node),
+    });
   }
 
   /** The second rolling restart, of the nodes that may still have the previous seal in their configuration. */
   async #removePreviousSeal(voters: readonly ClusterNode[]): Promise<void> {
-    for (;;) {
-      const states = await this.#readStates(this.#options.signal);
-      const next = nextToRestart(states.filter(({ node }) => !this.#verified.has(node)));
-      if (next === undefined) return;
-      await this.#takeOutOfService(next, voters);
-      await this.#restart(next.node, false);
-    }
+    await rollingRestart({
+      ...this.#round(voters),
+      candidates: async () => {
+        const states = await this.#readStates(this.#options.signal);
+        const next = nextToRestart(states.filter(({ node }) => !this.#verified.has(node)));
+        return next === undefined ? [] : [next.node];
+      },
+      restart: (node, beforeUnseal) => this.#restart(node, { keepPreviousSeal: false, beforeUnseal }),
+    });
   }
 
-  /** Waits until all other nodes are healthy, and one of them is the leader. */
-  async #takeOutOfService({ node, seal }: MigratingNode, voters: readonly ClusterNode[]): Promise<void> {
-    // A sealed node does not vote, so restarting it cannot affect the quorum.
-    if (seal?.sealed === true) return;
-    const leader = await this.#untilCaughtUp(node);
-    if (leader === node && voters.length > 1) await this.#stepDown(node, voters);
-  }
-
-  /** Returns the new leader. */
-  async #stepDown(node: ClusterNode, voters: readonly ClusterNode[]): Promise<ClusterNode> {
-    const others = this.#nodes.filter(other => other !== node);
-    const successors = voters.filter(other => other !== node);
-    for (const other of successors)
-      await expectStandbySetup(
-        { vault: other.vault, call: this.#call },
-        { id: other.id, address: addressOf(other) },
-      );
-    this.#report('stepping-down', node);
-    const endLoop = async (): Promise<void> => {
-      const earlier = [...this.#restarted].find(([other]) => successors.includes(other));
-      if (earlier !== undefined) await this.#restart(...earlier);
+  /** What both rolling restarts have in common. */
+  #round(voters: readonly ClusterNode[]): Omit<RollingRestart<ClusterNode>, 'candidates' | 'restart'> {
+    const call = this.#call;
+    return {
+      call,
+      members: this.#nodes,
+      nodeOf: node => node,
+      expectSpare: async (node, { hasSteppedDown }) => {
+        // A sealed node does not vote, so restarting it cannot affect the quorum.
+        if (!hasSteppedDown && (await readSeal(node.vault, call.signal)).seal?.sealed) return false;
+        return (await this.#untilCaughtUp(node)) === node;
+      },
+      successorsOf: async leader => {
+        const successors = voters.filter(node => node !== leader);
+        for (const node of successors)
+          await expectStandbySetup({ vault: node.vault, call }, { id: node.id, address: addressOf(node) });
+        if (successors.length > 0) this.#report('stepping-down', leader);
+        return successors;
+      },
     };
-    await transferLeadership(node, others, this.#call, { endLoop });
-    // The new leader migrates the keys in several writes. A node that stops between them may not start again.
-    return await this.#untilCaughtUp(node);
   }
 
-  /**
-   * @param orKeep - For a node that is down, and so does not show whether it has missed the migration. If it
-   *   has, it does not start without the previous seal, and gets a second restart with it. `restart` may throw
-   *   because the node did not start, so its error counts as that too.
-   */
-  async #restart(node: ClusterNode, keepPreviousSeal: boolean, { orKeep = false } = {}): Promise<void> {
+  async #restart(node: ClusterNode, how: NodeRestart): Promise<void> {
     const { from, to } = this.#plan;
-    const { signal } = this.#options;
+    const { signal, restartTimeoutMs } = this.#options;
+    const { keepPreviousSeal } = how;
+    const { seal: before } = await readSeal(node.vault, signal);
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
     this.#hasBegun = true;
-    this.#restarted.set(node, keepPreviousSeal);
-    let seal: NodeSeal;
+    this.#restarted.add(node);
+    let phase = 'restarting' as 'restarting' | 'starting' | 'started';
     try {
-      const restarted = this.#plan.restart(node, { keepPreviousSeal, signal });
-      await waitFor(Promise.resolve(restarted), { signal, where });
-      seal = await this.#until(`${node.id} to respond after its restart; check its log`, states =>
-        sealOf(states, node),
+      const wasSeenDown = await restartNode(
+        { vault: node.vault, call: this.#call },
+        { id: node.id, address: addressOf(node), status: before, isAtApiAddress: false },
+        {
+          restart: async (_, limit) => {
+            try {
+              await this.#plan.restart(withAddress(node), {
+                keepPreviousSeal,
+                signal: restartTimeoutMs === undefined ? signal : limit.signal,
+              });
+            } finally {
+              phase = 'starting';
+            }
+          },
+          timeoutMs: restartTimeoutMs ?? Number.POSITIVE_INFINITY,
+          maySkip: true,
+          rethrows: true,
+        },
       );
+      await how.beforeUnseal?.();
+      const seal = await this.#unseal(node, how, () => {
+        phase = 'started';
+      });
+      if (wasSeenDown || seal.sealed || before?.type !== to) this.#unproven.delete(node);
+      else this.#unproven.add(node);
+      // Shamir has no `seal` block to remove later, so the first round already uses the final configuration.
+      if (!keepPreviousSeal || (from === 'shamir' && !seal.migration)) this.#verified.add(node);
+      else this.#verified.delete(node);
     } catch (error) {
-      if (!orKeep || signal?.aborted) throw error;
-      return await this.#restartWithPreviousSeal(node, error);
+      // A `restart` that is still running could stop the node at any later time.
+      if (!how.orKeep || phase !== 'starting' || signal?.aborted) throw error;
+      await this.#restartWithPreviousSeal(node, error);
     }
-    if (seal.type !== to) {
-      throw new VaultError(
-        'NOT_CONVERGED',
-        `${where}: ${node.id} has the seal "${seal.type}" after its restart; make "restart" configure "${to}", and run this again`,
-      );
-    }
-    await this.#unseal(node, seal, { keepPreviousSeal });
-    // Shamir has no `seal` block to remove later, so the first round already uses the final configuration.
-    if (!keepPreviousSeal || (from === 'shamir' && !seal.migration)) this.#verified.add(node);
-    else this.#verified.delete(node);
   }
 
   async #restartWithPreviousSeal(node: ClusterNode, first: unknown): Promise<void> {
     try {
-      await this.#restart(node, true);
+      await this.#restart(node, { keepPreviousSeal: true });
     } catch (error) {
       if (this.#options.signal?.aborted) throw error;
       const message = `${messageOf(first)}. A second restart, with the previous seal, failed too: ${messageOf(error)}`;
@@ -255,26 +289,34 @@ export class MigrationRun {
     }
   }
 
-  async #unseal(
-    node: ClusterNode,
-    seal: NodeSeal,
-    how: { readonly keepPreviousSeal: boolean },
-  ): Promise<void> {
+  /** Returns the seal that the node has started with. */
+  async #unseal(node: ClusterNode, how: NodeRestart, onStart?: () => void): Promise<NodeSeal> {
+    const { from, to, shares } = this.#plan;
     const { signal, timeoutMs } = this.#options;
     // OpenBao does not unseal itself while a disabled seal is configured, even after the migration.
-    const hasDisabledSeal = how.keepPreviousSeal && this.#plan.from !== 'shamir';
-    if (seal.migration || !seal.recovery_seal || hasDisabledSeal) {
-      await unsealNode(node.vault, this.#plan.shares, { migrate: seal.migration, signal, timeoutMs }).catch(
-        error => {
-          if (sealFromError(error) === undefined) throw error;
+    const hasDisabledSeal = how.keepPreviousSeal && from !== 'shamir';
+    const started = await unsealRestarted(
+      { vault: node.vault, call: this.#call },
+      { id: node.id, address: addressOf(node) },
+      {
+        check({ type }) {
+          onStart?.();
+          if (type === to) return;
+          throw new VaultError(
+            'NOT_CONVERGED',
+            `${where}: ${node.id} has the seal "${type}" after its restart; make "restart" configure "${to}", and run this again`,
+          );
         },
-      );
-    }
-    await this.#until(
-      `${node.id} to unseal; check its log`,
-      states => sealOf(states, node)?.sealed === false || undefined,
+        async unseal({ migration, recovery_seal }) {
+          if (!migration && recovery_seal && !hasDisabledSeal) return;
+          await unsealNode(node.vault, shares, { migrate: migration, signal, timeoutMs }).catch(error => {
+            if (sealFromError(error) === undefined) throw error;
+          });
+        },
+      },
     );
     this.#report('unsealed', node);
+    return started;
   }
 
   /**
@@ -347,21 +389,4 @@ const sealOf = (states: NodeStates, node: ClusterNode): NodeSeal | undefined =>
 
 function waitingFor(what: string, states: NodeStates): string {
   return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Check their disks and logs, and run this again`;
-}
-
-function stepsAfter({ from, to }: SealMigrationPlan): string[] {
-  const needs = from === 'shamir' ? 'these shares' : 'its KMS key';
-  return [
-    // Servers keep the unseal key of an earlier Shamir seal in core/shamir-kek, and use it again. Only a rekey replaces it.
-    ...(to === 'shamir'
-      ? [
-          'If the shares were replaced under auto-unseal, run rekeyCluster now, before any backup, join or root key rotation. Until then the servers use the unseal key of an earlier Shamir seal for those.',
-        ]
-      : []),
-    `Take a backup now. Backups that were taken with the seal "${from}" can be decrypted only with ${needs}: keep ${needs} as long as you keep them.`,
-    ...(to === 'shamir'
-      ? []
-      : ['Never delete the KMS key: recovery shares cannot unseal the cluster or decrypt a new backup.']),
-    `The migration did not rotate the keyring. Anyone who can decrypt an older backup has the encryption key of newer ones too.`,
-  ];
 }

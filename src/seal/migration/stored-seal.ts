@@ -1,5 +1,6 @@
 import { isVaultError } from '../../core/errors.ts';
-import { leaderAmong, type MigratingNode, type NodeSeal, sealFromError } from './migrating-nodes.ts';
+import { type NodeSeal, sealFromError } from '../node-seal.ts';
+import { leaderAmong, type MigratingNode } from './migrating-nodes.ts';
 
 /** Returns the type of seal that the cluster's keys are stored under, if an active node shows it. */
 export function storedSealOf(nodes: readonly MigratingNode[]): string | undefined {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { type MigrateSealOptions, migrateSeal, type SealMigrationPlan } from '../../../src/seal/index.ts';
 import { formatShare } from '../../../src/shamir/share-text.ts';
@@ -52,7 +52,7 @@ function site(
   };
   const migrate = (plan: Partial<SealMigrationPlan> = {}, options: MigrateSealOptions = {}) =>
     migrateSeal(nodes, { from, to, shares, restart, ...plan }, options);
-  return { fake, nodes, shares, steps, edits, errors, migrate };
+  return { fake, nodes, shares, steps, edits, errors, restart, migrate };
 }
 
 const briefly = { timeoutMs: 500 };
@@ -142,7 +142,7 @@ describe('migrateSeal stops', () => {
   it('if a node that should unseal itself stays sealed, and sends it no share', async () => {
     const { fake, migrate, steps, edits } = site();
     edits['seal-status'] = (_node, { type }) => type === 'transit' && { sealed: true, migration: false };
-    await expect(migrate({}, briefly)).rejects.toThrow('waiting for node2 to unseal');
+    await expect(migrate({}, briefly)).rejects.toThrow('node2 did not unseal');
     expect([steps, fake.requests.match({ path: 'sys/unseal' })]).toEqual([['node2+'], []]);
   });
 
@@ -188,6 +188,74 @@ describe('migrateSeal', () => {
     expect(steps.join(', ')).toMatch(
       /^node2\+, node3\+, node1 steps down, node1\+, node1, node\d, (node\d) steps down, \1$/,
     );
+  });
+
+  it.each([
+    ['shamir', 'transit'],
+    ['transit', 'shamir'],
+  ] as const)(
+    'from %s to %s ends with a next step for a node that the second round skips',
+    async (from, to) => {
+      const { migrate, restart } = site(from, to);
+      const { nextSteps } = await migrate({
+        restart: (node, how) =>
+          how.keepPreviousSeal || node.id !== 'node2' ? restart(node, how) : undefined,
+      });
+      expect(nextSteps?.[0]).toMatch(/^Keep the previous seal .*: node2\. No such restart was seen/);
+    },
+  );
+
+  it('waits for a slow "restart" if no "timeoutMs" was given', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { migrate, restart } = site();
+    const slowly: typeof restart = async (node, how) => {
+      await Promise.resolve();
+      await vi.advanceTimersByTimeAsync(600_000);
+      await restart(node, how);
+    };
+    expect((await migrate({ restart: slowly })).shares).toBe('recovery');
+  });
+
+  it('calls no second "restart" for a node whose first still hangs', async () => {
+    const { fake, migrate } = site();
+    fake.kill('node2');
+    const restart = vi.fn(() => new Promise<void>(() => {}));
+    await expect(migrate({ from: 'transit', to: 'shamir', restart }, briefly)).rejects.toThrow(
+      'did not return',
+    );
+    expect(restart).toHaveBeenCalledOnce();
+  });
+
+  it('passes the given node objects to "restart", and keeps an address that one of them has', async () => {
+    const { fake, nodes, migrate, restart } = site();
+    Object.assign(nodes[1] as object, { address: 'ssh.example' });
+    const seen = new Map<object, string>();
+    await migrate({
+      restart(node, how) {
+        seen.set(node, Object(node).address);
+        return restart(node, how);
+      },
+    });
+    expect(nodes.map(node => seen.get(node))).toEqual([
+      fake.node('node1').url,
+      'ssh.example',
+      fake.node('node3').url,
+    ]);
+  });
+
+  it.each([
+    ['node', 'restarts node2'],
+    ['other', 'pass exactly these nodes'],
+  ])('matches members with generated IDs only by their host name (%s1.internal)', async (host, message) => {
+    const { migrate, edits } = site();
+    edits['storage/raft/configuration'] = (_node, { config }) => {
+      for (const [at, server] of (config as { servers: object[] }).servers.entries())
+        Object.assign(server, { node_id: crypto.randomUUID(), address: `${host}${at + 1}.internal:8201` });
+      return false;
+    };
+    const restart: SealMigrationPlan['restart'] = ({ id }) => Promise.reject(new Error(`restarts ${id}`));
+    await expect(migrate({ restart })).rejects.toThrow(message);
   });
 
   it('migrates a single node with "allowDowntime", without a step-down or the permission for one', async () => {

@@ -137,6 +137,6 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor
     const resumed = migrate('transit', 'shamir', (_, hasTransit) => {
       if (hasTransit) throw new Error('ssh: no route to host');
     });
-    await expect(resumed).rejects.toThrow(/node1 to respond after its restart.*no route to host/);
+    await expect(resumed).rejects.toThrow(/node1 did not come back.*no route to host/);
   });
 });

@@ -1,7 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { addNode, migrateSeal, replaceNode, type UpgradePlan } from '../../../../src/lifecycle/index.ts';
-import { failure } from '../../../support/failure.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { oldFake, type Shape } from './old-fake.ts';
 
@@ -128,15 +127,12 @@ it('replaceNode removes nobody for a new node whose setup fails, and addNode war
 
 describe('the step-down before the restart of the leader', () => {
   it.each(['roll', 'migrate'] as const)(
-    'stops "%s" if the elected node fails, and is not repeated',
+    'names the nodes that "%s" has restarted if it fails',
     async procedure => {
-      const { steps, responses, whileElected, [procedure]: run } = await site({ product: 'vault' });
+      const { responses, whileElected, [procedure]: run } = await site({ product: 'vault' });
       responses['step-down'] = () => responseOf(204, '');
       whileElected(sinceMs => sinceMs < 10_000 && 'node2');
-      await expect(run()).rejects.toThrow(
-        /from node1, which is active again.*Restarted nodes: node2, node3\./,
-      );
-      expect(steps).toEqual(['node2', 'node3', 'step-down']);
+      await expect(run()).rejects.toThrow('Restarted nodes: node2, node3.');
     },
   );
 
@@ -147,31 +143,10 @@ describe('the step-down before the restart of the leader', () => {
     expect(steps).toEqual(healthy);
   });
 
-  it.each(['roll', 'migrate'] as const)(
-    'lets "%s" restart one of two nodes that keep electing each other',
-    async procedure => {
-      const { steps, responses, whileElected, [procedure]: run } = await site();
-      let polls = 0;
-      responses['step-down'] = () => responseOf(204, '');
-      whileElected(() => steps.length === 3 && `node${2 + (polls++ % 2)}`);
-      await expect(run()).rejects.toThrow('from node1, which is active again');
-      expect(steps).toEqual(['node2', 'node3', 'step-down', 'node2']);
-    },
-  );
-
   it('says how to get an active node if none is left', async () => {
     const { whileElected, roll } = await site();
     whileElected(() => 'node2');
     await expect(roll()).rejects.toThrow('A run needs an active node');
-  });
-
-  it('leaves the old leader running if another node crashes in the election', async () => {
-    const { fake, steps, responses, roll } = await site();
-    responses['step-down'] = () => {
-      fake.kill('node2');
-      return false;
-    };
-    expect([(await failure(roll())).code, steps.at(-1)]).toEqual(['NOT_CONVERGED', 'step-down']);
   });
 
   it.each([

@@ -1,0 +1,23 @@
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import type { SealMigrationPlan } from './migration-plan.ts';
+
+export function unprovenStep(nodes: readonly ClusterNode[], to: string): string {
+  return `Keep the previous seal until each of these nodes has started with only the seal "${to}" configured: ${nodes.map(({ id }) => id).join(', ')}. No such restart was seen: check what "restart" does without "keepPreviousSeal", and run this again if it skipped them.`;
+}
+
+export function stepsAfter({ from, to }: Pick<SealMigrationPlan, 'from' | 'to'>): string[] {
+  const needs = from === 'shamir' ? 'these shares' : 'its KMS key';
+  return [
+    // Servers keep the unseal key of an earlier Shamir seal in core/shamir-kek, and use it again. Only a rekey replaces it.
+    ...(to === 'shamir'
+      ? [
+          'If the shares were replaced under auto-unseal, run rekeyCluster now, before any backup, join or root key rotation. Until then the servers use the unseal key of an earlier Shamir seal for those.',
+        ]
+      : []),
+    `Take a backup now. Backups that were taken with the seal "${from}" can be decrypted only with ${needs}: keep ${needs} as long as you keep them.`,
+    ...(to === 'shamir'
+      ? []
+      : ['Never delete the KMS key: recovery shares cannot unseal the cluster or decrypt a new backup.']),
+    `The migration did not rotate the keyring. Anyone who can decrypt an older backup has the encryption key of newer ones too.`,
+  ];
+}

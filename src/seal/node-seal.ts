@@ -1,0 +1,43 @@
+import type { VaultClient } from '../client.ts';
+import { type NodeState, readNode } from '../cluster/node-state.ts';
+import { optionalRequest } from '../cluster/optional-request.ts';
+import { isVaultError } from '../core/errors.ts';
+import type { SealStatus } from '../sys/routes.ts';
+
+/** What is known of a node's seal, from its status or from the error that it reports instead. */
+export type NodeSeal = Partial<SealStatus> &
+  Pick<SealStatus, 'type' | 'initialized' | 'sealed' | 'migration' | 'recovery_seal'> & {
+    /** The seal type in the node's storage, if the node reported that it differs from `type`. */
+    readonly storedType?: string;
+  };
+
+export interface NodeWithSeal extends NodeState {
+  readonly seal: NodeSeal | undefined;
+}
+
+/** Like `readNode`, but also knows the seal of a node with a pending migration. */
+export async function readSeal(node: VaultClient, signal: AbortSignal | undefined): Promise<NodeWithSeal> {
+  const state = await readNode(node, signal);
+  const seal = sealFromError(state.error);
+  // Only an unsealed node responds to this.
+  const isUnsealed = seal && (await optionalRequest(node, (_, call) => node.sys.leader(call), signal));
+  return isUnsealed ? { ...state, seal, error: undefined } : { ...state, seal: state.status };
+}
+
+/**
+ * Extracts the seal state from an error. An unsealed OpenBao standby responds with 500 instead of its status
+ * while the stored seal type differs from the configured one.
+ */
+export function sealFromError(error: unknown): NodeSeal | undefined {
+  const mismatch = /seal type of "([\w-]+)" does not match \w+ type of "([\w-]+)"/;
+  const [, storedType, type] = mismatch.exec(isVaultError(error) ? error.message : '') ?? [];
+  if (storedType === undefined || type === undefined) return undefined;
+  return {
+    type,
+    storedType,
+    initialized: true,
+    sealed: false,
+    migration: true,
+    recovery_seal: type !== 'shamir',
+  };
+}
