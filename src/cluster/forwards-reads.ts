@@ -1,23 +1,24 @@
 import type { VaultClient } from '../client.ts';
 import { isVaultError } from '../core/errors.ts';
-import { optionalRequest } from './optional-request.ts';
+import { addedCheck } from '../http/request/added-check.ts';
+import { queryCheck } from './run-check.ts';
 
 /** A standby with `disable_standby_reads`, or of a version before 2.5, redirects a read that it may not forward. */
-export function forwardsReads(
+export async function forwardsReads(
   vault: VaultClient,
   address: string,
   signal: AbortSignal | undefined,
-  options: { readonly headers?: Readonly<Record<string, string>> } = {},
+  checkName: string = 'standby-reads',
 ): Promise<boolean | undefined> {
   // This client does not follow a redirect to another node. It has no token, because every standby redirects
   // a request whose token it does not know.
   const standby = vault.withNodes([address]).withToken(undefined).withReads('any');
-  return optionalRequest(
+  const { response } = await queryCheck(
     standby,
     async (node, call) => {
-      const headers = { ...options.headers, 'X-Vault-No-Request-Forwarding': 'true' };
+      const headers = { 'X-Vault-No-Request-Forwarding': 'true' };
       try {
-        await node.send({ ...call, route: 'GET /sys/internal/ui/mounts', headers });
+        await node.send(addedCheck({ ...call, route: 'GET /sys/internal/ui/mounts', headers }, checkName));
         return false;
       } catch (error) {
         if (!isVaultError(error, 'REDIRECT_REFUSED')) throw error;
@@ -28,4 +29,5 @@ export function forwardsReads(
     },
     signal,
   );
+  return response;
 }

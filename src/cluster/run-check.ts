@@ -4,7 +4,7 @@ import type { ResponseError } from '../http/errors/error-from-response.ts';
 import { isBlocked } from '../http/errors/intermediary.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 import { optionalRequest } from './optional-request.ts';
-import type { NodeCall } from './query-nodes.ts';
+import { type NodeCall, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 
 /** The result of a check, or the error that blocked it. */
 export type CheckResult<Value> =
@@ -54,6 +54,25 @@ export async function runCheck<Value>(
       if (attempt === maxAttempts) return { blockedBy: error };
     }
   }
+}
+
+type CheckOutcome<Value> =
+  | { readonly response: Value; readonly error?: undefined; readonly isBlocked?: undefined }
+  | { readonly response?: undefined; readonly error: VaultError; readonly isBlocked: boolean };
+
+/** Like {@link runCheck}, for a poll: it has the time limit of a slow node, and returns the node's failure. */
+export async function queryCheck<Value>(
+  node: VaultClient,
+  query: (node: VaultClient, call: NodeCall) => Promise<Value>,
+  signal: AbortSignal | undefined,
+): Promise<CheckOutcome<Value>> {
+  const { response: result, error } = await queryNode(
+    node,
+    (_, call) => runCheck(node, () => query(node, call), call.signal),
+    { signal, nodeTimeoutMs: slowNodeTimeoutMs },
+  );
+  if (error) return { error, isBlocked: false };
+  return result.blockedBy ? { error: result.blockedBy, isBlocked: true } : { response: result.value };
 }
 
 /** Returns whether something in front of the server may have rejected the request. */

@@ -6,12 +6,11 @@
 import type { VaultClient } from '../client.ts';
 import { VaultError } from '../core/errors.ts';
 import { productOf } from '../core/product.ts';
-import { addedCheck } from '../http/request/added-check.ts';
 import { noForwarding } from '../http/routing/target.ts';
 import { forwardsReads } from './forwards-reads.ts';
 import { optionalRequest } from './optional-request.ts';
 import { type NodeWaits, pollNodes } from './poll-nodes.ts';
-import { queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
+import { queryCheck } from './run-check.ts';
 
 export const setupAdvice: string = 'fix and restart each node that logs "post-unseal setup failed"';
 
@@ -31,7 +30,7 @@ export async function expectStandbySetup(
 /** A slow setup looks like a failed one, so this waits for it until `limitMs` or the procedure's time limit. */
 export async function hasFailedSetup(waits: NodeWaits, address: string, limitMs?: number): Promise<boolean> {
   const { vault, call } = waits;
-  const read = async () => ({ forwards: await forwardsReads(vault, address, call.signal, addedCheck({})) });
+  const read = async () => ({ forwards: await forwardsReads(vault, address, call.signal, 'standby-setup') });
   if ((await read()).forwards !== true || !(await hasStandbyReads(vault, address, call.signal))) return false;
   return (await pollNodes(waits, read, ({ forwards }) => forwards === false, limitMs)).forwards !== false;
 }
@@ -46,10 +45,10 @@ async function hasStandbyReads(
   const health = await optionalRequest(standby, (node, call) => node.sys.health(call), signal);
   // The health check fails while a seal migration is pending.
   if (health !== undefined && productOf(health) !== 'openbao') return false;
-  const { error } = await queryNode(
+  const { error } = await queryCheck(
     standby,
     (node, call) => node.send({ ...call, route: 'GET /sys/host-info', headers: { [noForwarding]: 'true' } }),
-    { signal, nodeTimeoutMs: slowNodeTimeoutMs },
+    signal,
   );
   return error?.message.includes('cannot forward local-only request') === true;
 }

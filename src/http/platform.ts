@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../core/errors.ts';
+import { printWarning } from '../core/warn.ts';
 import type { TlsOptions, Transport } from './transport.ts';
 
 /** Outside Node there is no special transport, so the client falls back to the platform's `fetch`. */
@@ -20,7 +21,7 @@ export function publish(_channel: string, _message: () => object): void {}
 
 /** Other runtimes have no process warnings. */
 export function warn(message: string): void {
-  console.warn(message);
+  printWarning(message);
 }
 
 /** Outside Node there are no native checksum functions, so the TypeScript implementations are used. */

@@ -10,6 +10,7 @@ import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
+import { printWarning } from '../../core/warn.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
 import { classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
@@ -350,7 +351,7 @@ function classify(error: VaultError): Failure {
 
 /** Warns without the listener's error, which may quote the private key. */
 function warn(): void {
-  console.warn('certificate: a listener failed and will be called again; pass onError to get the error');
+  printWarning('certificate: a listener failed and will be called again; pass onError to get the error');
 }
 
 function closedError(): VaultError {

@@ -2,7 +2,8 @@ import { amendError } from '../../core/amend-error.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
-import { isBlocked, isGatewayFailure, isUnmocked, mayBeFromMock } from '../errors/intermediary.ts';
+import { isBlocked, isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
+import { transportErrorCode } from '../transport.ts';
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
 
@@ -14,6 +15,9 @@ export interface PageQuery {
 }
 
 export type RequestPage = (query: PageQuery) => Promise<ListResponse>;
+
+/** Returns `undefined` if the request is rejected, or the page is empty. */
+type ReadIfAllowed = (query: PageQuery) => Promise<ListResponse | undefined>;
 
 /** What earlier responses showed about one kind of list. It saves later calls a request. */
 export interface PagingSupport {
@@ -61,19 +65,25 @@ export async function paginate(
   try {
     if (!support.isLimited) return withoutOurWarning(await read({ ...start, limit: limit ?? -1 }));
   } catch (error) {
-    if (!mayRejectPaging(error)) throw error;
+    if (!mayRejectPaging(error) && !isDeclinedByTransport(error)) throw error;
     rejection = error;
   }
   const first = await read(start).catch((error: unknown) => {
-    // A mock that does not handle this second request expected the first one, so its rejection of the first
-    // is the real result.
-    throw rejection !== undefined && mayBeFromMock(error) ? rejection : error;
+    // The client has added this request, so if the transport declines it, the rejection of the first is the result.
+    throw rejection !== undefined && isDeclinedByTransport(error) ? rejection : error;
   });
   if (rejection !== undefined && isUnmocked(rejection)) return first;
   if (sorted && rejection?.code === 'PERMISSION_DENIED') support.isLimited = true;
+  // A transport that has let a paging parameter through does not block it, so its later failure is an outage.
+  const isBlockedByTransport = isDeclinedByTransport(rejection);
+  const readIfAllowed: ReadIfAllowed = query =>
+    read(query).catch((error: unknown): undefined => {
+      const isRejected = mayRejectPaging(error) || (isBlockedByTransport && isDeclinedByTransport(error));
+      if (!isRejected && !isEmptyList(error)) throw error;
+    });
   const completeList = first?.wrap_info
     ? undefined
-    : await completeFrom(read, first, { ...start, limit, sorted, support });
+    : await completeFrom(readIfAllowed, first, { ...start, limit, sorted, support });
   if (completeList !== undefined) return withoutOurWarning(completeList);
   support.isLimited = false;
   if (rejection === undefined) return await paginate(requestPage, options);
@@ -83,7 +93,7 @@ export async function paginate(
 
 /** Returns the list that begins with `first`, or `undefined` if it may be incomplete. */
 async function completeFrom(
-  read: RequestPage,
+  read: ReadIfAllowed,
   first: ListResponse,
   options: PaginateOptions,
 ): Promise<ListResponse | undefined> {
@@ -92,7 +102,7 @@ async function completeFrom(
   if (length === 0 || support?.isIgnored) return first;
   const joined = sorted ? await joinPages(read, first, options) : undefined;
   if (joined !== undefined) return joined;
-  const probe = (limit: number) => unlessRejected(read({ ...(after !== undefined && { after }), limit }));
+  const probe = (limit: number) => read({ ...(after !== undefined && { after }), limit });
   const longer = await probe(length + 1);
   if (longer !== undefined)
     return keysOf(longer).length <= length ? longer : await joinPages(read, longer, options);
@@ -107,7 +117,7 @@ async function completeFrom(
  * compare `after` with other names than they return, such as the accessors of secret IDs.
  */
 async function joinPages(
-  read: RequestPage,
+  read: ReadIfAllowed,
   first: ListResponse,
   { sorted, limit = Number.POSITIVE_INFINITY }: PaginateOptions,
 ): Promise<ListResponse | undefined> {
@@ -116,7 +126,7 @@ async function joinPages(
   const seen = new Set(keys);
   while (keys.length < limit) {
     const after = sorted ? keys.at(-1) : asStored(keys.at(-2));
-    const page = after === undefined ? undefined : await unlessRejected(read({ after }));
+    const page = after === undefined ? undefined : await read({ after });
     if (page === undefined || (!sorted && keysOf(page)[0] !== keys.at(-1))) return undefined;
     const more = keysOf(page).slice(sorted ? 0 : 1);
     if (more.some(key => seen.has(key))) return undefined;
@@ -133,7 +143,7 @@ async function joinPages(
 /** Returns whether a policy, a gateway or a mock may have rejected a request for its `after` or `limit`. */
 function mayRejectPaging(error: unknown): error is VaultError {
   if (!isVaultError(error) || isGatewayFailure(error)) return false;
-  if (error.code === 'PERMISSION_DENIED' || mayBeFromMock(error)) return true;
+  if (error.code === 'PERMISSION_DENIED' || isUnmocked(error)) return true;
   if (error.code === 'PROTOCOL' || error.code === 'REDIRECT_REFUSED') return true;
   if (error.code !== 'INVALID_REQUEST' && !isBlocked(error)) return false;
   const { errors = [], warnings = [], hasServerEncoding } = error as Partial<ResponseError>;
@@ -143,13 +153,14 @@ function mayRejectPaging(error: unknown): error is VaultError {
   return hasServerEncoding === false && warnings.length === 0;
 }
 
-async function unlessRejected(page: Promise<ListResponse>): Promise<ListResponse | undefined> {
-  try {
-    return await page;
-  } catch (error) {
-    if (mayRejectPaging(error) || isEmptyList(error)) return undefined;
-    throw error;
-  }
+/**
+ * Returns whether the transport itself has thrown, which is a reason to try the list without its added parameters. A
+ * failure of the network has a code, or is the `TypeError` of `fetch`, and has used up the caller's retries.
+ */
+function isDeclinedByTransport(error: unknown): error is VaultError {
+  if (!isVaultError(error)) return false;
+  const isPlainError = transportErrorCode(error.cause) === undefined && Object(error.cause).name === 'Error';
+  return isUnmocked(error) || (error.code === 'NETWORK' && isPlainError);
 }
 
 /** Servers report an empty list as a 404 without a message. Every other 404 gives a reason. */

@@ -17,7 +17,7 @@ export function guardPendingJoin(
   let fetched: Promise<Uint8Array | undefined> | undefined;
   const fetchIfJoining = async (): Promise<Uint8Array | undefined> =>
     (await hasNoData(node, run.call.signal))
-      ? await currentChallenge(member.vault, run.pollOptions(member, 500))
+      ? (await currentChallenge(member.vault, run.pollOptions(member, 500))).challenge
       : undefined;
   return {
     async unlessKnown(shares, submit) {

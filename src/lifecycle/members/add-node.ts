@@ -6,6 +6,7 @@ import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup
 import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { previewVersion } from './check-version.ts';
 import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
@@ -41,7 +42,7 @@ export function addNode(
  * It prints a console warning if the node is older than the leader. On OpenBao 2.6 and later, it also warns if
  * the node serves different mounts than the leader and has to be restarted, which can happen after a restore.
  * For this check, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is
- * skipped.
+ * skipped. `onProgress` gets the warnings too, as the `problem` of the step `finished`.
  *
  * If it throws `NOT_CONVERGED`, the message tells these cases apart:
  *
@@ -90,9 +91,8 @@ export async function addNode(
   const all = withNewNode(clientOf(vault), node);
   checkMisplacedOptions(node, join, options);
   if (options.planOnly) return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, options));
-  const { nextSteps, cannotLead } = await addMember(all, node, join, options);
-  if (cannotLead) console.warn(`addNode: ${describeFailedSetup(node.id)}`);
-  for (const step of nextSteps) console.warn(`addNode: ${step}`);
+  for (const warning of warningsOf(node, await addMember(all, node, join, options)))
+    printWarning(`addNode: ${warning}`);
   return undefined;
 }
 
@@ -102,6 +102,10 @@ interface Added {
   /** True for a voter whose post-unseal setup has failed. */
   readonly cannotLead: boolean;
   readonly nextSteps: readonly string[];
+}
+
+function warningsOf(node: ClusterNode, { cannotLead, nextSteps }: Added): readonly string[] {
+  return cannotLead ? [describeFailedSetup(node.id), ...nextSteps] : nextSteps;
 }
 
 /** Does the work of {@link addNode} with a client that knows the new node too. */
@@ -204,8 +208,10 @@ async function joinAndCatchUp(
   const cannotLead =
     isOpenBaoStandby && join.nonVoter !== true && (await hasFailedSetup(waits, addressOf(node), graceMs));
   const mountSteps = isOpenBaoStandby ? await staleMountSteps(caughtUp.leader, node, signal) : [];
-  report('finished');
-  return { id: joined.server.node_id, cannotLead, nextSteps: [...joined.nextSteps, ...mountSteps] };
+  const added = { id: joined.server.node_id, cannotLead, nextSteps: [...joined.nextSteps, ...mountSteps] };
+  const warnings = warningsOf(node, added);
+  report('finished', warnings.length > 0 ? { message: warnings.join('\n') } : undefined);
+  return added;
 }
 
 /** Returns a client that also knows the new node, in case that node becomes the leader. */

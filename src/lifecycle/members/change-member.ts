@@ -32,7 +32,7 @@ import { verifiedPlan } from './verified-plan.ts';
  * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST /sys/wrapping/wrap`,
  * `POST .../remove-peer`, and `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off.
  * Through an OpenBao standby, a wrapped `POST /sys/tools/hash` replaces the wrap. Token: read; update on
- * `remove-peer`; update and sudo on `sys/step-down`. If the wrap is denied, `nextSteps` says what was not verified.
+ * `remove-peer`; update and sudo on `sys/step-down`. If the wrap is blocked, `nextSteps` says what was not verified.
  * Retried: yes; the step-down only if nothing was sent.
  *
  * @throws {@link QuorumAtRiskError}, {@link InvalidInputError} for an unknown id, or {@link VaultError}

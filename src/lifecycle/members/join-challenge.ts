@@ -6,12 +6,11 @@ import type { VaultClient } from '../../client.ts';
 import type { CeremonyCall } from '../../cluster/active-node.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
-import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { queryCheck } from '../../cluster/run-check.ts';
 import { fromBase64 } from '../../core/bytes.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../../core/poll.ts';
-import { mayBeFromMock } from '../../http/errors/intermediary.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import type { TakenShare } from '../../seal/shares/share-intake.ts';
@@ -19,17 +18,23 @@ import { combine } from '../../shamir/combine.ts';
 
 const base64 = /^(?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
+interface FetchedChallenge {
+  readonly challenge?: Uint8Array;
+  /** The failure of the last request for it. */
+  readonly error?: VaultError;
+}
+
 /**
- * Returns a challenge that is encrypted with the current unseal key, or `undefined` if the cluster provides none within
+ * Returns a challenge that is encrypted with the current unseal key, unless the cluster provides none within
  * `timeoutMs`. It uses an ID of its own, because Vault returns the same challenge for an ID even after a rekey.
  */
 export async function currentChallenge(
   member: VaultClient,
   call: CeremonyCall & { readonly timeoutMs: number },
-): Promise<Uint8Array | undefined> {
+): Promise<FetchedChallenge> {
   const { clock } = member;
   const { signal } = call;
-  const poll = async (failed: RecordFailure): Promise<Uint8Array | 'retry' | undefined> => {
+  const poll = async (failed: RecordFailure): Promise<FetchedChallenge & { readonly mayRetry?: boolean }> => {
     const leader = await leaderAmong(member, call);
     const server_id = `share-check-${clock.nowMs()}`;
     const request = {
@@ -37,24 +42,23 @@ export async function currentChallenge(
       body: { server_id },
       needs: ['data.challenge'],
     };
-    const { response, error } = await queryNode(
+    const { response, error, isBlocked } = await queryCheck(
       leader.withNamespace(''),
       (node, options) => node.send({ ...addedCheck(options), ...request }),
-      { signal, nodeTimeoutMs: slowNodeTimeoutMs },
+      signal,
     );
     failed(error);
-    if (response === undefined) return isTransient(error) ? 'retry' : undefined;
+    if (response === undefined) return { error, mayRetry: isTransient(error, isBlocked) };
     await discardChallenge(leader, server_id, signal);
     const { challenge } = (response.body as Envelope<{ readonly challenge: string }>).data;
-    return base64.test(challenge) ? fromBase64(challenge) : undefined;
+    return base64.test(challenge) ? { challenge: fromBase64(challenge) } : {};
   };
-  const result = await pollAtMost(poll, seen => seen !== 'retry', { ...call, clock, intervalMs: 500 });
-  return result === 'retry' ? undefined : result;
+  return await pollAtMost(poll, seen => !seen.mayRetry, { ...call, clock, intervalMs: 500 });
 }
 
 /** During an election, a standby redirects to the former leader. */
-function isTransient(error: VaultError): boolean {
-  return !mayBeFromMock(error) && (isOutage(error) || error.retryable || error.code === 'REDIRECT_REFUSED');
+function isTransient(error: VaultError, isBlocked: boolean): boolean {
+  return error.code === 'REDIRECT_REFUSED' || (!isBlocked && (isOutage(error) || error.retryable));
 }
 
 /** Returns whether a threshold of shares decrypts the challenge, or `undefined` if its format is unknown. */

@@ -7,6 +7,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { OnFailure } from '../../core/poll.ts';
+import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
@@ -64,7 +65,7 @@ export async function joinNode(
   const { server, nextSteps } = await joinMember(node, plan, options, ({ message: problem }) =>
     notify(options.onProgress, { node: addressOf(node), progress: 0, threshold: 0, sealed: true, problem }),
   );
-  for (const step of nextSteps) console.warn(`joinNode: ${step}`);
+  for (const step of nextSteps) printWarning(`joinNode: ${step}`);
   return server;
 }
 

@@ -30,7 +30,9 @@ export async function joinWithShares(
     if (unsealed !== undefined) return await run.advance({ shares: [], needsChallenge: false });
     // A member checks shares against its own data, and needs the previous ones if it has missed a rekey.
     const isEmpty = run.isEmpty || (await hasNoData(node, options.signal));
-    const challenge = isEmpty ? await currentChallenge(member, { ...options, where: 'joinNode' }) : undefined;
+    const { challenge, error: cause } = isEmpty
+      ? await currentChallenge(member, { ...options, where: 'joinNode' })
+      : {};
     const unseal = { needsChallenge: challenge !== undefined, onProgress: sendingProgress(source, options) };
     let joined: JoinState | undefined;
     let rejection: VaultError | undefined;
@@ -45,7 +47,7 @@ export async function joinWithShares(
         return 'refused';
       }
       if (isEmpty && !areValid)
-        joined = { ...joined, nextSteps: [...joined.nextSteps, unverifiedStep(node.id)] };
+        joined = { ...joined, nextSteps: [...joined.nextSteps, unverifiedStep(node.id, cause)] };
       return 'done';
     });
     if (found.good !== undefined) return joined as JoinState;
@@ -60,6 +62,7 @@ export async function joinWithShares(
   }
 }
 
-function unverifiedStep(id: string): string {
-  return `${id} has joined, but the shares could not be verified first. A wrong share can hang a joining node, so check that this client can reach sys/storage/raft/bootstrap/challenge before the next join`;
+function unverifiedStep(id: string, cause: VaultError | undefined): string {
+  const reason = cause?.message ?? 'the challenge has an unknown format';
+  return `${id} has joined, but the shares could not be verified first (${reason}). A wrong share can hang a joining node, so check that this client can reach sys/storage/raft/bootstrap/challenge before the next join`;
 }

@@ -13,7 +13,10 @@ interface MembershipProgress {
   /** How many steps are finished or were not needed. */
   readonly done: number;
   readonly total: number;
-  /** The failure that this step is waiting out. It is reported when it begins and when it changes. */
+  /**
+   * The failure that this step is waiting out. It is reported when it begins and when it changes. With `finished`, it
+   * has the warnings of `addNode`, one on each line.
+   */
   readonly problem?: string;
 }
 
@@ -24,7 +27,7 @@ export function stepReporter<Own extends Step>(
   steps: readonly Own[],
   id: string,
   onProgress: OnMembershipProgress,
-): (step: Own | 'finished', failure?: Error) => void {
+): (step: Own | 'finished', failure?: Pick<Error, 'message'>) => void {
   const total = steps.length;
   return (step, failure) =>
     notify(onProgress, {

@@ -1,6 +1,7 @@
 import { amendError } from '../../core/amend-error.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { printWarning } from '../../core/warn.ts';
 import { hideCredentials } from '../../http/errors/describe-request.ts';
 import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
@@ -91,7 +92,7 @@ function secretReader(where: string, given: ConfigPath, reading: Reading): Read<
       const advice = adviceOnPath(location);
       // Such a name can be intended, so this is not a failure for `onError` or `check-failed`.
       if (optional === true && state === undefined && advice !== undefined && !wasRead)
-        console.warn(`loadConfig skips the missing optional secret ${shown}; ${advice}`);
+        printWarning(`loadConfig skips the missing optional secret ${shown}; ${advice}`);
       wasRead = true;
       return { secret: shown, optional: optional === true, value: state?.data, advice };
     } catch (error) {

@@ -1,6 +1,7 @@
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { printWarning } from '../../core/warn.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import { useMs } from '../../renewal/wait-for-replacement.ts';
 
@@ -77,7 +78,7 @@ export class LeaseVersions<Data> {
     const { name, clock } = this.#options;
     // The warning leaves out the listener's error, which may quote the credentials.
     const warn = (): void =>
-      console.warn(`${name}: a listener failed and will be called again; see lease.problem`);
+      printWarning(`${name}: a listener failed and will be called again; see lease.problem`);
     const options = { clock, onError: onError ?? warn, onSettled: () => this.#dropUnused() };
     const handover =
       this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, ({ data }) => listener(data), options);

@@ -3,6 +3,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
+import { printWarning } from '../../core/warn.ts';
 import type { PollOptions, SecretWatchEvent, UntimedWatchEvent, WatchHealth } from './watch-types.ts';
 
 /** Reports what happens in a watch: as events, to `onError`, and as its health. */
@@ -71,7 +72,7 @@ export class WatchReport {
   #inBackground(what: 'check' | 'listener', error: unknown, warning: string): void {
     const { onError, onEvent } = this.#options;
     if (!onError && !onEvent && this.#failing.get(what) !== warning)
-      console.warn(`${this.#where} ${warning}`);
+      printWarning(`${this.#where} ${warning}`);
     this.#failing.set(what, warning);
     notify(onError, error);
   }

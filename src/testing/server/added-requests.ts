@@ -23,5 +23,6 @@ export function addedRequestRandom(
 /** These checks drew from the seeded sequence when they were released, so the IDs after them depend on it. */
 function isInReleasedSequence(core: ServerCore, path: string, name: string | undefined): boolean {
   if (path === 'sys/step-down') return name !== 'upgradeCluster';
+  if (name === 'standby-reads') return true;
   return name === 'restore-members' && core.facts.openbao;
 }

@@ -80,3 +80,22 @@ it('an empty list takes one use of a token', async () => {
   expect((await vault.list('secret/metadata/none')).data.keys).toEqual([]);
   expect((await vault.auth.token.lookupSelf()).num_uses).toBe(3);
 });
+
+/** Lists through a transport that throws for every limit, except that it may deny the request for all names. */
+function listThroughWrapper(isLimited: boolean): Promise<ListResponse> {
+  const transport = scriptedTransport(({ path }) => {
+    if (path === '/v1/kv?list=true') return listed;
+    if (isLimited && path.endsWith('limit=-1'))
+      return { status: 403, body: { errors: ['permission denied'] } };
+    throw new Error('the circuit is open');
+  });
+  return new VaultClient({ address, transport, retry: { attempts: 1 } }).list('kv');
+}
+
+it('a list is read without a limit if the transport throws for every limit', async () => {
+  expect((await listThroughWrapper(false)).data?.keys).toEqual(['db', 'mail']);
+});
+
+it('a list is not cut short if the transport throws after a policy has denied the complete list', async () => {
+  await expect(listThroughWrapper(true)).rejects.toThrow('the circuit is open');
+});

@@ -165,3 +165,16 @@ it('a dry run of addNode advises upgrading an older Vault node, and still passes
   fake.kill('node4');
   expect(await dryRun()).toMatchObject({ plan: { refusals: [] }, nextSteps: [] });
 });
+
+it.each([
+  ['vault-1.21', expect.stringContaining('upgrade node4')],
+  ['vault-2.0', undefined],
+] as const)(
+  'the last progress event of addNode has the warnings about a node on %s',
+  async (flavor, problem) => {
+    const { vault, node, join } = withNewNode('vault-2.0', flavor);
+    const onProgress = vi.fn();
+    await upgradeSteps(() => addNode(vault, node, join, { onProgress }).then(() => []));
+    expect(onProgress.mock.lastCall).toEqual([{ step: 'finished', id: 'node4', done: 3, total: 3, problem }]);
+  },
+);
