@@ -168,6 +168,24 @@ describe('cluster membership', () => {
   });
 });
 
+it('removeNode goes on, and reports the error, if only its check gets no response', async () => {
+  const subject = await startReady({ nodes: 3 });
+  try {
+    const reset = Object.assign(new Error('reset'), { code: 'ECONNRESET' });
+    const vault = subject.connect({
+      clock: subject.clock,
+      token: subject.rootToken,
+      transport: request =>
+        request.path.endsWith('/wrapping/wrap') ? Promise.reject(reset) : subject.transport(request),
+    });
+    const { nextSteps } = await removeNode(vault, ((await subject.standbys())[0] as SubjectNode).id);
+    expect(nextSteps[0]).toMatch(/not verified.*ECONNRESET/);
+    expect((await vault.raft.configuration()).servers).toHaveLength(2);
+  } finally {
+    await subject.stop();
+  }
+});
+
 describe('replaceNode', () => {
   let subject: ReadySubject;
   let root: VaultClient;

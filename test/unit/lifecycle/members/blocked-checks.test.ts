@@ -67,7 +67,13 @@ describe.each<[string, Transport, string]>([
       ids = ['n1', 'n2'];
       return reply({});
     };
-    const clock = { nowMs: () => 0, monotonicMs: () => 0, schedule: () => () => {} };
+    // Time has to pass, because the plan waits for heartbeats that are newer than the call.
+    let ticks = 0;
+    const clock = {
+      nowMs: () => 0,
+      monotonicMs: () => ticks++,
+      schedule: () => assert.fail('a timer was started'),
+    };
     const vault = new VaultClient({ address: 'http://127.0.0.1:8200', token: 'test', transport, clock });
     expect((await removeNode(vault, 'n3')).nextSteps).toContainEqual(unverified);
   });
