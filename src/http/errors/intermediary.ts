@@ -159,17 +159,6 @@ export function isUnmocked(
   return /^ERR_NOCK_NO_MATCH$|^UND_MOCK_ERR_MOCK_NOT_MATCHED$|\[MSW\]/.test(reason);
 }
 
-/**
- * Like `isUnmocked`, but also true for an error thrown by a handwritten mock. A real network error has a
- * code, or is the `TypeError` of `fetch`.
- */
-export function mayBeFromMock(error: unknown): boolean {
-  if (!isVaultError(error)) return false;
-  const { code, cause } = error;
-  const isPlainError = transportErrorCode(cause) === undefined && Object(cause).name === 'Error';
-  return isUnmocked(error) || (code === 'NETWORK' && isPlainError);
-}
-
 const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
   'PERMISSION_DENIED',
   'NOT_FOUND',
