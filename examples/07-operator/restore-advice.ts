@@ -9,6 +9,7 @@ export function withFlags(advice: string): string {
     .replace('"allowDowntime"', '--allow-downtime')
     .replace(/"(allowVersionMismatch|addresses|probe)"/, '$& in restore.ts')
     .replace('rekeyCluster', 'the rekey command')
+    .replace(', such as keepUnsealed', '')
     .replace('rehearseShares', 'a rehearsal (docs/keys.md)')
     .replace('call removeNode, and call addNode', 'remove it, and join it again (docs/members.md)')
     .replace('with addNode', 'as in docs/members.md')

@@ -131,7 +131,7 @@ If that one was given up or finished by hand, first delete ${markerPath(undoDir,
     // The signal may be aborted already, and the token may not be in the restored data.
     const { nodes } = await surveyCluster(await connect({ anonymous: true }), {
       depth: 'status',
-      timeoutMs: 2000,
+      timeoutMs,
     });
     return {
       code: signal.aborted ? exit.interrupted : exit.unknown,
