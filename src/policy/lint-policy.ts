@@ -56,7 +56,8 @@ const rules: readonly LintRule[] = [
  * `config` of auth methods. It cannot know whether a secret ID belongs to an administrator's role.
  *
  * Paths in child namespaces are checked only if `mounts` has them, as in `{ 'team/secret': 'kv-v2' }`.
- * `control_group` is a warning on OpenBao, because 2.7 supports it and 2.6 does not. The template of
+ * `control_group` is a warning on OpenBao, because 2.7 supports it and 2.6 does not. So is a factor without
+ * `controlled_capabilities`, which needs 2.7.3. The template of
  * `list_scan_response_keys_filter_path` is not executed, so wrong function arguments go unnoticed. A byte
  * order mark is accepted, because `sys.policies.write` removes it.
  *

@@ -5,14 +5,16 @@ const operations = ['create', 'read', 'update', 'delete', 'list', 'scan', 'patch
 const noFactor = '"control_group" needs blocks such as factor "name" { … }';
 
 /** Returns the reasons why OpenBao rejects this `control_group` item. */
-export function openbaoGroupProblems(group: HclItem): string[] {
+export function openbaoGroupProblems(group: HclItem, needsControlledCapabilities: boolean): string[] {
   const members = itemsOf(group.value);
   return [
     ...unknownKeys(members, ['ttl', 'factor', 'self_auth_allowed']),
     ...wrongShapes(members, { self_auth_allowed: boolean }),
     ...groupProblems(members, factor => [
       ...unknownKeys(factor, ['controlled_capabilities', 'identity']),
-      ...(controlledBy(factor).length > 0 ? [] : ['a factor needs "controlled_capabilities"']),
+      ...(needsControlledCapabilities && controlledBy(factor).length === 0
+        ? ['before 2.7.3, a factor needs "controlled_capabilities"']
+        : []),
       ...factorProblems(factor, operations, ['group_names']),
     ]),
   ];

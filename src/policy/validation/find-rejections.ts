@@ -10,6 +10,7 @@ import { duration, integer, lastValue, parameters, string, strings, time, wrongS
 const servers = [
   { id: 'openbao-2.6', product: 'openbao', name: 'OpenBao 2.6' },
   { id: 'openbao-2.7', product: 'openbao', name: 'OpenBao 2.7' },
+  { id: 'openbao-2.7', product: 'openbao', name: 'OpenBao 2.7', since: '2.7.3' },
   { id: 'vault-1.21', product: 'vault', name: 'Vault' },
 ] as const;
 
@@ -54,7 +55,7 @@ export function findRejections(
     rule: 'refused',
     severity: rejectingServers.size === candidates.length ? 'error' : 'warning',
     ...place,
-    message: `refused by ${by.size === servers.length ? 'every server' : [...by].join(' and ')}: ${message}`,
+    message: `refused by ${servers.every(({ name }) => by.has(name)) ? 'every server' : [...by].join(' and ')}: ${message}`,
   }));
 }
 
@@ -85,7 +86,9 @@ function blockRejections({ path, line, items, capabilities }: PolicyBlock, serve
     ...unsupported('capability', read, capabilityNames[server.id]),
     ...wrongShapes(items, shapes),
     ...(denies ? [] : limitProblems(items, capabilities)),
-    ...(server.id === 'openbao-2.7' ? groups.flatMap(openbaoGroupProblems) : []),
+    ...(server.id === 'openbao-2.7'
+      ? groups.flatMap(group => openbaoGroupProblems(group, !('since' in server)))
+      : []),
     ...(server.product === 'vault' && !denies
       ? groups.flatMap(group => vaultGroupProblems(group, capabilities))
       : []),

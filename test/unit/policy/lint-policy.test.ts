@@ -95,6 +95,22 @@ it.each([
   },
 );
 
+it.each([
+  ['', 'warning', 'before 2.7.3'],
+  ['controlled_capabilities = []', 'warning', 'before 2.7.3'],
+  ['controlled_capabilities = ["sudo"]', 'error', 'can only have'],
+])(
+  'lintPolicy reports a control group factor with %j with the severity %s on OpenBao',
+  (controlled, severity, reason) => {
+    const factor = `factor "ops" { ${controlled}\nidentity { group_names = ["ops"], approvals = 1 } }`;
+    const text = `path "a" { capabilities = ["read"], control_group = { ${factor} } }`;
+    expect(lintPolicy(text, { product: 'openbao' })).toMatchObject([
+      { severity, message: expect.stringContaining('OpenBao 2.6') },
+      { severity, message: expect.stringContaining(reason) },
+    ]);
+  },
+);
+
 it('lintPolicy reports which servers reject a policy, the line, and the fix', () => {
   const text = '\npath "a" {\n policy = "read"\n policy = "read"\n denied_parameters = ["b"]\n}';
   expect(lintPolicy(text).map(({ line, message }) => `${line} ${message}`)).toEqual([
