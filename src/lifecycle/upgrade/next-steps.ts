@@ -1,6 +1,6 @@
 import { describeNode } from '../../cluster/node-state.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
-import { changesBetween, type VersionChange } from '../../cluster/version-changes.ts';
+import { changesBetween, notesBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
@@ -9,7 +9,8 @@ export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] 
   const { wrongShares, mounts, product, backup, oldest } = prepared;
   // After an interruption, only the backup may still have the old version.
   const from = backup?.version ?? oldest.version;
-  const changes = changesBetween(product, from, run.plan.to ?? from);
+  const to = run.plan.to ?? from;
+  const changes = changesBetween(product, from, to);
   return [
     ...mounts
       .filter(isPluginMissing)
@@ -18,9 +19,17 @@ export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] 
       ? [`replace the wrong shares (${wrongShares.join(', ')}) with rekeyCluster`]
       : []),
     ...[...run.unchecked].map(gap => `not checked: ${gap}`),
-    ...changes.flatMap(({ notes = [] }) => notes),
+    ...warnings(prepared, from, to),
     ...(run.planOnly ? beforeRun(run, prepared) : afterRun(run, prepared, changes)),
   ];
+}
+
+function* warnings({ product, mounts }: PreparedUpgrade, from: string, to: string): Generator<string> {
+  for (const { authType, text } of notesBetween(product, from, to)) {
+    if (authType === undefined) yield text;
+    for (const { kind, type, path, running_sha256 } of mounts)
+      if (kind === 'auth' && type === authType && !running_sha256) yield `${path}: ${text}`;
+  }
 }
 
 function* beforeRun(

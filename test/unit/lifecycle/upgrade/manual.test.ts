@@ -20,6 +20,8 @@ it.each([
   await runProgram(page, words, {
     given: { session, shares: keys, store, run, process: { argv } },
     edits: [
+      // The page names a newer version than the fake has.
+      ...(page === 'upgrade' ? [[/const to = .*/, "const to = '2.7.2';"] as const] : []),
       [/const run = .*/, ''],
       [/backupFolder\('backups'\)/, 'store'],
     ],
