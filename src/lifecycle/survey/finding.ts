@@ -20,7 +20,7 @@ export interface Finding {
   readonly result: 'pass' | 'fail' | 'unknown' | 'manual';
   /**
    * The problems found, followed by what could not be read. Each entry is one line without control
-   * characters.
+   * characters. A pass of VER-1 has the date of the list of known defects.
    */
   readonly evidence: readonly string[];
   /**

@@ -41,6 +41,10 @@ export class Inspection {
     this.#audit.verdict.tasks.push(task);
   }
 
+  caveat(text: string): void {
+    this.#audit.verdict.caveats.push(text);
+  }
+
   see<Value>(seen: Seen<Value> | undefined, node?: SurveyedNode): Value | undefined {
     if (seen?.unseen !== undefined) this.unknown(seen.unseen.reason, node);
     return seen?.value;

@@ -21,6 +21,8 @@ export class Verdict {
   readonly failures: (Failure & { readonly evidence: string })[] = [];
   readonly gaps: string[] = [];
   readonly tasks: string[] = [];
+  /** What a pass does not prove. Other results omit it. */
+  readonly caveats: string[] = [];
 
   toFinding(
     {
@@ -31,7 +33,8 @@ export class Verdict {
     }: Pick<Finding, 'id' | 'title' | 'severity'> & { readonly advice?: string },
     cli: 'bao' | 'vault',
   ): Omit<Finding, 'ignored'> {
-    const { failures, gaps, tasks } = this;
+    const { failures, gaps, tasks, caveats } = this;
+    const problems = [...failures.map(({ evidence }) => evidence), ...tasks, ...gaps];
     const unproven = tasks.length > 0 ? 'manual' : gaps.length > 0 ? 'unknown' : 'pass';
     const comments = [advice, ...failures.map(one => one.advice)].flatMap(text => (text ? `# ${text}` : []));
     const fix = [...comments, ...failures.flatMap(one => fixLine(cli, one) ?? [])];
@@ -42,7 +45,7 @@ export class Verdict {
       severity:
         severities.find(level => failures.some(one => (one.severity ?? severity) === level)) ?? severity,
       result: failures.length > 0 ? 'fail' : unproven,
-      evidence: printableLines([...failures.map(({ evidence }) => evidence), ...tasks, ...gaps]),
+      evidence: printableLines(problems.length > 0 ? problems : caveats),
       fix: failures.length > 0 ? printableLines(fix).join('\n') : undefined,
     };
   }

@@ -3,13 +3,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { systemClock } from '../../../src/core/clock.ts';
 import { listBackups } from '../../../src/lifecycle/backups/list-backups.ts';
 import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
-import { tableDate } from '../../../src/lifecycle/survey/checks/versions.ts';
 import {
   type AuditOptions,
   auditCluster,
   type Finding,
   surveyCluster,
 } from '../../../src/lifecycle/survey/index.ts';
+import { defectsAsOf } from '../../../src/lifecycle/survey/known-defects.ts';
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { finding, worsened } from '../../unit/lifecycle/survey/findings.ts';
@@ -56,7 +56,7 @@ describeOnServers('age-based auditCluster findings', flavor => {
   });
 
   it('only VER-2 changes, to "unknown", once the bundled list of known server defects is 180 days old', async () => {
-    const days = (Date.parse(tableDate) - Date.now()) / 86_400_000 + 180;
+    const days = (Date.parse(defectsAsOf[flavor.product]) - Date.now()) / 86_400_000 + 180;
     const [before, after] = [await auditIn(days - 1), await auditIn(days + 1)];
     // LEA-1 is unknown whenever the server's metrics have just begun a new interval.
     const changed = after.filter(({ id, result }) => id !== 'LEA-1' && result !== finding(before, id).result);

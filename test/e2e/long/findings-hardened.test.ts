@@ -23,7 +23,7 @@ describeOnServers('a cluster from bootstrapCluster and renderServerConfig', flav
         },
         { timeout: 60_000, interval: 1000 },
       )
-      // No setting makes Vault 1 require a token for a rekey.
-      .toEqual({ serious: flavor.version.startsWith('1.') ? ['KEY-3', 'VER-1'] : [], unseen: [] });
+      // Every tested version has a known defect, and no setting makes Vault 1 require a token for a rekey.
+      .toEqual({ serious: flavor.version.startsWith('1.') ? ['KEY-3', 'VER-1'] : ['VER-1'], unseen: [] });
   });
 });

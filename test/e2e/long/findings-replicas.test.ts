@@ -60,39 +60,34 @@ describeOnServers('auditCluster findings for a standby that differs from its lea
   const next = upgrades[flavor.id];
   if (next === undefined) return;
 
-  it(
-    'only RFT-6 reports a partial upgrade, and VER-1 reports the old version if it has a known defect',
-    slow,
-    async () => {
-      const { path: binary } = await installServer(next);
-      await using servers = await startSurveyed(flavor, { storage: 'raft', nodes: 3, timing: 'product' });
-      const { root, cluster, keys } = servers;
-      const before = await until(root, healthy);
-      const { leader } = await surveyStatus(root);
-      const old = cluster.nodes.find(({ address }) => address !== leader) as ServerNode;
-      await old.stop();
-      const { id, folder, address, clusterAddress, caPem } = old;
-      const ports = {
-        apiPort: Number(new URL(address).port),
-        clusterPort: Number(new URL(clusterAddress).port),
-      };
-      const upgraded = new ServerNode(
-        { id, folder, address, clusterAddress, ...ports },
-        { binary, caPem, secrets: new Set(keys) },
+  it('only RFT-6 reports a partial upgrade, and VER-1 reports fewer defects after it', slow, async () => {
+    const { path: binary } = await installServer(next);
+    await using servers = await startSurveyed(flavor, { storage: 'raft', nodes: 3, timing: 'product' });
+    const { root, cluster, keys } = servers;
+    const before = await until(root, healthy);
+    const { leader } = await surveyStatus(root);
+    const old = cluster.nodes.find(({ address }) => address !== leader) as ServerNode;
+    await old.stop();
+    const { id, folder, address, clusterAddress, caPem } = old;
+    const ports = {
+      apiPort: Number(new URL(address).port),
+      clusterPort: Number(new URL(clusterAddress).port),
+    };
+    const upgraded = new ServerNode(
+      { id, folder, address, clusterAddress, ...ports },
+      { binary, caPem, secrets: new Set(keys) },
+    );
+    try {
+      await upgraded.start();
+      await unsealWith(upgraded, keys.slice(0, 2));
+      const after = await until(root, healthy);
+      expect(worsened(before, after)).toEqual(['RFT-6']);
+      expect(finding(after, 'RFT-6').evidence).toContainEqual(
+        expect.stringContaining(`runs ${flavors[next].version}`),
       );
-      try {
-        await upgraded.start();
-        await unsealWith(upgraded, keys.slice(0, 2));
-        const after = await until(root, healthy);
-        expect(worsened(before, after)).toEqual(['RFT-6']);
-        expect(finding(after, 'RFT-6').evidence).toContainEqual(
-          expect.stringContaining(`runs ${flavors[next].version}`),
-        );
-        // Of the servers of these tests, only Vault 1 has a known defect.
-        expect(worsened(after, before)).toEqual(flavor.product === 'vault' ? ['VER-1'] : []);
-      } finally {
-        await upgraded.kill();
-      }
-    },
-  );
+      expect(worsened(after, before)).toEqual(['VER-1']);
+    } finally {
+      await upgraded.kill();
+    }
+  });
 });

@@ -8,6 +8,7 @@ import {
   type SurveyedNode,
   surveyCluster,
 } from '../../../../src/lifecycle/survey/index.ts';
+import { defectsAsOf } from '../../../../src/lifecycle/survey/known-defects.ts';
 import { lintPolicy } from '../../../../src/policy/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
@@ -89,12 +90,68 @@ it('a name from the server cannot inject terminal escapes or shell commands into
 
 it.each([
   ['openbao', '2.5.1', 'fail'],
+  ['openbao', '2.6.2', 'fail'],
+  ['openbao', '2.6.5', 'fail'],
+  ['openbao', '2.6.6', 'pass'],
+  ['openbao', '2.7.0', 'fail'],
+  ['openbao', '2.7.2', 'fail'],
+  ['openbao', '2.7.3', 'pass'],
   ['openbao', '2.10.0', 'pass'],
   ['vault', '1.21.4+ent', 'fail'],
-  ['vault', '2.0.0', 'pass'],
+  ['vault', '2.0.1', 'fail'],
+  ['vault', '2.1.1', 'fail'],
+  ['vault', '2.1.2', 'unknown'],
+  ['vault', '2.2.0', 'fail'],
+  ['vault', '2.2.1+ent', 'pass'],
   ['vault', undefined, 'unknown'],
 ] as const)('the audit for known defects (VER-1) rates %s %s as "%s"', (product, version, result) => {
   expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
+});
+
+it.each([
+  ['openbao', '2.5.5', '2.6.3'],
+  ['openbao', '2.6.2', '2.6.3'],
+  ['openbao', '2.6.3', undefined],
+  ['openbao', '2.7.0', undefined],
+  ['vault', '1.20.16+ent', '1.20.17'],
+  ['vault', '1.20.17+ent', undefined],
+  ['vault', '1.21.11+ent.hsm', '1.21.12'],
+  ['vault', '1.21.4', '2.1.2'],
+  ['vault', '2.0.4+ent', '2.1.2'],
+] as const)(
+  'for the code execution through a snapshot, VER-1 refers %s %s to the fix in %s',
+  (product, version, fix) => {
+    const { evidence } = finding(auditCluster(withNodes({ product, version })), 'VER-1');
+    expect(/before (\S+), a restored snapshot/.exec(evidence.join())?.[1]).toBe(fix);
+  },
+);
+
+it.each(['openbao', 'vault'] as const)(
+  'a pass of VER-1 states the date of the list for %s, from which VER-2 counts',
+  product => {
+    const after = (days: number) => {
+      const at = new Date(Date.parse(defectsAsOf[product]) + days * 86_400_000).toISOString();
+      return auditCluster({ ...withNodes({ product, version: '9.0.0' }), product, at });
+    };
+    expect(finding(after(0), 'VER-1')).toMatchObject({
+      result: 'pass',
+      evidence: [expect.stringContaining(defectsAsOf[product])],
+    });
+    expect([180, 181].map(days => finding(after(days), 'VER-2').result)).toEqual(['pass', 'unknown']);
+  },
+);
+
+it('docs/findings.md names only versions that pass VER-1, with the dates of the list', () => {
+  const page = readFileSync(new URL('../../../../docs/findings.md', import.meta.url), 'utf8');
+  const rows = [...page.matchAll(/^\| (OpenBao|Vault)[^|]*\| ([\d.]+) \| (\S+) \|$/gm)];
+  expect(rows.length).toBeGreaterThan(1);
+  for (const [, name, version, date = ''] of rows) {
+    const findings = auditCluster(withNodes({ product: name === 'Vault' ? 'vault' : 'openbao', version }));
+    expect(finding(findings, 'VER-1')).toMatchObject({
+      result: 'pass',
+      evidence: [expect.stringContaining(date)],
+    });
+  }
 });
 
 it('for a survey dated 2099, auditCluster advises a key rotation (KEY-4), and rates the freshness of its list of known defects as unknown (VER-2)', () => {

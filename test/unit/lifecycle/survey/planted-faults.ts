@@ -33,6 +33,7 @@ export function makeSound(survey: ClusterSurvey): ClusterSurvey {
   const settings = survey.settings.value;
   for (const node of survey.nodes) {
     set(node, { clockSkewSeconds: 0 });
+    set(node, { version: '2.7.99' });
     put(node.certificate, { notAfter: '2999-01-01', subject: 'node', issuer: 'CA' });
     put(node.settings.value?.config, {
       listeners: [listener],

@@ -1,0 +1,64 @@
+import type { Product } from '../../cluster/version-changes.ts';
+
+export interface KnownDefect {
+  /**
+   * The first fixed version of each release line, in ascending order. Vault's backports, which are all but the last,
+   * exist only for Enterprise.
+   */
+  readonly fixedIn: readonly string[];
+  /** Set if it is not known whether the versions before this one have the defect. */
+  readonly unconfirmedBefore?: string;
+  readonly what: string;
+}
+
+/** The day up to which `knownDefects` has been compared with each product's release notes or advisories. */
+export const defectsAsOf: Readonly<Record<Product, string>> = { openbao: '2026-11-19', vault: '2026-10-07' };
+
+export const knownDefects: Readonly<Record<Product, readonly KnownDefect[]>> = {
+  openbao: [
+    { fixedIn: ['2.5.2'], what: 'sys/rotate/root can lose all key shares (GH-2619)' },
+    { fixedIn: ['2.5.3'], what: 'anyone can block root token generation (CVE-2026-5807)' },
+    { fixedIn: ['2.6.2'], what: 'standbys do not forward some writes (GH-3766, GH-3790)' },
+    {
+      fixedIn: ['2.6.3', '2.7.0'],
+      what: 'a restored snapshot can be used to run code (GHSA-j6wc-jpvg-xfxq)',
+    },
+    {
+      fixedIn: ['2.6.3', '2.7.0'],
+      what: 'policies can be bypassed (GHSA-fg5x-7whg-6c28, GHSA-mjch-vcw3-hhmf)',
+    },
+    { fixedIn: ['2.6.4', '2.7.1'], what: 'an expired secret ID can still log in (GHSA-7m59-mp95-w6ph)' },
+    {
+      fixedIn: ['2.6.4', '2.7.1'],
+      what: 'a token can be renewed after its Kubernetes JWT was revoked (GHSA-gf3j-hm38-jhh5)',
+    },
+    {
+      fixedIn: ['2.6.5', '2.7.2'],
+      what: 'policies on AppRole and cert paths can be bypassed (GHSA-736f-82w7-hj22)',
+    },
+    {
+      fixedIn: ['2.6.6', '2.7.3'],
+      what: 'forwarded requests bypass restrictions of the listener (GHSA-h8fh-pmch-cjww)',
+    },
+  ],
+  vault: [
+    {
+      fixedIn: ['1.16.22', '1.17.18', '1.18.11', '1.19.6', '1.20.0'],
+      what: 'anyone can cancel a rekey (CVE-2025-4656)',
+    },
+    {
+      fixedIn: ['1.16.23', '1.18.12', '1.19.7', '1.20.1'],
+      what: 'an audit device can be used to run code (CVE-2025-6000)',
+    },
+    { fixedIn: ['2.0.0'], what: 'anyone can block rekeys and root token generation (CVE-2026-5807)' },
+    {
+      fixedIn: ['1.19.23', '1.20.17', '1.21.12', '2.1.2'],
+      what: 'a restored snapshot can be used to run code, with a Shamir seal and a plugin directory (CVE-2026-105816)',
+    },
+    {
+      fixedIn: ['2.2.1'],
+      unconfirmedBefore: '2.2.0',
+      what: 'another policy name can resolve to the root policy',
+    },
+  ],
+};
