@@ -1,6 +1,6 @@
+import { lookupListedToken } from '../../auth/lookup-listed-token.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
-import { isVaultError } from '../../core/errors.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
 import { defaultMaxTtlSeconds, listPaths } from './survey-mounts.ts';
 import type { SurveyReader } from './survey-reader.ts';
@@ -40,23 +40,20 @@ export async function surveyTokens(
   const byPath = new Map(roles.map(({ path, value }) => [path, value]));
   const found = await reader.each(vault, path, accessor =>
     reader.attempt(vault, 'auth/token/lookup-accessor', async call => {
-      try {
-        const { body } = await vault.send({
-          ...call,
+      const reply = await lookupListedToken(vault.clock, accessor, call, (one, options) =>
+        vault.send({
+          ...options,
           route: 'POST /{+path}',
           params: { path: `${reader.namespace}auth/token/lookup-accessor` },
-          body: { accessor },
-        });
-        const { data } = body as { readonly data: TokenInfo };
-        const token = surveyedToken(withLimitsOf(byPath.get(`auth/token/roles/${data.role ?? ''}`), data));
-        const lasting = token.isRoot || !token.expires || token.renewsForever ? token : undefined;
-        const issued = issuedToken(data, authMethods.value ?? []);
-        return lasting || issued ? { lasting, issued } : null;
-      } catch (error) {
-        // The token has expired or was revoked since it was listed.
-        if (isVaultError(error) && /invalid accessor|bad token/.test(error.message)) return null;
-        throw error;
-      }
+          body: { accessor: one },
+        }),
+      );
+      if (reply === undefined) return null;
+      const { data } = reply.body as { readonly data: TokenInfo };
+      const token = surveyedToken(withLimitsOf(byPath.get(`auth/token/roles/${data.role ?? ''}`), data));
+      const lasting = token.isRoot || !token.expires || token.renewsForever ? token : undefined;
+      const issued = issuedToken(data, authMethods.value ?? []);
+      return lasting || issued ? { lasting, issued } : null;
     }),
   );
   const gaps = found.filter(entry => entry.unseen !== undefined);

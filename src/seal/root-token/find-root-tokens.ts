@@ -1,7 +1,7 @@
+import { lookupListedToken } from '../../auth/lookup-listed-token.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 
 /** A root token that is still valid. Revoke it with `vault.auth.token.revokeAccessor`. */
@@ -34,7 +34,7 @@ const concurrency = 8;
 
 /**
  * Lists all valid root tokens except the client's own. A cluster should have none, because root tokens do not
- * expire by themselves.
+ * expire by themselves. A server may revoke a token that is looked up while it is being issued, so avoid peak times.
  *
  * Wire: `LIST /auth/token/accessors`, `POST /auth/token/lookup-accessor` for each. Token: list and sudo, update.
  * Retried: yes.
@@ -62,7 +62,9 @@ export async function findRootTokens(
   const worker = async (): Promise<void> => {
     while (next < accessors.length) {
       const accessor = accessors[next++] as string;
-      const info = await lookupIfValid(vault, accessor, signal);
+      const info = await lookupListedToken(vault.clock, accessor, { signal }, (one, call) =>
+        token.lookupAccessor(one, call),
+      );
       if (info?.policies?.includes('root')) found.push(describe(accessor, info));
       looked++;
       notify(onProgress, { done: looked, total: accessors.length, looked, tokens: accessors.length });
@@ -70,21 +72,6 @@ export async function findRootTokens(
   };
   await Promise.all(Array.from({ length: concurrency }, worker));
   return found.sort((a, b) => a.createdAt.getTime() - b.createdAt.getTime());
-}
-
-async function lookupIfValid(
-  vault: VaultClient,
-  accessor: string,
-  signal: AbortSignal | undefined,
-): Promise<TokenInfo | undefined> {
-  try {
-    return await vault.auth.token.lookupAccessor(accessor, { signal });
-  } catch (error) {
-    // The token has expired or was revoked since it was listed.
-    if (isVaultError(error) && 'status' in error && /invalid accessor|bad token/.test(error.message))
-      return undefined;
-    throw error;
-  }
 }
 
 function describe(accessor: string, info: TokenInfo): RootTokenInfo {

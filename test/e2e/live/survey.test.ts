@@ -74,6 +74,28 @@ describeOnServers('a survey by surveyCluster', flavor => {
     expect(others()).toEqual(['POST /v1/auth/token/lookup-accessor']);
   });
 
+  it('has no gap for tokens that are revoked while it runs', async () => {
+    // Raft makes a revocation slow enough for lookups to coincide with it.
+    await using servers = await startSurveyed(flavor, { storage: 'raft' });
+    const { root } = servers;
+    for (let round = 0; round < 3; round++) {
+      const tokens = await Promise.all(
+        Array.from({ length: 100 }, () => root.auth.token.create({ policies: ['default'] })),
+      );
+      const revoke = async (): Promise<void> => {
+        for (let token = tokens.pop(); token; token = tokens.pop())
+          await root.auth.token.revokeAccessor(token.accessor);
+      };
+      const survey = async (): Promise<void> => {
+        while (tokens.length > 0) {
+          const { unseen } = await surveyCluster(root, { ...patient, lookUpTokens: true });
+          expect(unseen.filter(({ path }) => path.startsWith('auth/token/'))).toEqual([]);
+        }
+      };
+      await Promise.all([survey(), revoke(), revoke()]);
+    }
+  });
+
   it("includes the node's TLS certificate on every run, and no secret from the node's configuration", async () => {
     const extraListener = 'custom_response_headers { "default" = { "X-Key" = ["not-for-reports"] } }';
     await using servers = await startSurveyed(flavor, { extraListener });

@@ -97,6 +97,25 @@ describe('findRootTokens', () => {
     expect(await findRootTokens(vault)).toEqual([]);
   });
 
+  it('skips a token whose lookup gets a 403 while it is being revoked', async () => {
+    const revoking = failing('/lookup-accessor', 403, 'permission denied', 1);
+    const gone = failing('/lookup-accessor', 400, 'invalid accessor');
+    const { vault } = openCluster(send => revoking(gone(send)));
+    await vault.auth.token.create({ policies: ['root'] });
+    expect(await findRootTokens(vault)).toEqual([]);
+  });
+
+  it('reports the denial of a lookup if the second lookup gets no response', async () => {
+    const denied = failing('/lookup-accessor', 403, 'permission denied', 1);
+    const { vault } = openCluster(send =>
+      denied(request =>
+        request.path.endsWith('/lookup-accessor') ? Promise.reject(new Error('no response')) : send(request),
+      ),
+    );
+    await vault.auth.token.create({ policies: ['root'] });
+    expect((await failure(findRootTokens(vault))).code).toBe('PERMISSION_DENIED');
+  });
+
   it('fails if the lookup of a token is denied', async () => {
     const { vault } = openCluster(failing('/lookup-accessor', 403, 'permission denied'));
     await vault.auth.token.create({ policies: ['root'] });

@@ -156,3 +156,61 @@ it.each([
   expect(survey.nodes[0]?.settings.value?.devRawStorage).toEqual({ value: rawStorage });
   expect(finding(auditCluster(survey), 'CFG-1').result).toBe(result);
 });
+
+it.each([
+  ['the token is then gone', 400, 'invalid accessor', []],
+  ['it is denied again', 403, 'permission denied', ['PERMISSION_DENIED']],
+  ['the server then fails', 500, 'internal error', ['SERVER_ERROR']],
+])(
+  'if a token lookup gets a 403 and %s (%d %s), surveyCluster has the gaps %j',
+  async (_, status, text, codes) => {
+    const { cluster, vault } = onFake(1);
+    const path = 'auth/token/lookup-accessor';
+    cluster.faults
+      .on({ path })
+      .respond(403, { errors: ['permission denied'] })
+      .times(1);
+    cluster.faults.on({ path }).respond(status, { errors: [text] });
+    const { unseen } = await surveyCluster(vault, { lookUpTokens: true, timeoutMs: 60_000 });
+    expect(unseen.filter(gap => gap.path === path).map(({ code }) => code)).toEqual(codes);
+  },
+);
+
+it("a token that may not look up tokens gets gaps, and the added lookups do not shift the fake's seeded IDs", async () => {
+  const { vault } = onFake(1);
+  await vault.sys.policies.write(
+    'lister',
+    'path "auth/token/accessors*" { capabilities = ["list", "sudo"] }',
+  );
+  const { client_token } = await vault.auth.token.create({ policies: ['lister'] });
+  const survey = await surveyCluster(vault.withToken(client_token), {
+    lookUpTokens: true,
+    timeoutMs: 60_000,
+  });
+  const gaps = survey.unseen.filter(({ path }) => path === 'auth/token/lookup-accessor');
+  expect(gaps.map(({ code }) => code)).toEqual(['PERMISSION_DENIED', 'PERMISSION_DENIED']);
+  expect(finding(auditCluster(survey), 'TOK-1').result).toBe('unknown');
+  expect((await vault.auth.token.create({})).accessor).toBe('8XcjVxNwkxWDQozRYVq9SFYk');
+});
+
+it('surveyCluster waits before it looks up a token again, and reports a denial of that token alone', async () => {
+  const { cluster, vault } = onFake(1);
+  const { accessor } = await vault.auth.token.lookupSelf();
+  const path = 'auth/token/lookup-accessor';
+  await vault.sys.policies.write(
+    'lister',
+    `path "auth/token/accessors*" { capabilities = ["list", "sudo"] }
+     path "${path}" { capabilities = ["update"], denied_parameters = { accessor = ["${accessor}"] } }`,
+  );
+  const lister = vault.withToken((await vault.auth.token.create({ policies: ['lister'] })).client_token);
+  await surveyCluster(lister); // the fake loads its endpoints in real time
+  vi.useFakeTimers();
+  const surveying = surveyCluster(lister, { lookUpTokens: true });
+  await vi.advanceTimersByTimeAsync(499);
+  const sent = cluster.requests.match({ path }).length;
+  await vi.advanceTimersByTimeAsync(1);
+  expect((await surveying).unseen.filter(gap => gap.path === path)).toMatchObject([
+    { code: 'PERMISSION_DENIED' },
+  ]);
+  expect(cluster.requests.match({ path })).toHaveLength(sent + 1);
+});

@@ -1,0 +1,42 @@
+import type { Clock } from '../core/clock.ts';
+import { isVaultError } from '../core/errors.ts';
+import { sleep, type WaitOptions } from '../core/wait.ts';
+import { addedCheck } from '../http/request/added-check.ts';
+
+/** The time that a server gets to finish the few storage writes that create or revoke a token. */
+const settleMs = 500;
+
+/**
+ * Looks up a token from the list of accessors, and returns `undefined` if it has expired or was revoked since.
+ *
+ * A lookup that coincides with the token's creation or revocation gets the same 403 as a missing permission, so only
+ * a later lookup tells them apart.
+ */
+export async function lookupListedToken<Call extends WaitOptions, Result>(
+  clock: Clock,
+  accessor: string,
+  call: Call,
+  lookup: (accessor: string, call: Call) => Promise<Result>,
+): Promise<Result | undefined> {
+  try {
+    return await lookup(accessor, call).catch(ignoreDeleted);
+  } catch (denial) {
+    if (!isVaultError(denial, 'PERMISSION_DENIED')) throw denial;
+    try {
+      // A caller without the permission is denied this too, and does not wait. The suffix names the namespace.
+      await lookup(`unknown-${accessor}`, addedCheck(call)).catch(ignoreDeleted);
+      // Servers revoke a new token that is looked up before its lease is stored, so the retry must not be immediate.
+      await sleep(clock, settleMs, call);
+      return await lookup(accessor, addedCheck(call)).catch(ignoreDeleted);
+    } catch (error) {
+      // Without another response, the denial is all that the server has said.
+      throw isVaultError(error) && ('status' in error || error.code === 'ABORTED') ? error : denial;
+    }
+  }
+}
+
+function ignoreDeleted(error: unknown): undefined {
+  if (isVaultError(error) && 'status' in error && /invalid accessor|bad token/.test(error.message))
+    return undefined;
+  throw error;
+}
