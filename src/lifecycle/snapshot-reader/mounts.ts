@@ -47,20 +47,24 @@ export async function findMount(
   return mount;
 }
 
+export function parseMounts(record: string, plain: Uint8Array): StoredMount[] {
+  return parseTable(record, plain).map(entry => parseEntry(record, entry));
+}
+
 /**
  * Parses a mount record. Vault stores the whole table in one, as the letter G followed by gzip data. OpenBao
  * stores one record for each entry.
  */
-export function parseMounts(record: string, plain: Uint8Array): StoredMount[] {
+export function parseTable(record: string, plain: Uint8Array): Fields[] {
   const json = readJson(record, plain[0] === 0x47 ? gunzip(record, plain.subarray(1)) : plain);
   const entries = Object.hasOwn(json, 'entries') ? readList(record, json['entries'] ?? []) : [json];
   // A table in the root namespace also lists the engines of other namespaces.
   const isOwn = ({ namespace_id: id }: Fields): boolean =>
     !record.startsWith('core/') || !id || id === 'root';
-  return entries.filter(isOwn).map(entry => parseEntry(record, entry));
+  return entries.filter(isOwn);
 }
 
-function parseEntry(record: string, entry: Fields): StoredMount {
+export function parseEntry(record: string, entry: Fields): StoredMount {
   const text = (name: string, missing?: string): string => readString(record, entry[name] ?? missing);
   const options = Object.entries(entry['options'] ?? {}).map(([name, value]) => [
     name,

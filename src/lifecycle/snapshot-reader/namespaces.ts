@@ -32,8 +32,8 @@ type Keys = Pick<UnlockInput, 'signal' | 'onEvent'> & { readonly shares: Readonl
 
 /** Traverses all namespaces from the root, and unseals those for which there are shares. */
 export async function openNamespaces(
-  index: SnapshotIndex,
-  { keyring, wrongShares }: Unlocked,
+  index: Pick<SnapshotIndex, 'core'>,
+  { keyring, wrongShares }: Pick<Unlocked, 'keyring' | 'wrongShares'>,
   keys: Keys,
 ): Promise<Namespaces> {
   const coreOf = (prefix: string): Namespace['core'] => index.core.get(prefix) ?? new Map();

@@ -52,9 +52,22 @@ export async function unlock(input: UnlockInput): Promise<Unlocked> {
     mark,
     blob,
   );
+  return { ...decrypted, mark, keyring: await openKeyring(input, stored) };
+}
+
+/** Like {@link unlock}, for shares that are already combined. Returns `undefined` for a wrong key. */
+export async function unlockWithKey(input: UnlockInput, unsealKey: Uint8Array): Promise<Keyring | undefined> {
+  // The import overwrites its argument, and the caller still needs the key.
+  const openBlob = await keyDecryptor(new Uint8Array(unsealKey));
+  const stored = await openBlob(readBlob(...recordOf(input, rootKeyRecord)));
+  return stored && (await openKeyring(input, stored));
+}
+
+/** Decrypts the keyring with the plaintext of the root key's record, and overwrites that plaintext. */
+async function openKeyring(input: UnlockInput, stored: Uint8Array): Promise<Keyring> {
   try {
     const rootKey = readKey(rootKeyRecord, readJson(rootKeyRecord, stored)[0]);
-    return { ...decrypted, mark, keyring: await decryptKeyring(rootKey, ...recordOf(input, 'core/keyring')) };
+    return await decryptKeyring(rootKey, ...recordOf(input, 'core/keyring'));
   } finally {
     stored.fill(0);
   }

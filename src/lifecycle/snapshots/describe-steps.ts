@@ -1,5 +1,6 @@
 import { setupAdvice } from '../../cluster/standby-setup.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import type { ExternalState } from './external-state.ts';
 import { describeSeal, shareSteps } from './key-change.ts';
 import type { RestoredNode } from './restore-report.ts';
 import { needsOtherSeal, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
@@ -7,6 +8,23 @@ import { staleReason } from './stale-standbys.ts';
 
 const replaceIt =
   'replace it: stop it, call removeNode, and call addNode when it runs with an empty data directory';
+
+export const auditAdvice: string =
+  "check the audit configuration: every node must be able to write to the snapshot's audit devices, and on OpenBao " +
+  'an "audit" block needs the same file_path and other settings as the snapshot\'s device of that name, or a new name';
+
+const reconcileAdvice: Readonly<Record<ExternalState['kind'], string>> = {
+  users:
+    'databases and directories were not rolled back. If a root password was rotated since the snapshot, reset it there and in the ' +
+    "engine's configuration. Rotate each static role (rotate-role/NAME), whose stored password may no longer work. Drop the users " +
+    'that were created since the snapshot: their leases are lost, so nothing revokes them',
+  credentials:
+    "external systems were not rolled back. Replace an engine's own credentials if they were rotated since the snapshot, " +
+    'rotate any static roles, and delete the users, keys and tokens that were issued since: their leases are lost, so nothing revokes them',
+  keys: 'the KMS was not rolled back. Check which keys were created, rotated or deleted there since the snapshot',
+  certificates:
+    'certificates that were issued since the snapshot stay valid but are no longer listed, and later revocations are lost. Repeat those revocations',
+};
 
 /** Words the steps after a restore for an operator. Errors join them with semicolons, so no step contains one. */
 export function describeSteps(steps: readonly RestoreStep[], result: RestoreResult): string[] {
@@ -34,7 +52,7 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
       return `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${mark.seal === 'shamir' ? ': take the seal stanza out' : ''}. Keep any KMS key that other backups need`;
     }
     case 'unseal':
-      return `unseal ${step.nodes.join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation`;
+      return `unseal ${step.nodes.join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation. If none becomes active, ${auditAdvice}`;
     case 'check-data':
       return 'check the data: a server that could not apply the snapshot seals itself too, and then its log says why';
     case 'bring-back':
@@ -44,13 +62,13 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
     case 'restart':
       return describeRestart(step, result);
     case 'check-logs':
-      return `read the logs of ${step.nodes.join(', ')} first, and ${setupAdvice}, as for an audit file that it cannot open`;
+      return `read the logs of ${step.nodes.join(', ')} first, and ${setupAdvice}. If that line is about auditing, ${auditAdvice}`;
     case 'confirm-restart':
       return `check that "restart" has restarted ${step.nodes.join(', ')}: the old process was never seen to exit, and it can keep keys and policies from before the restore in memory`;
     case 'restart-unlisted':
       return result.unlisted;
     case 'log-in':
-      return "log in with a token or a login of the snapshot's cluster";
+      return `log in with a token or a login of the snapshot's cluster${result.canRestart ? '' : `. If no node becomes active, ${auditAdvice}`}`;
     case 'rejoin-removed':
       return (
         'if a node reports that it was removed, wait until another one leads, then move its data directory aside, and join it again. ' +
@@ -68,6 +86,11 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
       );
     case 'add':
       return `add ${step.nodes.join(', ')} with addNode, if the cluster should have more members: start each only now, with an empty data directory`;
+    case 'reconcile': {
+      const engines = step.mounts.join(', ') || 'the database and cloud engines in sys/mounts';
+      // A copy that followed this advice would lock the original out of its databases.
+      return `reconcile ${engines}, unless this is a copy of a cluster that still runs: ${reconcileAdvice[step.kind]}`;
+    }
     case 'unseal-namespaces':
       return 'unseal every namespace that has its own seal and is sealed, with the key shares that it had when the snapshot was taken';
   }

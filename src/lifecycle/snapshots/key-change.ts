@@ -56,8 +56,10 @@ export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
 export function shareSteps({ valid, mark, previousMark }: RestoredShares, canRestart: boolean): string[] {
   const rehearse = `Prove them with rehearseShares${canRestart ? '' : ' before you restart a node that works'}. `;
   const caveat = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
+  const unsealer =
+    mark?.seal === 'shamir' ? 'Give them to whatever unseals nodes, such as keepUnsealed. ' : '';
   return [
-    `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. ${canRestart && mark?.seal === 'shamir' ? '' : rehearse}Tokens and logins are those of that time too`,
+    `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. ${canRestart && mark?.seal === 'shamir' ? '' : rehearse}${unsealer}Tokens and logins are those of that time too`,
     `keep the shares from before the restore${inParentheses(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];

@@ -10,9 +10,11 @@ import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
 import { type ClusterKeyRecords, readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
+import { checkAuditDevices } from './check-audit.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
 import { checkVersion } from './check-version.ts';
+import { type ExternalState, findExternalState } from './external-state.ts';
 import { checkKeyChange } from './key-change.ts';
 import { verifyShares } from './reload-standbys.ts';
 import {
@@ -29,6 +31,7 @@ import type { Uploaded } from './settle-restore.ts';
 import type { SnapshotContents } from './snapshot-contents.ts';
 import type { SnapshotTime } from './snapshot-time.ts';
 import { unlistedStandbySteps } from './stale-standbys.ts';
+import { findKeyring, readTables } from './stored-tables.ts';
 
 const where = 'restoreSnapshot';
 
@@ -38,24 +41,43 @@ interface Verified {
   readonly time: SnapshotTime;
 }
 
-interface Checked extends Target, Omit<Uploaded, 'provenShares'> {
+interface Checked extends Target, Omit<Uploaded, 'provenShares' | 'external'> {
+  readonly clusterRecords: ClusterKeyRecords['records'];
   readonly difference: 'version' | 'product' | undefined;
 }
 
-/** Does everything that precedes the upload: the checks that need no people, and then the key shares. */
+/** Does everything that precedes the upload: the checks that need no people, the key shares, and the checks that need them. */
 export async function prepareRestore(
   vault: VaultClient,
   snapshot: Verified,
   options: RestoreSnapshotOptions,
 ): Promise<Checked & Uploaded> {
-  const checked = await checkTarget(vault, snapshot, options);
+  let checked = await checkTarget(vault, snapshot, options);
   const provenShares = await takeProvenShares(checked, snapshot.contents, options);
-  if (provenShares === undefined || Array.isArray(options.shares)) return { ...checked, provenShares };
   // Holders can take minutes, in which a voter may fail or another node may become the leader.
-  const current = await (options.restart
-    ? checkTarget(vault, snapshot, options)
-    : findTarget(vault, options.signal));
-  return { ...checked, ...current, provenShares };
+  if (provenShares !== undefined && !Array.isArray(options.shares))
+    checked = options.restart
+      ? await checkTarget(vault, snapshot, options)
+      : { ...checked, ...(await findTarget(vault, options.signal)) };
+  // Nobody is prompted for a share only to compare the tables.
+  const shares = provenShares ?? (Array.isArray(options.shares) ? options.shares : undefined);
+  const external = await compareTables(checked, snapshot.contents, { ...options, shares });
+  return { ...checked, provenShares, external };
+}
+
+/** Checks the audit devices, and returns the state that the restore will not roll back. */
+async function compareTables(
+  { leader, clusterRecords, isOpenBao }: Checked,
+  { keyRecords, hasCredentialRecords }: SnapshotContents,
+  { shares, unsealKey, signal }: RestoreSnapshotOptions,
+): Promise<ExternalState[]> {
+  const keyring = await findKeyring(keyRecords, shares, unsealKey, signal);
+  const snapshot = await readTables(keyRecords, keyring);
+  // In a rollback, that keyring also decrypts the cluster's tables, unless they were written after a later rotation.
+  const cluster = await readTables(clusterRecords, keyring);
+  if (isOpenBao) await checkAuditDevices(leader, snapshot.devices ?? [], cluster.devices, signal);
+  const evidence = { snapshot: snapshot.engines, cluster: cluster.engines, hasCredentialRecords };
+  return await findExternalState(leader, evidence, signal);
 }
 
 /** Compares the snapshot with the cluster, and runs every check that needs no key shares. */
@@ -84,7 +106,7 @@ async function checkTarget(
   const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
   const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
   const available = restart ? await workingNodes(waits, target.available) : target.available;
-  const members = await findMembers(waits, { ...target, available, isOpenBao }, options);
+  const members = await findMembers(waits, { ...target, available }, options);
   if (restart && options.allowDowntime !== true) expectNoDowntime(members, available);
   const unlisted = isOpenBao ? unlistedStandbySteps(vault, members.servers, good.meta) : [];
   const roles = isOpenBao
@@ -95,7 +117,19 @@ async function checkTarget(
   if (restart) await sleep(vault.clock, 2000, { signal, where });
   // These waits can outlast a leader.
   const current = restart ? await findTarget(vault, signal, onFailure) : target;
-  return { ...current, available, members, good, shares, replaced, isOpenBao, unlisted, roles, difference };
+  return {
+    ...current,
+    available,
+    members,
+    good,
+    shares,
+    replaced,
+    isOpenBao,
+    unlisted,
+    roles,
+    difference,
+    clusterRecords: clusterKeys?.records,
+  };
 }
 
 /** Reads the caller's shares if a node will need them, and proves that they unseal it. */

@@ -6,6 +6,7 @@ import {
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
 import { nonVotersRecord } from './role-changes.ts';
+import { isTableRecord } from './stored-tables.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 
@@ -34,7 +35,8 @@ export function restoreKeyRecords(): RecordSelection {
       coreKeyRecords.includes(key) ||
       key === raftTlsRecord ||
       key === nonVotersRecord ||
-      isNamespaceKeyring(key),
+      isNamespaceKeyring(key) ||
+      isTableRecord(key),
     isComplete(key: string): boolean {
       if (key.startsWith('core/namespaces/')) lastPrefix = 'namespaces/';
       return isPast(lastPrefix, key);

@@ -14,6 +14,7 @@ import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
 import { otherProductWarning } from './check-version.ts';
+import { auditAdvice } from './describe-steps.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
 import { initializeDrillNode } from './initialize-drill-node.ts';
 import { describeSeal } from './key-change.ts';
@@ -31,8 +32,7 @@ import { unsealKeyOf } from './unseal-key.ts';
 import { untilProbed } from './until-probed.ts';
 
 const where = 'restoreDrill';
-const logAdvice =
-  "check the server's log: a restored server must be able to write to the backup's audit devices";
+const logAdvice = `check the server's log, and ${auditAdvice}`;
 
 /**
  * Tests that a cluster can be recovered from a snapshot and its key shares. It restores the snapshot on

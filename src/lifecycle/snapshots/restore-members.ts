@@ -22,7 +22,6 @@ export interface Members {
 interface Nodes {
   readonly leader: VaultClient;
   readonly statuses: readonly NodeStatus[];
-  readonly isOpenBao?: boolean;
   readonly available: readonly string[];
 }
 

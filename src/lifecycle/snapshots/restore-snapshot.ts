@@ -35,6 +35,9 @@ import { type UploadOptions, upload } from './upload-snapshot.ts';
  * diverged from the cluster's, requires `force` too. A divergence can go unnoticed after a change of leader,
  * so any restore across a keyring rotation may seal the nodes.
  *
+ * With the snapshot's key shares, it rejects audit devices that conflict with OpenBao's configuration, also with `force`.
+ * Databases and cloud accounts are not rolled back, so `nextSteps` names the engines that manage them.
+ *
  * With `restart`, it finishes the job: it corrects roles, restarts and unseals every member that is up, the leader last,
  * and verifies that each applies a new entry. After a failure, the error's message ends with the steps that remain.
  * The next two paragraphs describe a restore without `restart`.
@@ -121,7 +124,8 @@ async function restore(
 ): Promise<RestoreReport> {
   const { signal, unsealKey, restart } = options;
   const open = openerOf(source);
-  const contents = new SnapshotContents(restoreKeyRecords());
+  // Leases come near the end of a snapshot, so the names of all records are read.
+  const contents = new SnapshotContents({ ...restoreKeyRecords(), isComplete: () => false });
   const time = new SnapshotTime();
   const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
   const good = await verifySource(open, { signal, unsealKey, contents, time, onProgress });

@@ -1,4 +1,6 @@
 /** Plans what remains after a restore. The same list is either executed or printed as `nextSteps`. */
+
+import type { ExternalState } from './external-state.ts';
 import { changesSeal, lacksUnsealKeyCopy, type RestoredShares } from './key-change.ts';
 import type { ReplacedKeys } from './replaced-keys.ts';
 import type { RestoredNode } from './restore-report.ts';
@@ -20,6 +22,7 @@ export interface RestoreResult {
   /** The advice for OpenBao standbys that the client has no address of. */
   readonly unlisted: readonly string[];
   readonly roles: RoleChanges;
+  readonly external: readonly ExternalState[];
   readonly shares: RestoredShares;
   readonly replaced: ReplacedKeys;
   readonly isOpenBao: boolean;
@@ -43,6 +46,7 @@ export interface RestartStep {
 
 export type RestoreStep =
   | RestartStep
+  | ({ readonly do: 'reconcile' } & ExternalState)
   | { readonly do: 'set-role'; readonly ids: readonly string[]; readonly voter: boolean }
   | { readonly do: 'unseal' | 'check-logs' | 'confirm-restart' | 'add'; readonly nodes: readonly string[] }
   | { readonly do: 'bring-back' | 'replace'; readonly node: RestoredNode }
@@ -99,6 +103,7 @@ export function planRestoreSteps(result: RestoreResult): RestoreStep[] {
     // A restart seals such a namespace, and so does a server with auto-unseal that has to reload its root keyring.
     ...when(replaced.hasNamespaceSeals, { do: 'unseal-namespaces' }),
     ...when(otherSeal, ...reviewShares),
+    ...result.external.map((state): RestoreStep => ({ do: 'reconcile', ...state })),
   ];
 }
 

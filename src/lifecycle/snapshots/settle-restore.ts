@@ -7,7 +7,8 @@ import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { Restart } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
-import { describeSteps } from './describe-steps.ts';
+import { auditAdvice, describeSteps } from './describe-steps.ts';
+import type { ExternalState } from './external-state.ts';
 import type { RestoredShares } from './key-change.ts';
 import { reloadStandbys } from './reload-standbys.ts';
 import type { ReplacedKeys } from './replaced-keys.ts';
@@ -44,6 +45,7 @@ export interface Uploaded {
   /** The next steps for members that the client has no address of. */
   readonly unlisted: readonly string[];
   readonly roles: RoleChanges;
+  readonly external: readonly ExternalState[];
   /** The caller's key shares, if they are known to unseal the restored cluster. */
   readonly provenShares: ShareSource | undefined;
 }
@@ -186,7 +188,7 @@ async function probeNode(
 }
 
 function resultOf(
-  { available, members, good, shares, isOpenBao, unlisted, roles }: Uploaded,
+  { available, members, good, shares, isOpenBao, unlisted, roles, external }: Uploaded,
   { leader, outcome, replaced, nodes: all }: Omit<Observed, 'problems'>,
   { restart }: RestoreSnapshotOptions,
 ): RestoreResult {
@@ -216,6 +218,7 @@ function resultOf(
     canRestart: restart !== undefined,
     unlisted,
     roles,
+    external,
     shares,
     replaced,
     isOpenBao,
@@ -235,8 +238,12 @@ export function withUnconfirmedSteps(
   );
   const result = resultOf(uploaded, { nodes, leader, replaced, outcome: 'unknown' }, options);
   const steps = describeSteps(planRestoreSteps(result), result);
-  if (steps.length === 0) return error;
-  return withUnfinished(error, `If the snapshot was applied, ${steps.join('; ')}`);
+  // Restarts do not help nodes that reject the restored audit devices, so this advice comes first.
+  const explained = isVaultError(error, 'NOT_CONVERGED')
+    ? withUnfinished(error, `If no node becomes active, ${auditAdvice}`)
+    : error;
+  if (steps.length === 0) return explained;
+  return withUnfinished(explained, `If the snapshot was applied, ${steps.join('; ')}`);
 }
 
 interface CheckedStandbys {

@@ -6,6 +6,7 @@ import {
   keyGenerationOfRecords,
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
+import { isCredentialRecord } from './external-state.ts';
 
 /**
  * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It
@@ -15,15 +16,18 @@ import {
 export class SnapshotContents implements StateReader {
   readonly origin: SnapshotOrigin = { product: undefined, versions: [] };
   readonly keyRecords: Map<string, Uint8Array> = new Map();
+  /** Whether a static role or a lease of credentials was among the records that were read. */
+  hasCredentialRecords: boolean = false;
   #isComplete = false;
   readonly #reader: StateReader;
 
   constructor(selection: RecordSelection = coreKeyRecords) {
     this.#reader = stateReader({
       wanted: selection.includes,
-      maxValueBytes: 1 << 20,
+      maxValueBytes: 64 << 20,
       onRecord: ({ key, value }) => {
         noteOrigin(this.origin, key);
+        this.hasCredentialRecords ||= isCredentialRecord(key);
         if (value !== undefined) this.keyRecords.set(key, value);
         this.#isComplete = selection.isComplete(key);
       },

@@ -1,5 +1,6 @@
 import { fromBase64 } from '../../core/bytes.ts';
 import { stringifyJson } from '../../core/json.ts';
+import type { AuditDevice } from '../records/audit-device.ts';
 import type { Mount } from '../records/mount.ts';
 import { type NamespaceEntry, namespacePrefix } from '../server/namespace-store.ts';
 import type { StoredPolicy } from '../server/policy-store.ts';
@@ -40,8 +41,8 @@ interface Place {
 const json = (value: unknown): Buffer => Buffer.from(stringifyJson(value));
 
 /**
- * The storage as the encrypted records of a server. Keys, mounts, namespaces, policies and KV get the real layout; all
- * other entries keep the fake's form.
+ * The storage as the encrypted records of a server. Keys, mounts, audit devices, namespaces, policies and KV get the real
+ * layout; all other entries keep the fake's form.
  *
  * @param more - Further records of the root namespace, in clear.
  */
@@ -132,7 +133,8 @@ function* keyRecords(above: Place, rootKey: Uint8Array, world: World): Generator
 function* contents(store: Storage, openbao: boolean): Generator<Entry> {
   const mounts = valuesBelow<Mount>(store, 'core/mounts/');
   yield* mountTables(mounts, openbao);
-  const written = ['core/mounts/', 'core/namespaces/', 'ns/'];
+  yield* auditTables(valuesBelow<AuditDevice>(store, 'core/audit/'));
+  const written = ['core/audit/', 'core/mounts/', 'core/namespaces/', 'ns/'];
   for (const { uuid } of mounts.filter(
     ({ type, options }) => type === 'kv' && options?.['version'] === '2',
   )) {
@@ -158,9 +160,21 @@ function* mountTables(mounts: readonly Mount[], openbao: boolean): Generator<Ent
     if (openbao) yield [`${table}/${mount.uuid}`, json(entry)];
     else tables.set(table, [...(tables.get(table) ?? []), entry]);
   }
+  for (const [table, entries] of tables) yield [table, compressedTable(entries)];
+}
+
+function* auditTables(devices: readonly AuditDevice[]): Generator<Entry> {
+  for (const local of [false, true]) {
+    const entries = devices
+      .filter(device => device.local === local)
+      .map(({ declared, ...device }) => ({ ...device, table: declared ? 'audit-config' : 'audit' }));
+    if (entries.length > 0) yield [local ? 'core/local-audit' : 'core/audit', compressedTable(entries)];
+  }
+}
+
+function compressedTable(entries: readonly object[]): Buffer {
   const { gzipSync } = process.getBuiltinModule('node:zlib');
-  for (const [table, entries] of tables)
-    yield [table, Buffer.concat([Buffer.from('G'), gzipSync(json({ entries }))])];
+  return Buffer.concat([Buffer.from('G'), gzipSync(json({ entries }))]);
 }
 
 function valuesBelow<Value extends Json>(store: Storage, prefix: string): Value[] {

@@ -1,5 +1,6 @@
 /** After a restore with `restart`, and any step that it leaves to the operator, every voter can restart and lead. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
@@ -20,6 +21,7 @@ import {
   startCluster,
   unsealWith,
 } from '../../servers/index.ts';
+import { createUserSql, startPostgres } from '../../servers/start-postgres.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
 import { memoryStore } from '../../unit/seal/memory-store.ts';
@@ -233,6 +235,76 @@ async function interrupt(cluster: Cluster, at: number) {
   return { backup, message };
 }
 
+/** Replaces the audit block of every OpenBao node, and reloads the configuration. */
+function declareAudit({ servers }: Cluster, name: string, file: string) {
+  for (const node of servers.nodes) {
+    const rest = readFileSync(node.configPath, 'utf8').replace(/^audit .*$/m, '');
+    writeFileSync(node.configPath, `${rest}\naudit "file" "${name}" { options { file_path = "${file}" } }\n`);
+    node.signal('SIGHUP');
+  }
+}
+
+async function movedAuditFile(cluster: Cluster) {
+  const { flavor, kms, servers, vault, backUp, restore } = cluster;
+  const pathOf = (file: string) => join(dirname(servers.first.configPath), file);
+  const devices = async () => Object.keys(await vault.withReads('leader').sys.audit.list());
+  async function auditTo(name: string, file: string) {
+    if (flavor.product === 'openbao') declareAudit(cluster, name, pathOf(file));
+    else {
+      for (const device of await devices()) await vault.sys.audit.disable(device);
+      await vault.sys.audit.enable(name, { type: 'file', options: { file_path: pathOf(file) } });
+    }
+    await expect.poll(devices, polling).toEqual([`${name}/`]);
+  }
+  await auditTo('file-1', 'old.log');
+  const backup = await backUp();
+  await auditTo('moving', 'moving.log');
+  await auditTo('file-1', 'new.log');
+  if (flavor.product === 'openbao') {
+    const { code, message } = await failure(restore(backup, { timeoutMs: 30_000 }));
+    expect(message).toContain('audit configuration');
+    // With auto-unseal, the snapshot cannot be decrypted, so the cluster stops until the error's advice is followed.
+    expect(code).toBe(kms ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED');
+    declareAudit(cluster, 'file-1', pathOf('old.log'));
+    if (kms) {
+      for (const node of servers.nodes) await cluster.restart(node);
+      return;
+    }
+    await expect(restore(backup)).rejects.toThrow("even if the block already has the snapshot's settings");
+    await auditTo('renamed', 'old.log');
+  }
+  expect(await restore(backup)).toMatchObject(finished);
+}
+
+async function postgresRoles({ vault, backUp, restore }: Cluster) {
+  const postgres = await startPostgres();
+  onTestFinished(() => postgres.stop());
+  const loginAt = async (path: string) => Object((await vault.withReads('leader').read(`db/${path}`))?.data);
+  await vault.sys.mounts.enable('db', { type: 'database' });
+  await vault.write('db/config/shop', { ...postgres.connection, allowed_roles: ['*'] });
+  await vault.write('db/roles/app', { db_name: 'shop', creation_statements: [createUserSql] });
+  await vault.write('db/static-roles/legacy', {
+    db_name: 'shop',
+    username: 'legacy',
+    rotation_period: '24h',
+  });
+  const backup = await backUp();
+  await vault.write('db/rotate-role/legacy', {});
+  const user = await loginAt('creds/app');
+  await vault.write('db/rotate-root/shop', {});
+
+  const nextSteps = starting('reconcile db/, .* root password .* Rotate each static role .* Drop the users');
+  expect(await restore(backup)).toMatchObject({ ...finished, nextSteps });
+  await expect(vault.write('db/rotate-role/legacy', {})).rejects.toThrow('password authentication failed');
+  expect(await postgres.canLogIn(await loginAt('static-creds/legacy'))).toBe(false);
+  await postgres.sql("ALTER ROLE vault PASSWORD 'reset'");
+  await vault.write('db/config/shop', { ...postgres.connection, password: 'reset' });
+  await vault.write('db/rotate-role/legacy', {});
+  expect(await postgres.canLogIn(await loginAt('static-creds/legacy'))).toBe(true);
+  await vault.write('sys/leases/revoke-prefix/db/creds/app', { sync: true });
+  expect(await postgres.canLogIn(user)).toBe(true);
+}
+
 const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
   async 'a backup from before a rotation of the raft TLS key'(cluster) {
     expect(await cluster.restore(await backUpWithOtherTlsKey(cluster, 2))).toMatchObject(finished);
@@ -263,6 +335,8 @@ const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
     const nextSteps = [...starting('if .* nothing but its KMS'), ...shareNotes];
     expect(await restore(backup, { force: true })).toMatchObject({ ...finished, nextSteps });
   },
+  'a moved audit file': movedAuditFile,
+  'changes to PostgreSQL roles': postgresRoles,
   'a node that is down': cluster => withBrokenVoter(cluster, node => node.kill()),
   'a voter with a full disk': cluster => withBrokenVoter(cluster, fillDisk),
   async "an abort at each step, and the error's steps"(cluster) {

@@ -18,9 +18,15 @@ function sanitized(node: FakeNode): JsonObject {
   const apiAddress = dev ? '' : node.url;
   const clusterAddress = dev ? '' : `https://${node.clusterAddress}`;
   const isOpenbao = facts.openbao;
+  const audits = world.declaredAudit.map(({ description = '', path, type }) => ({
+    description,
+    path: path.replace(/\/?$/, '/'),
+    type,
+  }));
   return {
     allow_audit_log_prefixing: false,
     api_addr: apiAddress,
+    ...(isOpenbao && audits.length > 0 && { audits }),
     cache_size: 0,
     cluster_addr: clusterAddress,
     cluster_cipher_suites: '',

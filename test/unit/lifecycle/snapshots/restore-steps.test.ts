@@ -34,6 +34,7 @@ function result(
     voterCount: states.length,
     nonVoters: [],
     unlisted: [],
+    external: [],
     roles: { demoted: [], promoted: [] },
     hasOtherServers: false,
     canRestart: false,

@@ -1,0 +1,61 @@
+/** Some secrets engines keep state in other systems, which a restore does not roll back. */
+import type { VaultClient } from '../../client.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
+import type { MountTable } from '../../sys/routes.ts';
+import { readIfAllowed } from './read-if-allowed.ts';
+import type { Engine } from './stored-tables.ts';
+
+export interface ExternalState {
+  readonly kind: 'users' | 'credentials' | 'keys' | 'certificates';
+  /** It is empty if the snapshot has such engines, but their paths are unknown. */
+  readonly mounts: readonly string[];
+}
+
+/** The type of an external plugin is its name in the catalog, such as `openbao-plugin-secrets-aws`. */
+const engineTypes: readonly (readonly [ExternalState['kind'], RegExp])[] = [
+  ['users', /(?:^|-)(?:database|ldap|openldap|ad)$/],
+  [
+    'credentials',
+    /(?:^|-)(?:alicloud|aws|azure|consul|gcp|kubernetes|mongodbatlas|nomad|rabbitmq|terraform)$/,
+  ],
+  ['keys', /(?:^|-)(?:gcpkms|keymgmt)$/],
+  ['certificates', /(?:^|-)pki$/],
+];
+
+/** Recognizes a static role or a lease of credentials by the name of its record, which is not encrypted. */
+export function isCredentialRecord(key: string): boolean {
+  return /^(?:namespaces\/[^/]+\/)?(?:logical\/[^/]+\/static-roles?|sys\/expire\/id\/(?!auth\/).+\/creds)\//.test(
+    key,
+  );
+}
+
+interface Evidence {
+  readonly snapshot: readonly Engine[] | undefined;
+  readonly cluster: readonly Engine[] | undefined;
+  readonly hasCredentialRecords: boolean;
+}
+
+/** Includes the cluster's engines, because a restore removes a newer one without revoking its leases. */
+export async function findExternalState(
+  leader: VaultClient,
+  { snapshot, cluster, hasCredentialRecords }: Evidence,
+  signal: AbortSignal | undefined,
+): Promise<ExternalState[]> {
+  const engines = [...(snapshot ?? []), ...(cluster ?? (await requestEngines(leader, signal)))];
+  const found = engineTypes.flatMap(([kind, types]): ExternalState[] => {
+    const paths = engines.filter(({ type }) => types.test(type)).map(({ path }) => path);
+    return paths.length > 0 ? [{ kind, mounts: [...new Set(paths)].sort() }] : [];
+  });
+  const isNamed =
+    snapshot !== undefined || found.some(({ kind }) => kind === 'users' || kind === 'credentials');
+  return hasCredentialRecords && !isNamed ? [{ kind: 'credentials', mounts: [] }, ...found] : found;
+}
+
+async function requestEngines(leader: VaultClient, signal: AbortSignal | undefined): Promise<Engine[]> {
+  const mounts = await optionalRequest(
+    leader,
+    (node, call) => readIfAllowed<MountTable>(node, 'GET /sys/mounts', call),
+    signal,
+  );
+  return Object.entries(mounts ?? {}).map(([path, mount]) => ({ path, type: Object(mount).type }));
+}

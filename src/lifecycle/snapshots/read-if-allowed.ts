@@ -1,0 +1,17 @@
+import type { VaultClient } from '../../client.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
+import type { CallOptions } from '../../routes.ts';
+
+/**
+ * Returns the data of a route that a restore needs no permission for, or `undefined` if it is denied. A denial is
+ * expected here, so it does not make a session look up its token.
+ */
+export async function readIfAllowed<Data>(
+  node: VaultClient,
+  route: string,
+  call: CallOptions,
+): Promise<Data | undefined> {
+  const accept = (status: number): boolean => status === 403;
+  const { body } = await node.send(addedCheck({ ...call, route, accept, retryWaits: false }));
+  return Object(body).data;
+}
