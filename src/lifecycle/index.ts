@@ -3,6 +3,7 @@
 export type { ClusterNode } from '../cluster/cluster-node.ts';
 export { type FindLeaderOptions, findLeader } from '../cluster/find-leader.ts';
 export { InitHalfDoneError } from '../cluster/init-half-done-error.ts';
+export type { SnapshotSource } from '../raft/archive/snapshot-source.ts';
 export {
   type AskSharesOptions,
   askShares,
@@ -160,7 +161,6 @@ export {
   type SnapshotWriting,
   streamSink,
 } from './snapshots/snapshot-sink.ts';
-export type { SnapshotSource } from './snapshots/snapshot-source.ts';
 export {
   type AuditLimits,
   type AuditOptions,

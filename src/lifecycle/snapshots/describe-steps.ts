@@ -1,7 +1,7 @@
 import { setupAdvice } from '../../cluster/standby-setup.ts';
-import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { ExternalState } from './external-state.ts';
-import { describeSeal, shareSteps } from './key-change.ts';
+import { shareSteps } from './key-change.ts';
 import type { RestoredNode } from './restore-report.ts';
 import { needsOtherSeal, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
 import { staleReason } from './stale-standbys.ts';

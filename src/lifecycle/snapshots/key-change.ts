@@ -2,6 +2,7 @@ import { VaultError } from '../../core/errors.ts';
 import {
   compareKeyGenerations,
   describeKeyGeneration,
+  describeSeal,
   type KeyMark,
 } from '../../seal/key-generation/key-mark.ts';
 
@@ -68,11 +69,6 @@ export function shareSteps({ valid, mark, previousMark }: RestoredShares, canRes
 /** Running nodes take a restored unseal key from `core/shamir-kek`. A cluster that began with auto-unseal has none. */
 export function lacksUnsealKeyCopy({ valid, mark }: RestoredShares): boolean {
   return valid !== 'same' && mark?.seal === 'shamir' && /^0+-/.test(mark.generation ?? '');
-}
-
-/** Describes the seal that a snapshot needs, including its KMS key. */
-export function describeSeal({ seal, sealKey }: KeyMark): string {
-  return `the seal "${seal}"${sealKey === undefined ? '' : ` (key ${sealKey})`}`;
 }
 
 function forceRequiredError(mark: KeyMark, current: KeyMark): VaultError {

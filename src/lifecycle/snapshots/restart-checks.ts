@@ -8,13 +8,13 @@ import { checkSpareIfAllowed, writeProbeWithoutToken } from '../../cluster/spare
 import { latestIndex, type ReplicationStatus, untilApplied } from '../../cluster/until-applied.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
-import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { trySnapshotShares } from '../../seal/shares/try-snapshot-shares.ts';
 import { withoutSession } from '../../seal/watch/poll-node.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import { type QuorumView, quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
-import { changesSeal, describeSeal, type RestoredShares } from './key-change.ts';
+import { changesSeal, type RestoredShares } from './key-change.ts';
 import { isRejectedLogin } from './rejected-login.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';

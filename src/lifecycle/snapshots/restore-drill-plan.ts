@@ -3,9 +3,9 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { Clock } from '../../core/clock.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
+import type { SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import type { JoinPlan } from '../members/join-node.ts';
 import type { RestoreProgress } from './restore-options.ts';
-import type { SnapshotSource } from './snapshot-source.ts';
 
 /**
  * A disposable server for a drill. It must reach nothing but its KMS, because it would revoke and rotate

@@ -9,7 +9,8 @@ import { notify } from '../../core/notify.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import { describeKeyGeneration, type KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { openerOf } from '../../raft/archive/snapshot-source.ts';
+import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
@@ -17,7 +18,6 @@ import { otherProductWarning } from './check-version.ts';
 import { auditAdvice } from './describe-steps.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
 import { initializeDrillNode } from './initialize-drill-node.ts';
-import { describeSeal } from './key-change.ts';
 import type {
   DrillNode,
   DrillStep,
@@ -27,9 +27,9 @@ import type {
 } from './restore-drill-plan.ts';
 import { restoreSnapshot } from './restore-snapshot.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
-import { openerOf, verifySource } from './snapshot-source.ts';
 import { unsealKeyOf } from './unseal-key.ts';
 import { untilProbed } from './until-probed.ts';
+import { verifySource } from './verify-source.ts';
 
 const where = 'restoreDrill';
 const logAdvice = `check the server's log, and ${auditAdvice}`;

@@ -4,6 +4,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import { openerOf, type SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watcher.ts';
@@ -15,9 +16,9 @@ import { type RestoreSnapshotOptions, reportProgress } from './restore-options.t
 import type { RestoreReport } from './restore-report.ts';
 import { settleRestore, withUnconfirmedSteps } from './settle-restore.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
-import { openerOf, type SnapshotSource, verifySource } from './snapshot-source.ts';
 import { SnapshotTime } from './snapshot-time.ts';
 import { type UploadOptions, upload } from './upload-snapshot.ts';
+import { verifySource } from './verify-source.ts';
 
 /**
  * Restores a raft snapshot, and returns when every node serves it or the report says what is left to do.

@@ -53,6 +53,11 @@ export function describeKeyGeneration({ seal, shares, threshold, generation }: K
   return `${threshold} of ${shares} ${kind} shares${generation ? `, generation ${generation}` : ''}`;
 }
 
+/** Describes the seal that a snapshot needs, including its KMS key. */
+export function describeSeal({ seal, sealKey }: KeyMark): string {
+  return `the seal "${seal}"${sealKey === undefined ? '' : ` (key ${sealKey})`}`;
+}
+
 /**
  * Reads a mark from parsed JSON. Returns `undefined` for a missing or corrupt one, because that must never
  * make a key file or backup unreadable.
