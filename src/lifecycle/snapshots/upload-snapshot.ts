@@ -123,6 +123,7 @@ async function* verifiedChunks(
       'returned other bytes for the upload than for the verification; the upload was aborted and nothing was restored',
     );
   }
-  if (held !== undefined) yield held;
+  // A server can apply the snapshot as soon as it has the last chunk, so the caller hears of the upload first.
   onSent(bytes);
+  if (held !== undefined) yield held;
 }

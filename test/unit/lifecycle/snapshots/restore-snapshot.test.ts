@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { auditAdvice } from '../../../../src/lifecycle/snapshots/describe-steps.ts';
@@ -8,6 +8,9 @@ import type {
 } from '../../../../src/lifecycle/snapshots/restore-options.ts';
 import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { upload } from '../../../../src/lifecycle/snapshots/upload-snapshot.ts';
+import { verifySource } from '../../../../src/lifecycle/snapshots/verify-source.ts';
+import { openerOf } from '../../../../src/raft/archive/snapshot-source.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
@@ -45,6 +48,23 @@ describe('restoreSnapshot', () => {
     const last = (phase: string) => seen.findLast(one => one.phase === phase);
     expect(last('verify')).toMatchObject({ transferredBytes: archive.length, totalBytes: undefined });
     expect(last('upload')).toMatchObject({ transferredBytes: archive.length, totalBytes: archive.length });
+  });
+
+  it('reports the upload before a server can have the complete snapshot', async () => {
+    const cluster = new ScriptedCluster('leader');
+    const order: string[] = [];
+    const leader = cluster.client();
+    const { raft } = leader;
+    vi.spyOn(leader, 'raft', 'get').mockReturnValue(raft);
+    vi.spyOn(raft, 'restore').mockImplementation(async open => {
+      for await (const _ of (open as () => AsyncIterable<Uint8Array>)()) order.push('sent');
+    });
+    const open = openerOf(archive);
+    await upload(leader, open, await verifySource(open, {}), {
+      provesKmsKey: false,
+      onProgress: ({ phase }) => order.push(phase),
+    });
+    expect(order.slice(-2)).toEqual(['upload', 'sent']);
   });
 
   it('accepts a Uint8Array as the source', async () => {
