@@ -1,8 +1,11 @@
 import type { VaultClient } from '../client.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
+import { sleep } from '../core/wait.ts';
 import type { ResponseError } from '../http/errors/error-from-response.ts';
 import { isBlocked } from '../http/errors/intermediary.ts';
 import { addedCheck } from '../http/request/added-check.ts';
+import { transportErrorCode } from '../http/transport.ts';
+import type { CallOptions } from '../routes.ts';
 import { optionalRequest } from './optional-request.ts';
 import { type NodeCall, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 
@@ -25,11 +28,15 @@ const maxAttempts = 3;
 /** A connection that breaks later than this may have been closed by a proxy because the server hangs. */
 const atOnceMs = 1000;
 
+/** A network breaks connections in bursts, so the attempts after these errors are spread over two seconds. */
+const resetCodes: readonly unknown[] = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'];
+const resetDelayMs = 1000;
+
 /**
  * Runs a check that the client adds to a procedure. The check is blocked if it is denied, or if it keeps failing at once
  * while the same address serves other requests. The procedure then goes on, and reports what it has not verified.
  *
- * @param check - Is called again, without a delay, if it gets no response from the server.
+ * @param check - Is called again if it gets no response from the server.
  * @throws {@link VaultError} any other failure, such as a server error, a timeout, or that of a node that is down.
  */
 export async function runCheck<Value>(
@@ -52,7 +59,24 @@ export async function runCheck<Value>(
       for (let reads = 0; reads < attempt; reads++)
         if ((await optionalRequest(node, control, signal)) === undefined) throw error;
       if (attempt === maxAttempts) return { blockedBy: error };
+      if (resetCodes.includes(transportErrorCode(error.cause)))
+        await sleep(node.clock, resetDelayMs, { signal });
     }
+  }
+}
+
+/** Runs an idempotent check. Backoff cannot help one that is blocked, so it begins only after another kind of failure. */
+export async function runWithRetries<Value>(
+  node: VaultClient,
+  check: (call: CallOptions) => Promise<Value>,
+  call: CallOptions,
+): Promise<CheckResult<Value>> {
+  const withoutBackoff = { ...call, retryWaits: false };
+  try {
+    return await runCheck(node, () => check(withoutBackoff), call.signal);
+  } catch (error) {
+    if (!isVaultError(error) || !error.retryable) throw error;
+    return await runCheck(node, () => check(call), call.signal);
   }
 }
 
@@ -79,7 +103,8 @@ export async function queryCheck<Value>(
 function isTurnedAway(error: VaultError, elapsedMs: number): boolean {
   const { unsent, hasServerEncoding } = error as Partial<ResponseError>;
   if (error.code === 'INVALID_REQUEST') return !hasServerEncoding;
-  return error.code === 'NETWORK' && (unsent === true || elapsedMs < atOnceMs);
+  if (error.code !== 'NETWORK' || transportErrorCode(error.cause) === 'ETIMEDOUT') return false;
+  return unsent === true || elapsedMs < atOnceMs;
 }
 
 async function findServedRead(node: VaultClient, signal: AbortSignal | undefined): Promise<Read | undefined> {

@@ -11,7 +11,7 @@ import type { CallOptions } from '../routes.ts';
 import { mainFailure } from './node-failure.ts';
 import { describeNode, type NodeState } from './node-state.ts';
 import { optionalRequest } from './optional-request.ts';
-import { type CheckResult, runCheck, whyBlocked } from './run-check.ts';
+import { type CheckResult, runWithRetries, whyBlocked } from './run-check.ts';
 import {
   latestIndex,
   type Replica,
@@ -44,7 +44,7 @@ async function writeProbeAnywhere(vault: VaultClient, where: string, call: CallO
       .catch(async (second: unknown) => {
         const status = await optionalRequest(vault, (node, options) => node.sys.leader(options), call.signal);
         // Only a standby's server error is harmless, so a blocked fallback must not hide any other.
-        throw status?.is_self || isGatewayFailure(error) ? error : second;
+        throw status === undefined || status.is_self || isGatewayFailure(error) ? error : second;
       });
   }
 }
@@ -79,26 +79,14 @@ export function confirmCommit(
   return runWithRetries(leader, options => writeProbeAnywhere(leader, where, options), call);
 }
 
-/** Commits a new entry without a token, by wrapping a public response. It does nothing if a gateway blocks that. */
-export async function writeProbeWithoutToken(leader: VaultClient, call: CallOptions): Promise<void> {
+/** Commits a new entry without a token, by wrapping a public response. */
+export function writeProbeWithoutToken(
+  leader: VaultClient,
+  call: CallOptions,
+): Promise<CheckResult<unknown>> {
   const node = leader.withToken(undefined);
   const request = { route: 'GET /sys/internal/ui/mounts', wrapTtl: '1s' };
-  await runWithRetries(node, options => node.send(addedCheck({ ...options, ...request })), call);
-}
-
-/** Runs an idempotent check. Backoff cannot help one that is blocked, so it begins only after another kind of failure. */
-async function runWithRetries<Value>(
-  node: VaultClient,
-  check: (call: CallOptions) => Promise<Value>,
-  call: CallOptions,
-): Promise<CheckResult<Value>> {
-  const withoutBackoff = { ...call, retryWaits: false };
-  try {
-    return await runCheck(node, () => check(withoutBackoff), call.signal);
-  } catch (error) {
-    if (!isVaultError(error) || !error.retryable) throw error;
-    return await runCheck(node, () => check(call), call.signal);
-  }
+  return runWithRetries(node, options => node.send(addedCheck({ ...options, ...request })), call);
 }
 
 /** Returns the next step for a report whose check was blocked. */

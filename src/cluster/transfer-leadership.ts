@@ -1,14 +1,15 @@
 import { withFailure } from '../core/amend-error.ts';
-import { isVaultError, VaultError } from '../core/errors.ts';
+import { VaultError } from '../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../core/poll.ts';
 import { addedCheck } from '../http/request/added-check.ts';
+import type { CallOptions } from '../routes.ts';
 import { addressOf, type ClusterNode } from './cluster-node.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
 import { isActive } from './leader-search.ts';
 import { mainFailure } from './node-failure.ts';
 import { graceMs, type NodeWaits } from './poll-nodes.ts';
 import { queryNode } from './query-nodes.ts';
-import { runCheck } from './run-check.ts';
+import { runWithRetries } from './run-check.ts';
 import { setupAdvice } from './standby-setup.ts';
 
 /**
@@ -23,28 +24,20 @@ const stepDownAgainMs = 15_000;
  */
 type Outcome = 'transferred' | 'returned' | 'looping' | 'not-transferred' | 'no-leader' | 'blocked';
 
-interface TransferOptions {
-  /** Whether the procedure can go on if the step-down is blocked. */
-  readonly isOptional: boolean;
-  /**
-   * Restarts one of two nodes that keep electing each other, and awaits `untilActive` before it unseals it. Meanwhile the
-   * other can elect only the old leader.
-   */
-  readonly endLoop: (untilActive: () => Promise<unknown>) => Promise<void>;
-}
-
 /**
  * Lets the leader step down, and waits until another node is active. Only that proves that a node's configuration lets
  * it lead. If none can, the old leader is active again after 10 s, unless raft keeps passing it over.
  *
- * @returns The error that has blocked an optional step-down.
+ * @param endLoop - Restarts one of two nodes that keep electing each other, and awaits `untilActive` before it unseals
+ *   it. Meanwhile the other can elect only the old leader.
+ * @returns The error that has blocked the step-down, if any.
  * @throws {@link VaultError} `NOT_CONVERGED`, or the error of the step-down.
  */
 export async function transferLeadership(
   leader: ClusterNode,
   others: readonly ClusterNode[],
   call: NodeWaits['call'],
-  { isOptional, endLoop }: TransferOptions,
+  endLoop: (untilActive: () => Promise<unknown>) => Promise<void>,
 ): Promise<VaultError | undefined> {
   const { clock } = leader.vault;
   const { where, signal } = call;
@@ -77,12 +70,11 @@ export async function transferLeadership(
       requestedAtMs = clock.monotonicMs();
       try {
         rejection = await requestStepDown(leader, call);
-        if (rejection !== undefined && isOptional) return 'blocked';
+        if (rejection !== undefined) return 'blocked';
       } catch (error) {
-        if (!isVaultError(error)) throw error;
+        if (!isLeaderUnavailable(error)) throw error;
         rejection = error;
       }
-      if (rejection !== undefined && !rejection.retryable && !isLeaderUnavailable(rejection)) throw rejection;
     }
     return 'not-transferred';
   };
@@ -107,13 +99,12 @@ async function requestStepDown(
   { vault }: ClusterNode,
   { where, signal }: NodeWaits['call'],
 ): Promise<VaultError | undefined> {
-  const call = { signal, retryWaits: false };
   let isRetry = false;
-  const request = async (): Promise<void> => {
+  const request = async (call: CallOptions): Promise<void> => {
     // If only the response was lost, the node would forward a second request to its successor.
     if (isRetry && !isActive(await vault.sys.leader(call))) return;
     isRetry = true;
     await vault.sys.stepDown(addedCheck(call, where));
   };
-  return (await runCheck(vault, request, signal)).blockedBy;
+  return (await runWithRetries(vault, request, { signal })).blockedBy;
 }

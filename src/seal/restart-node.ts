@@ -2,6 +2,7 @@ import type { ClusterNode } from '../cluster/cluster-node.ts';
 import { describeNode } from '../cluster/node-state.ts';
 import { graceMs, type NodeWaits, needsShares, pollNodes } from '../cluster/poll-nodes.ts';
 import { sealTypeOf } from '../cluster/seal-type.ts';
+import type { Clock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import { messageOf } from '../core/is-error.ts';
 import { runAtMost } from '../core/wait.ts';
@@ -33,6 +34,8 @@ interface RestartOptions {
   readonly changesVersion?: boolean;
   /** The time limit of `restart`. Default: that of the procedure's waits. */
   readonly timeoutMs?: number;
+  /** Paces the polls while `restart` runs. Default: the client's clock. */
+  readonly clock?: Clock;
   /** Takes a node that still runs when `restart` returns as skipped, and does not wait for it to exit. */
   readonly maySkip?: boolean;
   /** Throws the error of `restart` as it is, instead of `NOT_CONVERGED`. */
@@ -68,7 +71,7 @@ export async function restartNode(
     return true;
   }
 
-  const watcher = new NodeWatcher(waits.vault.withNode(address));
+  const watcher = new NodeWatcher(waits.vault.withNode(address), options.clock);
   const isNewProcess = ({ wasDown, status }: Observation): boolean =>
     wasDown || (status !== undefined && status.version !== (before.version ?? status.version));
   // The first poll opens the connection that the restart will close.

@@ -49,11 +49,15 @@ export async function stepDown<Member>(
   const [successor] = await procedure.successorsOf(leader);
   if (successor === undefined) return;
   const others = members.filter(member => member !== leader).map(nodeOf);
-  const blockedBy = await transferLeadership(nodeOf(leader), others, call, {
-    isOptional: onStepDownBlocked !== undefined,
-    endLoop: untilActive => procedure.restart(successor, untilActive),
-  });
-  if (blockedBy !== undefined) return onStepDownBlocked?.(leader, blockedBy);
+  const blockedBy = await transferLeadership(nodeOf(leader), others, call, untilActive =>
+    procedure.restart(successor, untilActive),
+  );
+  if (blockedBy !== undefined) {
+    if (onStepDownBlocked === undefined) throw blockedBy;
+    onStepDownBlocked(leader, blockedBy);
+    // A request without a response may have been applied.
+    if (blockedBy.code !== 'NETWORK') return;
+  }
   // A node may have crashed in its attempt to take over. In a seal migration, the successor also moves the keys in
   // several writes, and a node that stops between them may not start again.
   await procedure.expectSpare(leader, { hasSteppedDown: true });

@@ -113,7 +113,7 @@ export function replicate(
   waits: NodeWaits,
   addresses: readonly string[],
   limitMs: number = waits.call.timeoutMs,
-): Promise<ReplicationStatus<NodeState>> {
+): Promise<ReplicationStatus<NodeState> & { readonly blockedBy?: VaultError | undefined }> {
   const { vault, call } = waits;
   const wait = {
     ...call,
@@ -127,8 +127,9 @@ export function replicate(
     });
     if (checked?.value !== undefined) return checked.value;
     const { signal } = call;
-    await writeProbeWithoutToken(leader, { signal });
-    return await untilApplied(await latestIndex(withoutSession(leader), { signal }), wait);
+    const { blockedBy } = await writeProbeWithoutToken(leader, { signal });
+    const status = await untilApplied(await latestIndex(withoutSession(leader), { signal }), wait);
+    return { ...status, blockedBy: blockedBy && (checked?.blockedBy ?? blockedBy) };
   });
 }
 

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
+import { uncheckedStep } from '../../cluster/spare-node.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { Restart } from '../../seal/restart-node.ts';
@@ -151,7 +152,7 @@ async function finish(
     if (failure === undefined || !isOutage(failure))
       reportProgress(options, 'apply', archiveBytes, archiveBytes, applied, failure, restarting);
   };
-  const { remaining, restarted, hasStaleNode } = await new StepRunner(planRestoreSteps(result), {
+  const { remaining, restarted, hasStaleNode, blockedBy } = await new StepRunner(planRestoreSteps(result), {
     vault: uploaded.vault.withNodes(addressesOf(result.nodes)),
     call: { where, signal, timeoutMs, onFailure: report },
     result,
@@ -172,7 +173,7 @@ async function finish(
       address,
       state: restarted.includes(address) ? 'applied' : 'away',
     })),
-    nextSteps: describeSteps(remaining, result),
+    nextSteps: [...describeSteps(remaining, result), ...(blockedBy ? [uncheckedStep(blockedBy)] : [])],
   };
 }
 

@@ -39,6 +39,7 @@ export class StepRunner {
   #remaining: readonly RestoreStep[];
   readonly #restarted: string[] = [];
   #hasStaleNode = false;
+  #blockedBy: VaultError | undefined;
   /** Why the last check of the nodes failed. */
   #failure: VaultError | undefined;
 
@@ -53,10 +54,17 @@ export class StepRunner {
     readonly restarted: readonly string[];
     /** Whether a member may still run with its state from before the restore. */
     readonly hasStaleNode: boolean;
+    /** The error that kept it from verifying the replication. */
+    readonly blockedBy: VaultError | undefined;
   }> {
     try {
       for (const step of this.#remaining) await this.#execute(step);
-      return { remaining: this.#remaining, restarted: this.#restarted, hasStaleNode: this.#hasStaleNode };
+      return {
+        remaining: this.#remaining,
+        restarted: this.#restarted,
+        hasStaleNode: this.#hasStaleNode,
+        blockedBy: this.#blockedBy,
+      };
     } catch (error) {
       if (isVaultError(error, 'RESTORE_NOT_APPLIED')) throw error;
       // If the restarted nodes cannot lead, further restarts stop the cluster, and a replacement does not help.
@@ -245,7 +253,8 @@ export class StepRunner {
   }
 
   async #verify(): Promise<void> {
-    const { done, index, behind } = await replicate(this.#context, this.#restarted);
+    const { done, index, behind, blockedBy } = await replicate(this.#context, this.#restarted);
+    this.#blockedBy = blockedBy;
     if (!done)
       throw new VaultError(
         'NOT_CONVERGED',

@@ -13,9 +13,9 @@ export type AddressedNode = ClusterNode & { readonly address: string };
  * fields. An `address` that it has already stays.
  */
 export function withAddress(node: ClusterNode): AddressedNode {
-  const descriptor = { value: addressOf(node), configurable: true, writable: true };
-  if ('address' in node || Reflect.defineProperty(node, 'address', descriptor)) return node as AddressedNode;
-  return { ...node, address: descriptor.value };
+  if (!('address' in node))
+    Reflect.defineProperty(node, 'address', { value: addressOf(node), configurable: true, writable: true });
+  return node as AddressedNode;
 }
 
 /** The state of one node during a seal migration. */

@@ -12,7 +12,10 @@ export interface SealRestart {
   readonly signal: AbortSignal | undefined;
 }
 
-/** @typeParam Node - What `restart` expects. `migrateSeal` passes each of its nodes with an `address`. */
+/**
+ * @typeParam Node - What `restart` expects. `migrateSeal` passes your node object, and adds its `address` unless it has
+ *   one or is frozen.
+ */
 export interface SealMigrationPlan<Node = ClusterNode> {
   /** The current seal type of the cluster, such as `shamir`. */
   readonly from: string;

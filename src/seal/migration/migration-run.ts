@@ -5,6 +5,7 @@ import type { NodeWaits } from '../../cluster/poll-nodes.ts';
 import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
 import { type ReplicationWait, untilApplied } from '../../cluster/until-applied.ts';
+import { systemClock } from '../../core/clock.ts';
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
@@ -139,9 +140,9 @@ export class MigrationRun {
       shares: to === 'shamir' ? 'unseal' : 'recovery',
       wrongShares: wrong,
       nextSteps: [
-        ...(this.#unproven.size > 0 ? [unprovenStep([...this.#unproven], to)] : []),
         ...stepsAfter(this.#plan),
         ...(this.#probeBlockedBy ? [uncheckedStep(this.#probeBlockedBy)] : []),
+        ...(this.#unproven.size > 0 ? [unprovenStep([...this.#unproven], to)] : []),
       ],
     };
   }
@@ -255,10 +256,12 @@ export class MigrationRun {
                 signal: restartTimeoutMs === undefined ? signal : limit.signal,
               });
             } finally {
-              phase = 'starting';
+              if (!limit.signal.aborted) phase = 'starting';
             }
           },
           timeoutMs: restartTimeoutMs ?? Number.POSITIVE_INFINITY,
+          // A clock that skips its waits would spin for as long as `restart` takes.
+          clock: systemClock,
           maySkip: true,
           rethrows: true,
         },
@@ -273,7 +276,7 @@ export class MigrationRun {
       if (!keepPreviousSeal || (from === 'shamir' && !seal.migration)) this.#verified.add(node);
       else this.#verified.delete(node);
     } catch (error) {
-      // A `restart` that is still running could stop the node at any later time.
+      // A `restart` that has timed out could stop the node at any later time.
       if (!how.orKeep || phase !== 'starting' || signal?.aborted) throw error;
       await this.#restartWithPreviousSeal(node, error);
     }

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import type { Clock } from '../../core/clock.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import type { VaultError } from '../../core/errors.ts';
 import { isVaultError } from '../../core/errors.ts';
@@ -29,6 +30,7 @@ const exitWaitMs = 10_000;
 /** Polls one node over a connection of its own, and tells a restart from a seal. */
 export class NodeWatcher {
   readonly #node: VaultClient;
+  readonly #clock: Clock;
   readonly #evidence = new RestartEvidence();
   readonly #connectionWatch: ConnectionWatch = {
     responded: connection => this.#evidence.responded(connection),
@@ -44,13 +46,14 @@ export class NodeWatcher {
   #mayBeShuttingDown = false;
   #sealedSinceMs: number | undefined;
 
-  constructor(node: VaultClient) {
+  constructor(node: VaultClient, clock: Clock = node.clock) {
     this.#node = node;
+    this.#clock = clock;
   }
 
   /** Polls the node. If the signal is aborted, the result is meaningless. */
   async poll(signal: AbortSignal | undefined): Promise<Observation> {
-    const { clock } = this.#node;
+    const clock = this.#clock;
     const evidence = this.#evidence;
     this.#hurry = new AbortController();
     this.#polledMs = clock.monotonicMs();
@@ -89,13 +92,13 @@ export class NodeWatcher {
     const isComplete = await this.#sleep(intervalMs, hurried.signal).finally(hurried.unsubscribe);
     if (isComplete) return;
     // Without this minimum, a peer that closes every connection would be polled in a busy loop.
-    const leftMs = this.#polledMs + Math.min(intervalMs, quickIntervalMs) - this.#node.clock.monotonicMs();
+    const leftMs = this.#polledMs + Math.min(intervalMs, quickIntervalMs) - this.#clock.monotonicMs();
     if (leftMs > 0) await this.#sleep(leftMs, signal);
   }
 
   async #confirmSealed(signal: AbortSignal | undefined): Promise<Observation['state']> {
     if (!this.#mayBeShuttingDown) return 'sealed';
-    const { clock } = this.#node;
+    const clock = this.#clock;
     this.#sealedSinceMs ??= clock.monotonicMs();
     const shuttingDown = await isShuttingDown(this.#node, signal);
     if (shuttingDown === 'yes') return 'down';
@@ -113,7 +116,7 @@ export class NodeWatcher {
   /** Returns false if the signal has ended the wait. */
   async #sleep(delayMs: number, signal: AbortSignal): Promise<boolean> {
     try {
-      await sleep(this.#node.clock, delayMs, { signal });
+      await sleep(this.#clock, delayMs, { signal });
       return true;
     } catch (error) {
       if (isVaultError(error, 'ABORTED')) return false;

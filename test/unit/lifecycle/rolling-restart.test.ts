@@ -71,6 +71,7 @@ async function site(procedure: Procedure) {
 }
 
 type Arrange = (cluster: Awaited<ReturnType<typeof site>>) => void;
+const reset = Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
 const notSpared = /^(NOT_CONVERGED|QUORUM_AT_RISK)/;
 
 const failures: [what: string, arrange: Arrange, steps: string, error: RegExp][] = [
@@ -142,6 +143,29 @@ const failures: [what: string, arrange: Arrange, steps: string, error: RegExp][]
     notSpared,
   ],
   [
+    'a node crashes after a step-down whose every response is lost',
+    ({ hooks, fake }) => {
+      let calls = 0;
+      hooks.stepDown = async send => {
+        if (++calls < 3) throw reset;
+        await send();
+        fake.elect('node3');
+        fake.kill('node2');
+        throw reset;
+      };
+    },
+    'node2 node3 step-down',
+    /^(NOT_CONVERGED|QUORUM_AT_RISK|NETWORK)/,
+  ],
+  [
+    'the step-down stays rate-limited',
+    ({ hooks }) => {
+      hooks.stepDown = () => responseOf(429, '{"errors":["rate limit quota exceeded"]}');
+    },
+    'node2 node3',
+    /^(RATE_LIMITED|NOT_CONVERGED upgradeCluster: PUT).*rate limit/,
+  ],
+  [
     'the step-down keeps failing with a server error',
     ({ hooks }) => {
       hooks.stepDown = () => responseOf(500, '{"errors":["internal error"]}');
@@ -190,7 +214,7 @@ const harmless: [what: string, arrange: Arrange][] = [
     ({ hooks }) => {
       hooks.stepDown = async send => {
         await send();
-        throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
+        throw reset;
       };
     },
   ],

@@ -201,7 +201,7 @@ describe('migrateSeal', () => {
         restart: (node, how) =>
           how.keepPreviousSeal || node.id !== 'node2' ? restart(node, how) : undefined,
       });
-      expect(nextSteps?.[0]).toMatch(/^Keep the previous seal .*: node2\. No such restart was seen/);
+      expect(nextSteps?.at(-1)).toMatch(/^Keep the previous seal .*: node2\. No such restart was seen/);
     },
   );
 
@@ -217,14 +217,26 @@ describe('migrateSeal', () => {
     expect((await migrate({ restart: slowly })).shares).toBe('recovery');
   });
 
-  it('calls no second "restart" for a node whose first still hangs', async () => {
+  it('calls no second "restart" for a node whose first has timed out', async () => {
     const { fake, migrate } = site();
     fake.kill('node2');
-    const restart = vi.fn(() => new Promise<void>(() => {}));
+    const restart = vi.fn<SealMigrationPlan['restart']>(
+      (_node, { signal }) => new Promise((_, reject) => signal?.addEventListener('abort', reject)),
+    );
     await expect(migrate({ from: 'transit', to: 'shamir', restart }, briefly)).rejects.toThrow(
       'did not return',
     );
     expect(restart).toHaveBeenCalledOnce();
+  });
+
+  it('does not run a virtual clock while "restart" takes real time', async () => {
+    const { fake, migrate } = site();
+    async function restart(): Promise<void> {
+      using advance = vi.spyOn(fake.clock, 'advance');
+      await new Promise(resolve => setTimeout(resolve, 20));
+      throw new Error(`advanced ${advance.mock.calls.length} times`);
+    }
+    await expect(migrate({ restart })).rejects.toThrow('advanced 0 times');
   });
 
   it('passes the given node objects to "restart", and keeps an address that one of them has', async () => {

@@ -102,11 +102,32 @@ it.each<[string, Transport, string]>([
     'SERVER_ERROR',
   ],
   ["the server's own 400", responds(400, '{"errors":["invalid"]}\n'), 'INVALID_REQUEST'],
+  ['a socket timeout', failsWith(Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' })), 'NETWORK'],
   ['a timeout', failsWith(new TransportTimeout(1000, false)), 'TIMEOUT'],
 ])('removeNode removes nobody if its check gets %s', async (_, instead, code) => {
   const { vault } = intercepted(writes, instead);
   expect((await failure(removeNode(vault, 'node3'))).code).toBe(code);
   expect((await vault.raft.configuration()).servers).toHaveLength(3);
+});
+
+it('removeNode does not skip a check that is reset for a second', async () => {
+  const { fake, connect } = unsealedCluster();
+  let untilMs: number | undefined;
+  const transport: Transport = request => {
+    if (!writes.test(request.path)) return fake.transport(request);
+    untilMs ??= fake.clock.now() + 1000;
+    return (fake.clock.now() < untilMs ? reset : fake.transport)(request);
+  };
+  const { nextSteps } = await removeNode(connect({ transport }), 'node3');
+  expect(nextSteps).toEqual([expect.stringContaining('wipe')]);
+});
+
+it('removeNode removes nobody after a server error, if a gateway hides whether a standby has sent it', async () => {
+  const { vault } = intercepted(/wrapping\/wrap|tools\/hash|sys\/leader/, request =>
+    (request.path.endsWith('wrap') ? responds(500, '{"errors":["no space"]}') : responds(403, ''))(request),
+  );
+  const gateway = vault.withNodes(vault.nodes.slice(0, 1));
+  expect((await failure(removeNode(gateway, 'node3'))).code).toBe('SERVER_ERROR');
 });
 
 it("the check of a standby's setup is retried after a reset connection", async () => {

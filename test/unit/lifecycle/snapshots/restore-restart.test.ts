@@ -254,6 +254,12 @@ describe('restoreSnapshot with "restart"', () => {
     expect([(await restore()).nextSteps, restarted]).toEqual([[], all]);
   });
 
+  it('says so if both of its test writes are blocked', async () => {
+    const { restore, hooks } = await setup();
+    hooks.respond = path => (/wrapping\/wrap|ui\/mounts$/.test(path) ? denied() : undefined);
+    expect((await restore()).nextSteps).toEqual([expect.stringMatching(/not verified.*403/)]);
+  });
+
   it('lets the server check the KMS key, even with "force"', async () => {
     const { restore, uploads } = await setup(transit);
     await restore({ force: true, shares: undefined });
