@@ -67,7 +67,8 @@ describeOnServers('auditCluster findings in a three-node cluster', flavor => {
     });
     const all = servers.root.withToken(undefined).withNodes([...servers.root.nodes, ...stranger.root.nodes]);
     const survey = await surveyCluster(all, { depth: 'status', timeoutMs: 60_000 });
-    expect(worsened(sound, auditCluster(survey))).toEqual(['RFT-6', 'RFT-7']);
+    // The other node adds the known defects of its own version.
+    expect(worsened(sound, auditCluster(survey))).toEqual(['RFT-6', 'RFT-7', 'VER-1']);
     expect(planRecovery(survey).action).toBe('separate-clusters');
   });
 

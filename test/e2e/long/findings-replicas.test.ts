@@ -19,6 +19,7 @@ const patience = { timeout: 90_000, interval: 1000 };
 const upgrades: Partial<Record<FlavorId, FlavorId>> = {
   'openbao-2.6.2': 'openbao-2.7.2',
   'vault-1.21.0': 'vault-2.0.1',
+  'vault-1.21.4': 'vault-2.0.1',
 };
 
 const surveyStatus = (vault: VaultClient): Promise<ClusterSurvey> =>
