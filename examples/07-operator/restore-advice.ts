@@ -51,5 +51,10 @@ export function explainUnfinished(message: string, context: Context): { cause: s
         `${context.signal.aborted ? 'Restore' : 'Fix the cause, and restore'} again, with a token that is valid in the restored data:\n     ${rerun}\n   Add --allow-downtime if a restarted node cannot rejoin the others.`,
       ]
     : [`Check the data. If it is not the backup's, restore again:\n     ${rerun}`];
-  return { cause: withFlags(cause), steps: [...manual, ...own] };
+  // A rerun would roll back new passwords and new shares.
+  const last = manual.filter(step => /^Reconcile|the rekey command/.test(step));
+  return {
+    cause: withFlags(cause),
+    steps: [...manual.filter(step => !last.includes(step)), ...own, ...last],
+  };
 }

@@ -29,7 +29,10 @@ export function findUnfinished(folder: string, members: readonly string[]): Undo
 /** Writes synchronously, because a progress callback is not awaited and the process may be killed. */
 export function markUnfinished(folder: string, point: UndoPoint): void {
   const path = markerPath(folder, point);
-  if (!existsSync(path)) writeFileSync(path, JSON.stringify(point));
+  if (existsSync(path)) return;
+  const replaced = findUnfinished(folder, point.members);
+  writeFileSync(path, JSON.stringify(point));
+  if (replaced) clearUnfinished(folder, replaced);
 }
 
 export function clearUnfinished(folder: string, point: UndoPoint): void {

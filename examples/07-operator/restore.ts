@@ -65,7 +65,10 @@ async function run(context: Context): Promise<Outcome> {
     value('undo-dir') ?? (basename(folder) === 'before-restore' ? folder : join(folder, 'before-restore'));
   const { servers } = await vault.raft.configuration({ signal, timeoutMs });
   const members = servers.map(({ node_id, address }) => `${node_id}@${address}`);
-  const earlier = findUnfinished(undoDir, members);
+  const unfinished = findUnfinished(undoDir, members);
+  // A backup from after that restore belongs to a new incident.
+  const isNewer = Date.parse(manifest?.takenAt ?? '') > Date.parse(unfinished?.takenAt ?? '');
+  const earlier = isNewer ? undefined : unfinished;
   const steps = [
     `Save the current data in ${undoDir}.`,
     ...(threshold ? [`Ask for ${threshold} of the key shares from the backup's time, and verify them.`] : []),
@@ -105,7 +108,9 @@ If that one was given up or finished by hand, first delete ${markerPath(undoDir,
       },
       signal,
     }).finally(bar.end);
-    clearUnfinished(undoDir, point);
+    if (report.state === 'applied') clearUnfinished(undoDir, point);
+    else
+      undoLines.unshift('', `If you restart the nodes yourself, then delete ${markerPath(undoDir, point)}`);
     const rows = report.nodes.map(({ address, state, stale }) => [address, stale ? 'stale' : state]);
     const isFinished = report.nextSteps.length === 0;
     const summary = `Restored ${name}. ${isFinished ? 'Nothing is left to do.' : 'Follow the next steps.'}`;

@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
-import { runCheck } from '../../cluster/run-check.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { runWithRetries } from '../../cluster/run-check.ts';
 import { VaultError } from '../../core/errors.ts';
+import type { CallOptions } from '../../routes.ts';
 import type { AuditDevice, AuditDevices } from '../../sys/routes.ts';
 import { readIfAllowed } from './read-if-allowed.ts';
 import type { StoredDevice } from './stored-tables.ts';
@@ -39,13 +41,20 @@ export async function checkAuditDevices(
 
 /** Returns no devices if the reads are blocked. Only the configuration shows which devices are declared in it. */
 async function requestDeclared(leader: VaultClient, signal: AbortSignal | undefined): Promise<AuditDevice[]> {
-  const read = async (): Promise<AuditDevice[]> => {
-    const devices = await readIfAllowed<AuditDevices>(leader, 'GET /sys/audit', { signal });
+  const read = async (call: CallOptions): Promise<AuditDevice[]> => {
+    const devices = await readIfAllowed<AuditDevices>(leader, 'GET /sys/audit', call);
     if (!devices) return [];
-    const config = await readIfAllowed<Config>(leader, 'GET /sys/config/state/sanitized', { signal });
+    const config = await readIfAllowed<Config>(leader, 'GET /sys/config/state/sanitized', call);
     return config?.audits?.flatMap(({ path }) => devices[path.replace(/\/?$/, '/')] ?? []) ?? [];
   };
-  return (await runCheck(leader, read, signal)).value ?? [];
+  try {
+    return (await runWithRetries(leader, read, { signal })).value ?? [];
+  } catch (error) {
+    throw withUnfinished(
+      error,
+      'The audit devices were not compared, and nothing was changed. Retry, or compare them yourself and restore without "shares" and "restart"',
+    );
+  }
 }
 
 function describeConflict(device: AuditDevice, stored: StoredDevice): string | undefined {

@@ -87,7 +87,8 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
     case 'add':
       return `add ${step.nodes.join(', ')} with addNode, if the cluster should have more members: start each only now, with an empty data directory`;
     case 'reconcile': {
-      const engines = step.mounts.join(', ') || 'the database and cloud engines in sys/mounts';
+      const engines =
+        step.mounts.join(', ') || 'the database and cloud engines in sys/mounts of every namespace';
       // A copy that followed this advice would lock the original out of its databases.
       return `reconcile ${engines}, unless this is a copy of a cluster that still runs: ${reconcileAdvice[step.kind]}`;
     }

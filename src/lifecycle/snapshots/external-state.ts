@@ -3,7 +3,7 @@ import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import type { MountTable } from '../../sys/routes.ts';
 import { readIfAllowed } from './read-if-allowed.ts';
-import type { Engine } from './stored-tables.ts';
+import { type Engine, foldersOf } from './stored-tables.ts';
 
 export interface ExternalState {
   readonly kind: 'users' | 'credentials' | 'keys' | 'certificates';
@@ -22,23 +22,26 @@ const engineTypes: readonly (readonly [ExternalState['kind'], RegExp])[] = [
   ['certificates', /(?:^|-)pki$/],
 ];
 
-/** Recognizes a static role or a lease of credentials by the name of its record, which is not encrypted. */
-export function isCredentialRecord(key: string): boolean {
-  return /^(?:namespaces\/[^/]+\/)?(?:logical\/[^/]+\/static-roles?|sys\/expire\/id\/(?!auth\/).+\/creds)\//.test(
+/**
+ * Recognizes a static role or a lease of credentials by the name of its record, which is not encrypted. Returns the part
+ * of that name that identifies the engine.
+ */
+export function credentialFolderOf(key: string): string | undefined {
+  return /^(?:namespaces\/[^/]+\/)?(?:logical\/[^/]+\/static-roles?|sys\/expire\/id\/(?!auth\/).+\/creds)\//.exec(
     key,
-  );
+  )?.[0];
 }
 
 interface Evidence {
   readonly snapshot: readonly Engine[] | undefined;
   readonly cluster: readonly Engine[] | undefined;
-  readonly hasCredentialRecords: boolean;
+  readonly credentialFolders: ReadonlySet<string>;
 }
 
 /** Includes the cluster's engines, because a restore removes a newer one without revoking its leases. */
 export async function findExternalState(
   leader: VaultClient,
-  { snapshot, cluster, hasCredentialRecords }: Evidence,
+  { snapshot, cluster, credentialFolders }: Evidence,
   signal: AbortSignal | undefined,
 ): Promise<ExternalState[]> {
   const engines = [...(snapshot ?? []), ...(cluster ?? (await requestEngines(leader, signal)))];
@@ -46,9 +49,9 @@ export async function findExternalState(
     const paths = engines.filter(({ type }) => types.test(type)).map(({ path }) => path);
     return paths.length > 0 ? [{ kind, mounts: [...new Set(paths)].sort() }] : [];
   });
-  const isNamed =
-    snapshot !== undefined || found.some(({ kind }) => kind === 'users' || kind === 'credentials');
-  return hasCredentialRecords && !isNamed ? [{ kind: 'credentials', mounts: [] }, ...found] : found;
+  const known = engines.flatMap(({ folders }) => folders);
+  const isComplete = [...credentialFolders].every(folder => known.some(one => folder.startsWith(one)));
+  return isComplete ? found : [...found, { kind: 'credentials', mounts: [] }];
 }
 
 async function requestEngines(leader: VaultClient, signal: AbortSignal | undefined): Promise<Engine[]> {
@@ -57,5 +60,9 @@ async function requestEngines(leader: VaultClient, signal: AbortSignal | undefin
     (node, call) => readIfAllowed<MountTable>(node, 'GET /sys/mounts', call),
     signal,
   );
-  return Object.entries(mounts ?? {}).map(([path, mount]) => ({ path, type: Object(mount).type }));
+  return Object.entries(mounts ?? {}).map(([path, mount]) => ({
+    path,
+    type: Object(mount).type,
+    folders: foldersOf('', path, Object(mount).uuid),
+  }));
 }

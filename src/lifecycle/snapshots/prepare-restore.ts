@@ -31,7 +31,7 @@ import type { Uploaded } from './settle-restore.ts';
 import type { SnapshotContents } from './snapshot-contents.ts';
 import type { SnapshotTime } from './snapshot-time.ts';
 import { unlistedStandbySteps } from './stale-standbys.ts';
-import { findKeyring, readTables } from './stored-tables.ts';
+import { findKeyring, mayHaveOtherDevices, readTables } from './stored-tables.ts';
 
 const where = 'restoreSnapshot';
 
@@ -59,16 +59,26 @@ export async function prepareRestore(
     checked = options.restart
       ? await checkTarget(vault, snapshot, options)
       : { ...checked, ...(await findTarget(vault, options.signal)) };
-  // Nobody is prompted for a share only to compare the tables.
-  const shares = provenShares ?? (Array.isArray(options.shares) ? options.shares : undefined);
+  // Holders are prompted for the comparison alone only if the audit devices could stop the cluster.
+  const mayConflict =
+    checked.isOpenBao &&
+    checked.shares.mark?.seal === 'shamir' &&
+    mayHaveOtherDevices(snapshot.contents.keyRecords, checked.clusterRecords);
+  const shares = provenShares ?? (Array.isArray(options.shares) || mayConflict ? options.shares : undefined);
   const external = await compareTables(checked, snapshot.contents, { ...options, shares });
-  return { ...checked, provenShares, external };
+  const hasPrompted = provenShares === undefined && shares !== undefined && !Array.isArray(shares);
+  return {
+    ...checked,
+    ...(hasPrompted && (await findTarget(vault, options.signal))),
+    provenShares,
+    external,
+  };
 }
 
 /** Checks the audit devices, and returns the state that the restore will not roll back. */
 async function compareTables(
   { leader, clusterRecords, isOpenBao }: Checked,
-  { keyRecords, hasCredentialRecords }: SnapshotContents,
+  { keyRecords, credentialFolders }: SnapshotContents,
   { shares, unsealKey, signal }: RestoreSnapshotOptions,
 ): Promise<ExternalState[]> {
   const keyring = await findKeyring(keyRecords, shares, unsealKey, signal);
@@ -76,7 +86,7 @@ async function compareTables(
   // In a rollback, that keyring also decrypts the cluster's tables, unless they were written after a later rotation.
   const cluster = await readTables(clusterRecords, keyring);
   if (isOpenBao) await checkAuditDevices(leader, snapshot.devices ?? [], cluster.devices, signal);
-  const evidence = { snapshot: snapshot.engines, cluster: cluster.engines, hasCredentialRecords };
+  const evidence = { snapshot: snapshot.engines, cluster: cluster.engines, credentialFolders };
   return await findExternalState(leader, evidence, signal);
 }
 

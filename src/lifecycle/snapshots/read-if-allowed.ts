@@ -12,6 +12,6 @@ export async function readIfAllowed<Data>(
   call: CallOptions,
 ): Promise<Data | undefined> {
   const accept = (status: number): boolean => status === 403;
-  const { body } = await node.send(addedCheck({ ...call, route, accept, retryWaits: false }));
+  const { body } = await node.send(addedCheck({ ...call, route, accept }));
   return Object(body).data;
 }

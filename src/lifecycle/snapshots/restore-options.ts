@@ -71,7 +71,7 @@ export interface RestoreSnapshotOptions {
    * one at a time, so that they drop their state from before the restore. Otherwise, they are reported as
    * `stale`. The shares are rehearsed before the upload, and are used only if the snapshot has the same
    * shares and the cluster can spare a node. If a standby does not rejoin, no other is sealed, and the report
-   * says to restart every node.
+   * says to restart every node. On OpenBao, they are also read to compare audit devices that may have changed.
    *
    * That reload requires unchanged namespace keys, at least three voters, no unhealthy or demoted member, and a
    * client with every member's `api_addr` and no load balancer. The token must be valid in the snapshot, with the

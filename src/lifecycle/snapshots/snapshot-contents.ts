@@ -6,7 +6,7 @@ import {
   keyGenerationOfRecords,
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
-import { isCredentialRecord } from './external-state.ts';
+import { credentialFolderOf } from './external-state.ts';
 
 /**
  * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It
@@ -16,8 +16,8 @@ import { isCredentialRecord } from './external-state.ts';
 export class SnapshotContents implements StateReader {
   readonly origin: SnapshotOrigin = { product: undefined, versions: [] };
   readonly keyRecords: Map<string, Uint8Array> = new Map();
-  /** Whether a static role or a lease of credentials was among the records that were read. */
-  hasCredentialRecords: boolean = false;
+  /** The folders of the static roles and leased credentials that were read. */
+  readonly credentialFolders: Set<string> = new Set();
   #isComplete = false;
   readonly #reader: StateReader;
 
@@ -27,7 +27,8 @@ export class SnapshotContents implements StateReader {
       maxValueBytes: 64 << 20,
       onRecord: ({ key, value }) => {
         noteOrigin(this.origin, key);
-        this.hasCredentialRecords ||= isCredentialRecord(key);
+        const folder = credentialFolderOf(key);
+        if (folder !== undefined) this.credentialFolders.add(folder);
         if (value !== undefined) this.keyRecords.set(key, value);
         this.#isComplete = selection.isComplete(key);
       },

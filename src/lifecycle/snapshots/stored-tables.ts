@@ -1,4 +1,5 @@
 /** Reads the audit and mount tables from the records that a restore collects, so it needs no further pass or permission. */
+import { toHex } from '../../core/bytes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuditDevice } from '../../sys/routes.ts';
@@ -20,12 +21,28 @@ export interface Engine {
   /** The path of the mount, including its namespace. */
   readonly path: string;
   readonly type: string;
+  readonly folders: readonly string[];
+}
+
+/** Returns where an engine's data and its leases are stored, below the storage prefix of its namespace. */
+export function foldersOf(prefix: string, path: string, uuid: string): string[] {
+  return [`${prefix}logical/${uuid}/`, `${prefix}sys/expire/id/${path}`];
 }
 
 /** A table is `undefined` if it cannot be decrypted or has an unknown format. */
 export interface Tables {
   readonly devices?: readonly StoredDevice[] | undefined;
   readonly engines?: readonly Engine[] | undefined;
+}
+
+const auditRecords = ['core/audit', 'core/local-audit'];
+
+/** Equal ciphertexts prove equal devices without a key. */
+export function mayHaveOtherDevices(snapshot: Records, cluster: Records | undefined): boolean {
+  return auditRecords.some(name => {
+    const [stored, current] = [snapshot.get(name), cluster?.get(name)];
+    return stored !== undefined && (current === undefined || toHex(stored) !== toHex(current));
+  });
 }
 
 export function isTableRecord(key: string): boolean {
@@ -65,7 +82,7 @@ export async function readTables(
 
 async function readDevices(records: Records, keyring: Keyring): Promise<StoredDevice[]> {
   const devices: StoredDevice[] = [];
-  for (const name of ['core/audit', 'core/local-audit']) {
+  for (const name of auditRecords) {
     const record = records.get(name);
     for (const entry of record ? parseTable(name, await decryptRecord(keyring, name, record)) : []) {
       const { path, info } = parseEntry(name, entry);
@@ -91,7 +108,12 @@ async function readEngines(records: Records, rootKeyring: Keyring): Promise<Engi
   const engines: Engine[] = [];
   for (const { keyring, ...namespace } of all.values()) {
     const mounts = keyring ? throwFirstError(await readMounts({ ...namespace, keyring }, 'mounts')) : [];
-    for (const { path, info } of mounts) engines.push({ path: namespace.path + path, type: info.type });
+    for (const { path, info } of mounts)
+      engines.push({
+        path: namespace.path + path,
+        type: info.type,
+        folders: foldersOf(namespace.prefix, path, info.uuid),
+      });
   }
   return engines;
 }

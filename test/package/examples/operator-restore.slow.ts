@@ -183,9 +183,11 @@ async function interruptible(program: string) {
 describe.each(['the example', 'docs/restore.md'])('the undo of %s', program => {
   it('has the data from before the first upload after a kill, a failed rerun, pruning and a rerun with another backup', async () => {
     const { vault, store, snapshot, input, restore, wordIn } = await interruptible(program);
+    await vault.write('kv/app', { word: 'yesterday' });
+    const other = await takeBackup(vault, store);
+    await vault.write('kv/app', { word: 'today' });
     expect(await restore(snapshot, { signal: 'SIGKILL' })).toMatchObject({ code: 'SIGKILL' });
     expect((await restore(snapshot, { input: mistyped(input) })).code).not.toBe(0);
-    const other = await takeBackup(vault, store);
     await pruneBackups(store, { last: 1 });
     expect(await store.list()).not.toContain(snapshot);
     const { code, undo } = await restore(other.snapshot);
@@ -216,9 +218,11 @@ describe.each(['the example', 'docs/restore.md'])('the undo of %s', program => {
 });
 
 it('after Ctrl-C, the restore command shows the nodes and its own commands, and --json keeps the undo', async () => {
-  const { snapshot, restore, run } = await interruptible('the example');
+  const { vault, snapshot, restore, run } = await interruptible('the example');
+  await vault.sys.mounts.enable('db', { type: 'database' });
   const { code, out, undo } = await restore(snapshot, { signal: 'SIGINT' });
   expect(code).toBe(130);
+  expect(out).toMatch(/Restore again.*Reconcile db\//s);
   expect(out.match(/^http\S+ +(active|standby)$/gm)).toHaveLength(3);
   expect(out.match(/(?<=operator\.mjs )\w+/g)).toEqual(['unseal', 'restore', 'restore']);
   expect(out.replaceAll(/^ +node .*/gm, '')).not.toMatch(/[a-z][A-Z]|raft_applied_index/);
@@ -234,6 +238,15 @@ it('the restore command keeps the undo after Ctrl-C during the upload', async ()
   });
   expect(first).toMatchObject({ code: 130, out: expect.stringContaining('NOT finished') });
   expect(await wordIn((await restore(snapshot)).undo)).toBe('today');
+});
+
+it('the restore command keeps the undo of a run without --restart, but not for a backup from after it', async () => {
+  const { vault, store, snapshot, restore, run, wordIn } = await interruptible('the example');
+  expect((await run(`restore backups ${snapshot} --yes`)).out).toContain('If you restart the nodes yourself');
+  expect(await wordIn((await restore(snapshot, { signal: 'SIGINT' })).undo)).toBe('today');
+  const later = await takeBackup(vault, store);
+  await vault.write('kv/app', { word: 'next month' });
+  expect(await wordIn((await restore(later.snapshot)).undo)).toBe('next month');
 });
 
 it('the restore command offers no undo whose backup was deleted', async () => {

@@ -7,7 +7,7 @@ import {
   restoreDrill,
   restoreSnapshot,
 } from '../../../../src/lifecycle/index.ts';
-import { findExternalState, isCredentialRecord } from '../../../../src/lifecycle/snapshots/external-state.ts';
+import { credentialFolderOf, findExternalState } from '../../../../src/lifecycle/snapshots/external-state.ts';
 import type { DeclaredAudit, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
@@ -143,6 +143,15 @@ describe('the comparison of audit devices', () => {
     expect(left).toHaveLength(shares.length - count);
   });
 
+  it('prompts for shares without "restart" if the devices have changed', async () => {
+    const backup = await backUpWith(file);
+    async function* prompt() {
+      yield* backup.shares;
+    }
+    const restoring = setup({ audit: [moved] }).restore(backup, { restart: undefined, shares: prompt() });
+    await expect(restoring).rejects.toThrow('differs in file_path');
+  });
+
   it('is named in the error if a restarted node does not take over', async () => {
     const { restore, backUp, restart, failing } = setup();
     const restartBroken: typeof restart = node =>
@@ -221,16 +230,41 @@ describe('the next steps of a restore', () => {
     });
     await vault.write('db/static-roles/app', { db_name: 'shop', username: 'app', rotation_period: '24h' });
     expect(reconciled(await restore(await backUp()))).toEqual([
-      'the database and cloud engines in sys/mounts',
+      'the database and cloud engines in sys/mounts of every namespace',
     ]);
   });
 
-  it('ignore a KV secret that is named like a static role', async () => {
-    const { vault, backUp, restore } = setup();
-    await vault.sys.mounts.enable('secret', { type: 'kv' });
-    await vault.write('secret/static-role/app', { a: 1 });
-    expect((await restore(await backUp())).nextSteps).toEqual([]);
+  it.each<[Options, string[]]>([
+    [{}, ['db/, team/db/']],
+    [transit, ['db/', 'the database and cloud engines in sys/mounts of every namespace']],
+  ])('cover a static role in a namespace beside a named engine, with %j', async (options, expected) => {
+    const { vault, backUp, restore } = setup(options);
+    await vault.write('sys/namespaces/team', {});
+    for (const prefix of ['', 'team/']) {
+      await vault.write(`${prefix}sys/mounts/db`, { type: 'database' });
+      await vault.write(`${prefix}db/config/shop`, {
+        plugin_name: 'postgresql-database-plugin',
+        connection_url: 'postgresql://db',
+        allowed_roles: '*',
+      });
+      await vault.write(`${prefix}db/static-roles/app`, {
+        db_name: 'shop',
+        username: 'app',
+        rotation_period: '24h',
+      });
+    }
+    expect(reconciled(await restore(await backUp()))).toEqual(expected);
   });
+
+  it.each<Options>([{}, transit])(
+    'ignore a KV secret that is named like a static role, with %j',
+    async options => {
+      const { vault, backUp, restore } = setup(options);
+      await vault.sys.mounts.enable('secret', { type: 'kv' });
+      await vault.write('secret/static-role/app', { a: 1 });
+      expect((await restore(await backUp())).nextSteps).toEqual([]);
+    },
+  );
 
   it.each([
     ['sys/expire/id/db/creds/app/1', true],
@@ -238,18 +272,19 @@ describe('the next steps of a restore', () => {
     ['sys/expire/id/auth/userpass/login/creds/1', false],
     ['logical/1/app/creds/db', false],
   ])('count the record %s as a credential: %s', (key, expected) => {
-    expect(isCredentialRecord(key)).toBe(expected);
+    expect(credentialFolderOf(key) !== undefined).toBe(expected);
   });
 
   it('recognize external plugins by their names', async () => {
     const snapshot = ['openbao-plugin-secrets-aws', 'gcpkms', 'nomad', 'upload'].map(type => ({
       type,
       path: type,
+      folders: [],
     }));
     expect(
       await findExternalState(
         setup().vault,
-        { snapshot, cluster: [], hasCredentialRecords: false },
+        { snapshot, cluster: [], credentialFolders: new Set() },
         undefined,
       ),
     ).toEqual([
