@@ -180,7 +180,7 @@ describe('the packed package, installed into an empty project', () => {
       statSync(join(installed, file)).isFile(),
     );
     const expected =
-      /^(dist\/.+\.(js|d\.ts)|docs\/[\w-]+\.md|examples\/0[\w.-]+(\/\w+)?\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
+      /^(dist\/.+\.(js|d\.ts)|docs\/[\w-]+\.md|examples\/0[\w.-]+(\/[\w-]+)?\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
     expect(files.filter(file => !expected.test(file.replaceAll('\\', '/')))).toEqual([]);
     const guides = files.filter(name => name.startsWith('docs')).map(name => join('docs', basename(name)));
     expect(guides.length).toBeGreaterThan(3);
