@@ -75,7 +75,8 @@ export async function runWithRetries<Value>(
   try {
     return await runCheck(node, () => check(withoutBackoff), call.signal);
   } catch (error) {
-    if (!isVaultError(error) || !error.retryable) throw error;
+    // A leader that cannot commit lets every attempt time out, and the caller has its own time limit.
+    if (!isVaultError(error) || !error.retryable || error.code === 'TIMEOUT') throw error;
     return await runCheck(node, () => check(call), call.signal);
   }
 }

@@ -110,6 +110,12 @@ it.each<[string, Transport, string]>([
   expect((await vault.raft.configuration()).servers).toHaveLength(3);
 });
 
+it('a check that times out holds up the procedure for only one timeout', async () => {
+  const hangs = vi.fn(failsWith(new TransportTimeout(60_000, false)));
+  await failure(removeNode(intercepted(writes, hangs).vault, 'node3'));
+  expect(hangs).toHaveBeenCalledOnce();
+});
+
 it('removeNode does not skip a check that is reset for a second', async () => {
   const { fake, connect } = unsealedCluster();
   let untilMs: number | undefined;
