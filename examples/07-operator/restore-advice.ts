@@ -50,7 +50,10 @@ export function explainUnfinished(message: string, context: Context): { cause: s
         `Start any node that this run has left down, and unseal. Restart one that rejects the backup's shares.\n     ${commandLine(context, 'unseal')}`,
         `${context.signal.aborted ? 'Restore' : 'Fix the cause, and restore'} again, with a token that is valid in the restored data:\n     ${rerun}\n   Add --allow-downtime if a restarted node cannot rejoin the others.`,
       ]
-    : [`Check the data. If it is not the backup's, restore again:\n     ${rerun}`];
+    : [
+        'If no node is active, first correct the audit configuration (docs/restore.md#audit-devices).',
+        `Check the data. If it is not the backup's, restore again:\n     ${rerun}`,
+      ];
   // A rerun would roll back new passwords and new shares.
   const last = manual.filter(step => /^Reconcile|the rekey command/.test(step));
   return {

@@ -84,6 +84,10 @@ async function run(context: Context): Promise<Outcome> {
 This continues the unfinished restore of ${when(earlier)}, and keeps its undo.
 If that one was given up or finished by hand, first delete ${markerPath(undoDir, earlier)}`);
   console.error(`\n${numbered(steps).join('\n')}\n`);
+  if (!threshold)
+    console.error(`The audit devices are NOT compared: that needs --restart and a Shamir seal. If an
+audit file was moved since the backup, OpenBao stops. See docs/restore.md#audit-devices
+`);
   if (!has('yes') && !(await confirm(signal)))
     return { code: exit.warning, data: { state: 'cancelled' }, lines: ['Nothing was changed.'] };
 

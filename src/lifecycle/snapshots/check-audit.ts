@@ -34,7 +34,7 @@ export async function checkAuditDevices(
   throw new VaultError(
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: no node would become active, because the audit configuration conflicts with the snapshot; nothing was changed. ${conflicts.join('. ')}. ` +
-      'Give each such "audit" block a new name in the configuration of every node, reload the nodes with SIGHUP, and retry. ' +
+      'Give each such "audit" block a new name in the configuration of every node, do a rolling restart, and retry. ' +
       "Do so even if the block already has the snapshot's settings, because OpenBao rejects any change to a device that it has enabled",
   );
 }

@@ -82,7 +82,7 @@ it('the restore command lists the backups, restores the chosen one, and prints a
   );
   expect([code, await word()], err + out).toEqual([0, 'good']);
   expect(err.match(/^Restarting/gm)).toHaveLength(3);
-  expect(err).not.toContain('WARNING');
+  expect(err).not.toMatch(/WARNING|NOT compared/);
 
   const undo = promisify(exec)(`${out.trim().split('\n').at(-1)} --yes`, { cwd: folder, env });
   undo.child.stdin?.end(input);
@@ -272,7 +272,7 @@ it('an unfinished restore counts for a cluster with a replaced member, and not f
 it("the restore command warns before it restores another cluster's backup", async () => {
   const [production, staging] = [await damagedCluster(), await damagedCluster()];
   const { err } = await staging.run(['restore', join(production.folder, 'backups'), production.snapshot]);
-  expect(err).toContain('A copy must reach nothing');
+  expect(err).toMatch(/A copy must reach nothing.*audit devices are NOT compared/s);
 });
 
 it('the prompt of unseal --one-share mentions no other holder', async context => {
