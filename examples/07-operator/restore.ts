@@ -134,7 +134,7 @@ audit file was moved since the backup, OpenBao stops. See docs/restore.md#audit-
       );
       throw error;
     }
-    // A small snapshot can reach the server before the first progress event.
+    // An upload can be unconfirmed without a progress event.
     markUnfinished(undoDir, point);
     const { cause, steps } = explainUnfinished(message, context);
     // The signal may be aborted already, and the token may not be in the restored data.

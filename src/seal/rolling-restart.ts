@@ -14,7 +14,7 @@ export interface RollingRestart<Member> {
   candidates(): Promise<readonly Member[]>;
   /**
    * Throws unless the cluster can spare this member, or any other candidate in its place. Returns whether this member
-   * leads.
+   * leads, which matters only before its step-down.
    */
   expectSpare(member: Member, state: { readonly hasSteppedDown: boolean }): Promise<boolean>;
   /** Returns the voters that can take over from the leader. If there are none, it does not step down. */

@@ -13,8 +13,8 @@ export function standbysRunSetup({ product, oldest }: CheckedNodes): boolean {
   return product === 'openbao' && compareVersions(oldest.version, '2.6.0') >= 0;
 }
 
-/** Verifies that every node applies a new raft entry after a step-down. Returns the leader's address, if it is known. */
-export async function verifyTakeover(run: UpgradeRun): Promise<string | undefined> {
+/** Verifies that every node applies a new raft entry after a step-down. */
+export async function verifyTakeover(run: UpgradeRun): Promise<void> {
   const wait = { ...run.call, clock: run.vault.clock, readNodes: () => readNodes(run) };
   const { value: spare, blockedBy } = await onActiveNode(run.vault, run.call, active =>
     checkSpareIfAllowed(active, wait),
@@ -22,9 +22,9 @@ export async function verifyTakeover(run: UpgradeRun): Promise<string | undefine
   if (blockedBy) {
     const reason = whyBlocked(blockedBy, '"update" on sys/wrapping/wrap');
     run.unchecked.add(`whether every node applied writes after the step-down: ${reason}`);
-    return undefined;
+    return;
   }
-  if (spare.done) return spare.nodes.find(({ active }) => active)?.address;
+  if (spare.done) return;
   throw new VaultError(
     'NOT_CONVERGED',
     `${where}: every node must reach raft index ${spare.index} after the step-down, but ${spare.behind.map(describeNode).join(', ')}`,

@@ -36,8 +36,12 @@ export async function restartMembers(
         return restartOrder(left, undefined);
       },
       async expectSpare({ address }, { hasSteppedDown }) {
+        if (hasSteppedDown) {
+          await verifyTakeover(run);
+          return false;
+        }
         const running = members.filter(member => isUnsealed(member) || restarted.has(member));
-        return address === (await (hasSteppedDown ? verifyTakeover(run) : verifyMembers(run, running)));
+        return address === (await verifyMembers(run, running));
       },
       // An upgrade must not step down. A new version changes the data even in a setup that fails, and the old leader
       // would then lead on that data, or fail to.
