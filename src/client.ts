@@ -51,68 +51,16 @@ class Derived {
 }
 
 /**
- * Sends requests to a Vault or OpenBao cluster.
+ * Sends requests to a Vault or OpenBao cluster. It retries idempotent requests, and fails over to the other
+ * `nodes` when one is down. Create one client, and share it across your program.
  *
  * A client is immutable. {@link withToken}, {@link withNamespace} and {@link withNode} return new clients
  * that share its connections. It does not read environment variables; `fromEnv` of
  * `@org/vault-lifecycle/node` does.
  *
- * The client adds requests of its own, which `docs/connections.md` lists. To avoid them, use {@link read} and
- * {@link write} with full paths, set `reads: 'any'`, and pass `limit` to lists. A session still renews its
- * token, and looks the token up after a 403. A client with `nodes` still queries them when one is sealed or
- * slow, or while it has many requests in flight. An added `sys/` request that hangs delays yours by up to
- * about two seconds.
+ * A client never renews its `token`, so use `openSession` in a long-running process.
  *
- * ## Routing
- *
- * `docs/failover.md` gives the rules for retries and failover. These are the details for a client with
- * `nodes`.
- *
- * On Vault, the client looks for the leader in the background, and then sends its reads there to save a
- * detour. They stay at their node with `withNode`, with `reads: 'any'`, if retries are disabled, and if the
- * leader is unreachable or over 100 ms away. Requests that are not idempotent go to the leader too, except
- * with `withNode` or `reads: 'any'`. On OpenBao 2.7 they do not, because standbys serve some of them.
- *
- * If only the client loses its route to a Vault leader, requests move to a standby after a second, or after
- * 30 seconds if the leader turns slow at the same time. On OpenBao 2.5 and 2.6, requests after a write fail
- * instead, because no standby can guarantee read-your-writes consistency. `reads: 'any'` accepts stale data.
- *
- * ## Slow nodes
- *
- * While the leader stays and responds within your timeout and deadline, the client completes the calls that a
- * client with one address completes, if the deadline has room for these waits for a probe:
- *
- * - Up to 0.4 s before a request that is not idempotent, if its node has been idle for five seconds. On
- *   Vault, it may then need a new connection to the leader.
- * - About 2 s before the first request to a namespace, or one that needs the active node for consistency, as
- *   on OpenBao 2.6 or after a client's first write was aborted.
- *
- * The waits stop once the client knows that a node is slower than that. It probes `sys/leader` on every node
- * when one has sent nothing for half a second, or for a whole request that you abort, and leaves a slow
- * standby until that has recovered. Within ten seconds, the probes back off to less than one a second. With
- * 32 or more requests in flight, a probe every 15 seconds keeps a connection open for renewals, logins and
- * revocations. A probe that times out or is rate limited fails no call, but a probe can delay the exit of
- * your process by a second.
- *
- * ## Frozen nodes
- *
- * Waiting requests fail over after a second at a standby, and within two seconds after the election at a
- * leader:
- *
- * - A request without a connection or TLS handshake fails over, even if it is a write. If you abort it first,
- *   its error has `unsent: true`.
- * - A read, a renewal or a transit operation is hedged: a second attempt runs beside the first, and the first
- *   response counts.
- * - Any other write, or a request about the node such as `sys.health`, keeps waiting once it is sent.
- * - A request that changes the node, such as `sys.seal`, or has a one-time response, waits even without a
- *   connection.
- *
- * Until the election, a frozen leader cannot be told from a slow one, so writes are not held back. If probes
- * take over 0.2 s, the first write of an idle client can reach it even after the election.
- *
- * A request that a Vault standby has forwarded to a frozen leader delays the next leader. The client
- * withdraws such a read after the election. It cannot withdraw a forwarded write: an idempotent one, or one
- * from before it knew the leader.
+ * See `docs/connections.md` and `docs/failover.md`.
  *
  * @example
  * ```ts

@@ -45,17 +45,7 @@ interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
  * An alert means that the server allowed the request, not that the request succeeded. Alerts contain no
  * tokens and no secret values, even if the device has `log_raw`.
  *
- * A denied request only counts towards a burst. A request that is rejected before policies are checked, such
- * as by a rate limit, triggers no alert, although a logged rate-limited login counts as failed. A login that
- * an OpenBao standby forwards does not count as failed, nor does one whose credentials are accepted but whose
- * token is rejected, because both log the same error.
- *
- * In the merged logs of a cluster, the two copies of a forwarded request are paired by connection, token,
- * content and time, within 10 seconds. The alert has the `key` of the first copy, which may be the standby's.
- * Clock skew that interleaves the copies can cause two alerts. The alert for a request that repeats an
- * earlier one is delayed until its response, or until an entry that is 10 seconds later. Entries that come
- * directly from `followAuditLog` are never paired or delayed. Only 20,000 matching requests are remembered, so
- * interleave longer logs by time.
+ * See `docs/reference/audit-log.md`.
  *
  * @example
  * ```ts

@@ -82,7 +82,7 @@ export class LogParser {
       const isInExport = this.#depth > 0 || (opensDocument(text) && !findEntries(text).isDamaged);
       return isInExport ? this.#findInExport(text) : this.#find(text);
     }
-    // Without --all, journalctl omits a message of more than 4096 bytes.
+    // Without --all, journalctl omits a message of more than 4,096 bytes.
     if (record['MESSAGE'] === null) return this.#skip('too-long');
     // journalctl writes a message that contains a control character as an array of bytes.
     if (Array.isArray(record['MESSAGE']) && record['MESSAGE'].every(Number.isInteger))

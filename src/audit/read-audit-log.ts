@@ -32,23 +32,13 @@ const where = 'readAuditLog';
 /**
  * Parses an audit log of Vault or OpenBao and yields its entries, in constant memory.
  *
- * It handles gzip, UTF-16, CRLF, a device's `prefix`, the line formats of syslog, Docker and containerd, and
- * the JSON records of journald, Filebeat, Logstash, Loki, Splunk, Elastic and CloudWatch. Other lines are counted
- * and reported to `onEvent` by line number. It sends no requests.
+ * It detects gzip, syslog, and the formats of common container runtimes and log shippers. It sends no
+ * requests.
  *
- * An export may be indented only if its entries are strings. The errors for zstd, xz, bzip2, lz4, zip, binary
- * journals, CSV and indented entries name the command that converts them. Integers above 2^53 are rounded.
- * For a large file, pass `{ highWaterMark: 1 << 20 }` to `createReadStream`.
+ * Skipped lines are counted and reported to `onEvent`. Any `reason` other than `not-an-entry` means that
+ * entries may be missing.
  *
- * NUL bytes before the first line are ignored, because `copytruncate` can leave them without any loss.
- * Entries that a power failure overwrote there go unnoticed.
- *
- * Older versions of Vault log neither the mount nor the policy results. A request then counts as allowed if
- * its entry names the caller's policies and has no error, and the mount is assumed to end before a well-known
- * name such as `data` or `login`. Those versions, and the formats of containers and log shippers, are tested only
- * with synthetic samples.
- *
- * Servers log rate-limited requests only with `enable_rate_limit_audit_logging`.
+ * See `docs/reference/audit-log.md`.
  *
  * @throws {@link InvalidInputError} at the end of a log that has no entries, for damaged gzip data, and for
  *   unsupported formats such as zstd and `jsonx`.

@@ -24,13 +24,9 @@ interface TokenSearch {
  * The server is queried for the token's hash, so the device that wrote the log must still exist. A device
  * that was disabled and enabled again produces different hashes, and nothing is found.
  *
- * A request that an OpenBao standby forwarded is yielded once, as the active node logged it. If the log lacks
- * that copy, the standby's copy is yielded at the end. Entries from `followAuditLog` cover a single node, and
- * are yielded immediately. To pair the copies, the nodes' clocks must agree within 10 seconds. Only 20,000
- * matching requests are remembered, so interleave longer logs by time.
+ * Read the log in chronological order. Requests of child tokens are not included.
  *
- * Child tokens are not followed, and rate-limited requests are logged without their token. A search by
- * accessor only finds attempts after the revocation if it reads the older entries first.
+ * See `docs/reference/audit-log.md`.
  *
  * Wire: `POST /sys/audit-hash/{path}`, and without `device` also `GET /sys/audit`. Token: update for the
  * first, read and sudo for the second. Retried: yes.

@@ -27,7 +27,7 @@ export function parseObject(text: string): Readonly<Record<string, unknown>> | u
 export function partOfDockerRecord({ log, stream }: Readonly<Record<string, unknown>>): LinePart | undefined {
   if (typeof log !== 'string') return undefined;
   // Log shippers keep Docker's fields but strip the newline. Docker splits at 16 KiB, so a part that is not
-  // the last one has at least 4096 characters.
+  // the last one has at least 4,096 characters.
   const isLast = log.length < 4096 || log.endsWith('\n');
   return { stream: stream === 'stderr' ? stream : 'stdout', text: log, isLast };
 }

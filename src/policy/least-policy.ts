@@ -15,13 +15,7 @@ import { type CallerFilter, UsedAccess } from './used-access.ts';
  * from the old policy. Every caller gets what any of them did, also through a templated path or another
  * policy, such as `default`. Wherever `create` is allowed, so is `update`.
  *
- * If the log may have lost entries, a comment in the first line says so. Only a log that comes directly from
- * `readAuditLog` or `followAuditLog` gets that comment. If you merge or filter entries, rely on their
- * `onEvent` or the process warning.
- *
- * The policy has `sudo` for paths that always need it. Add `sudo` yourself for creating periodic or orphan
- * tokens, or tokens with other policies. `sys/seal` and `sys/step-down` are omitted, because servers do not
- * log whether a policy allowed them.
+ * See `docs/reference/policies.md`.
  *
  * @throws {@link InvalidInputError} if the log has no matching allowed request, or has a path that a server
  *   would interpret as a pattern.

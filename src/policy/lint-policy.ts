@@ -39,27 +39,9 @@ const rules: readonly LintRule[] = [
  * server would reject, blocks that allow too much, and blocks that do not allow or deny what they appear to.
  * It sends no requests.
  *
- * | Rule | Finds |
- * | --- | --- |
- * | `refused` | A policy that the server would reject |
- * | `unreachable` | A block that allows nothing |
- * | `kv-prefix` | A path for the wrong KV version, or `list` on `data/` |
- * | `missing-sudo` | A root-protected path without `sudo` |
- * | `deny-overridden` | A `deny` that loses to a higher-priority pattern |
- * | `hidden-list` | A `list` that does not cover its top folder on Vault |
- * | `escalation` | Privilege escalation |
- * | `too-broad` | Wildcards such as `sys/*` |
+ * KV paths and misspelled mounts are checked only if you pass `mounts`.
  *
- * `unreachable` covers a `*` or `+` that the server reads literally, a `v1/` prefix, a trailing slash or
- * space, a misspelled mount, an unfilled placeholder, and `sudo` alone. `escalation` covers policies,
- * tokens, entities, groups, aliases, `sys/auth`, `sys/raw`, `sudo` on `sys/*`, and the roles, users and
- * `config` of auth methods. It cannot know whether a secret ID belongs to an administrator's role.
- *
- * Paths in child namespaces are checked only if `mounts` has them, as in `{ 'team/secret': 'kv-v2' }`.
- * `control_group` is a warning on OpenBao, because 2.7 supports it and 2.6 does not. So is a factor without
- * `controlled_capabilities`, which needs 2.7.3. The template of
- * `list_scan_response_keys_filter_path` is not executed, so wrong function arguments go unnoticed. A byte
- * order mark is accepted, because `sys.policies.write` removes it.
+ * See `docs/reference/policies.md`.
  *
  * @throws {@link InvalidInputError} if the policy cannot be parsed.
  *

@@ -9,7 +9,7 @@ export interface LeaderReader extends Requester {
 }
 
 /**
- * A time that is longer than the replication lag of a standby. An older version that is still served after
- * it is the result of a snapshot restore.
+ * How long an older version is attributed to a stale standby. After that, it counts as the result of a
+ * snapshot restore, although in rare cases a quiet OpenBao standby stays stale until the next write.
  */
 export const longestLagMs = 60_000;

@@ -12,21 +12,12 @@ import type { SessionOptions } from './session-options.ts';
  * Logs in, and keeps a valid token for as long as the session is open. `session.vault` is a client that sends
  * every request with that token.
  *
- * - The session renews the token after 60 to 73 percent of its TTL. It logs in again before the token reaches
- *   its maximum TTL, and revokes the old token once the new one works.
- * - After a 403, the session checks its token. If the token is invalid, it logs in once for all waiting
- *   requests and retries them. If a policy denies the path, the request throws at once.
- * - Rejected credentials are not sent again, except as `ldap` and `radius` describe. A login that needs control
- *   group approval is not retried either, until the credentials change or you call `login()`.
+ * The session renews the token, and logs in again before it expires or when it has been revoked. It does not
+ * keep the process alive.
  *
- * The session does not keep the process alive, except while a request waits for a token, or a listener for
- * the first login attempt, at most for `operationMs`. A request in the background delays the exit by at most
- * 2 seconds. The exceptions are an unanswered connection attempt and a request through `fetchTransport`: Node
- * waits for those until `timeoutMs`, unless you close the session or cache.
+ * A new login revokes the old token with its child tokens, so call `session.hold()` before you create one.
  *
- * The session also logs in again if its token is a batch token or has few uses left, if the server rejects a
- * renewal, and if renewals have failed until 85 percent of the TTL. After a 403, it does not look up a batch
- * token or a token with limited uses, and relies on the server's message instead.
+ * See `docs/service.md`.
  *
  * @example
  * ```ts

@@ -18,22 +18,22 @@ export interface SessionOptions {
    */
   readonly renewalFraction?: number | undefined;
   /**
-   * How long `openSession` retries while the server is unreachable, sealed or has no leader. Default 30 000.
+   * How long `openSession` retries while the server is unreachable, sealed or has no leader. Default 30,000.
    * With 0, it returns at once, and requests wait for the login. If you set a time, it also waits for a gateway
    * that has no route yet. By default, that 404 counts as a wrong address and throws at once.
    */
   readonly openWithinMs?: number | undefined;
   /**
    * How long a request waits for a token if there is none. Make it longer than one login may take.
-   * Default 15 000.
+   * Default 15,000.
    */
   readonly waitMs?: number | undefined;
-  /** The timeout of one login, renewal or lookup. Default 10 000. */
+  /** The timeout of one login, renewal or lookup. Default 10,000. */
   readonly operationMs?: number | undefined;
   /**
    * The exponential backoff after failures. Each delay is random, below a limit that doubles from `baseMs` up
-   * to `maxMs`, or up to `maxWaitedForMs` while requests wait for a token. The defaults are 250, 30 000 and
-   * 1 000.
+   * to `maxMs`, or up to `maxWaitedForMs` while requests wait for a token. The defaults are 250, 30,000 and
+   * 1,000.
    */
   readonly backoff?:
     | {
@@ -43,8 +43,8 @@ export interface SessionOptions {
       }
     | undefined;
   /**
-   * The initial and the maximum delay after a denied login, which may be a lockout. The defaults are 30 000
-   * and 300 000.
+   * The initial and the maximum delay after a denied login, which may be a lockout. The defaults are 30,000
+   * and 300,000.
    */
   readonly deniedBackoff?:
     | { readonly minMs?: number | undefined; readonly maxMs?: number | undefined }

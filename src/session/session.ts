@@ -72,7 +72,7 @@ export interface CloseOptions {
   readonly revoke?: boolean | undefined;
   /**
    * The time limit for running requests to finish and for the token and its leases to be revoked.
-   * Default 5000.
+   * Default 5,000.
    */
   readonly timeoutMs?: number | undefined;
 }

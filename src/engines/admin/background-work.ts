@@ -10,7 +10,7 @@ import { checkOptions } from '../../http/request/check-options.ts';
  */
 export interface BackgroundWorkOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The maximum time to wait, in milliseconds. Default 600 000. */
+  /** The maximum time to wait, in milliseconds. Default 600,000. */
   readonly timeoutMs?: number | undefined;
   /**
    * Called after each poll that finds the work unfinished. Servers report no progress, so `done` is always 0

@@ -27,32 +27,12 @@ const defaultLifetimeSeconds = 300;
  * Returns a `pg` pool that keeps working while its credentials are rotated. Pass it to an ORM as you would
  * any other pool.
  *
- * Once a new user has logged in, each connection of the old one finishes its query or transaction and is then
- * closed. The old user is revoked when its last connection has closed. While the server cannot supply new
- * credentials, the pool uses the last ones for as long as the database accepts them. Call `pool.end()` before
- * you close the session.
+ * Old connections finish their query or transaction before their user is revoked. During a Vault outage, the
+ * pool uses the last credentials for as long as the database accepts them.
  *
- * A new user is tested on one extra connection, with a backoff from 50 ms to 1 s, while queries use the old
- * one. If the database has no free slot for that connection, the pool switches without the test. A query
- * whose login is rejected takes an open connection if one becomes free. It fails after 30 s, after 5 s if
- * the pool has never logged in, or after `connectionTimeoutMillis` if that is shorter.
+ * Call `pool.end()` before you close the session, which revokes the user.
  *
- * If the database rejects the user although its lease is valid, as after a restore of the database, the pool
- * calls the lease's `reissue`. If the next user is rejected too, it waits from one minute up to eight before
- * each further call.
- *
- * A connection that breaks while it is checked out fails its queries, and does not end the process. If the
- * client has no `error` listener, the error goes to the pool's listeners.
- *
- * The pool enforces `maxLifetimeSeconds` itself, so `pool.options` shows 0. That limit and
- * `idleTimeoutMillis` are suspended during an outage of the server.
- *
- * After a manual revocation, queries on that user's connections fail until the server has confirmed it. If
- * the role uses `SET ROLE`, they keep working, except that `session_user` fails with `42704`.
- *
- * Connections of a static role stay open through a rotation. With a function, the pool uses the last password
- * if the server fails or takes over a second. Once the database has rejected that password, it waits up to
- * 30 s, or `connectionTimeoutMillis`.
+ * See `docs/database.md`.
  *
  * @param Pool - `pg.Pool`, of pg 8.17 or later. This package imports no driver.
  * @param credentials - What `LeaseSet.issue` returns for a dynamic or static role, or a function that reads

@@ -9,9 +9,9 @@ export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'id
   /** The path of the PKI engine. Default `pki`. */
   readonly mount?: string | undefined;
   readonly request: CertificateRequest;
-  /** How long to retry the first certificate while the server is unreachable or sealed. Default 30 000. */
+  /** How long to retry the first certificate while the server is unreachable or sealed. Default 30,000. */
   readonly openWithinMs?: number | undefined;
-  /** The timeout of one attempt. Default 30 000, because generating a large RSA key takes seconds. */
+  /** The timeout of one attempt. Default 30,000, because generating a large RSA key takes seconds. */
   readonly operationMs?: number | undefined;
   /** Called for every event, from the first attempt on. Its errors are ignored. */
   readonly onEvent?: ((event: CertificateEvent) => void) | undefined;
@@ -94,7 +94,7 @@ export interface CertificateHandle extends RenewingCertificate {
    * Returns `current` if it is valid, or else waits for a valid certificate, as after a process freeze or an
    * outage. If `current` expires within a minute and its replacement is under way, it waits up to 5 s for that.
    *
-   * @throws {@link VaultError} `TIMEOUT` after `timeoutMs` (default 30 000), or `SESSION_CLOSED`.
+   * @throws {@link VaultError} `TIMEOUT` after `timeoutMs` (default 30,000), or `SESSION_CLOSED`.
    */
   ready(options?: CallOptions): Promise<CertificateVersion>;
   /**

@@ -11,7 +11,7 @@ export interface Entry<Item> {
 }
 
 /**
- * OpenBao rejects JSON with more than 1000 strings, field names included. The other 20 are for the shared
+ * OpenBao rejects JSON with more than 1,000 strings, field names included. The other 20 are for the shared
  * options.
  */
 const maxStrings = 980;

@@ -8,7 +8,7 @@ export type RawBody = Uint8Array | (() => AsyncIterable<Uint8Array>);
 
 /**
  * The read consistency: how recent a response must be. Standbys of OpenBao 2.5 and later respond from their
- * own copy of the data, which can be a second old.
+ * own copy of the data, which can be stale. See `docs/failover.md#read-consistency`.
  *
  * - `own-writes`: it includes all earlier writes of this client and of the clients derived from it
  *   (read-your-writes).

@@ -9,7 +9,7 @@ export interface RetryOptions {
   readonly attempts: number;
   /**
    * How long to keep retrying after the first failure, in milliseconds. This applies to requests that were
-   * certainly not applied, and to reads that a gateway could not pass on to the server. Default 30 000,
+   * certainly not applied, and to reads that a gateway could not pass on to the server. Default 30,000,
    * which is longer than an election takes; no limit if `attempts` is set.
    *
    * There are at most three retries for a request that may have been applied, and for all requests of
@@ -24,7 +24,7 @@ export interface RetryOptions {
   readonly baseDelayMs: number;
   /**
    * The maximum delay between retries, in milliseconds, even if the server requests more with `Retry-After`.
-   * Default 5000. With `forMs`, the delay stays at or below four times `baseDelayMs` during an election.
+   * Default 5,000. With `forMs`, the delay stays at or below four times `baseDelayMs` during an election.
    */
   readonly maxDelayMs: number;
 }

@@ -25,7 +25,7 @@ export interface CertificateFilesOptions {
   readonly reload?: ((version: CertificateVersion) => unknown) | undefined;
   /** Called when a write or `reload` after the first one fails. By default, a process warning is emitted. */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** The delay before a failed write or `reload` is retried. Default 5000. */
+  /** The delay before a failed write or `reload` is retried. Default 5,000. */
   readonly retryMs?: number | undefined;
   /** Called for every event. Errors that it throws are ignored. */
   readonly onEvent?: ((event: FilesEvent & { readonly at: Date }) => void) | undefined;

@@ -15,7 +15,7 @@ import { readSettledFile } from './settled-file.ts';
  * its path only if it is certainly a path, and not a credential that was passed by mistake.
  */
 export interface CredentialFileOptions {
-  /** How often to check whether the file has changed. Default 1000. */
+  /** How often to check whether the file has changed. Default 1,000. */
   readonly pollMs?: number | undefined;
   /** Deletes the file after a successful login, and keeps its content in memory. Default false. */
   readonly removeAfterLogin?: boolean | undefined;

@@ -17,14 +17,7 @@ const stsRequestBody = 'Action=GetCallerIdentity&Version=2011-06-15';
  * (Lambda), `AWS_WEB_IDENTITY_TOKEN_FILE` (EKS IRSA), the container agent (ECS, EKS Pod Identity), or the
  * metadata service (EC2 IMDSv2).
  *
- * A failed connection, a timeout, 408, 429 and 5xx from the provider are retried by the session, as are a 401
- * from the metadata service, and throttling, `IDPCommunicationError` and `InvalidIdentityToken` from STS.
- * Except after 429 and 5xx, `firstOf` tries its next method first. Requests to STS honour `HTTPS_PROXY` and
- * `NO_PROXY`; those to metadata services never use a proxy.
- *
- * A web identity is exchanged at the STS endpoint that the first of these selects: `stsAddress`,
- * `AWS_ENDPOINT_URL_STS`, `AWS_REGION`, `AWS_DEFAULT_REGION`, `region`. With
- * `AWS_STS_REGIONAL_ENDPOINTS=legacy`, the two region variables are ignored.
+ * See `docs/reference/sessions.md#cloud-logins`.
  *
  * Wire: `POST /auth/{aws}/login`. Token: none. Retried: by the session.
  *

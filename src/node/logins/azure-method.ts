@@ -58,9 +58,7 @@ const defaultResource = 'https://management.azure.com/';
  * token from the first of these sources that is configured: `jwt`, a certificate, a workload identity
  * (`AZURE_FEDERATED_TOKEN_FILE` on AKS), or a managed identity (App Service, Container Apps, virtual machines).
  *
- * A failed connection, a timeout, 408, 429 and 5xx from the provider are retried by the session, as are 404
- * and 410 from the metadata service and `temporarily_unavailable` from Entra ID. Requests to Entra ID honour
- * `HTTPS_PROXY` and `NO_PROXY`; those to the metadata service never use a proxy.
+ * See `docs/reference/sessions.md#cloud-logins`.
  *
  * Wire: `POST /auth/{azure}/login`. Token: none. Retried: by the session.
  *

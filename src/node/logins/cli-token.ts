@@ -33,8 +33,8 @@ export interface CliToken extends CredentialSource {
  * The helper runs with `environment` and without a shell, so on Windows it cannot be a batch file. If it fails,
  * the call throws `CREDENTIALS_REJECTED` without its output, which may contain the token.
  *
- * @param options - `timeoutMs` is how long the helper may run before the call throws `TIMEOUT`. Default 60 000,
- *   because it may prompt for a passphrase. In a session's login, the default is 8000, to fit in `operationMs`.
+ * @param options - `timeoutMs` is how long the helper may run before the call throws `TIMEOUT`. Default 60,000,
+ *   because it may prompt for a passphrase. In a session's login, the default is 8,000, to fit in `operationMs`.
  *
  * @example
  * ```ts

@@ -48,9 +48,7 @@ const metadataService = 'gcp: the metadata service';
  * `iam` role whose `max_jwt_exp` allows one hour. For a JWT from another source, use
  * `jwt({ mount: 'gcp', role, jwt })`.
  *
- * A failed connection, a timeout, 408, 429 and 5xx from the provider are retried by the session. Requests to
- * `signJwt` honour `HTTPS_PROXY` and `NO_PROXY`. Their access token comes from the metadata service, which is
- * never reached through a proxy.
+ * See `docs/reference/sessions.md#cloud-logins`.
  *
  * Wire: `POST /auth/{gcp}/login`. Token: none. Retried: by the session.
  *

@@ -19,14 +19,14 @@ export interface CacheHolder {
 }
 
 export interface SecretCacheOptions {
-  /** How long reads return a secret from the cache without a request to the server. Default 60 000. */
+  /** How long reads return a secret from the cache without a request to the server. Default 60,000. */
   readonly ttlMs?: number | undefined;
   /**
    * The maximum age of a secret that is ever returned. Between `ttlMs` and this age a secret is stale, and
    * only reads with `stale: true` get it. Default: `ttlMs`, so nothing is ever stale.
    */
   readonly maxAgeMs?: number | undefined;
-  /** The maximum number of cached secrets. The least recently used are evicted first. Default 1000. */
+  /** The maximum number of cached secrets. The least recently used are evicted first. Default 1,000. */
   readonly maxEntries?: number | undefined;
   /**
    * `objects` (default) keeps the parsed secrets, frozen and shared by all readers. `bytes` keeps only bytes,

@@ -10,22 +10,12 @@ export interface CachedReadOptions<Data> extends CallOptions {
   /**
    * What to return if the server is down and the cache has nothing for this read: a value, a function, or a
    * file (`fallbackFile` of `./node`). It is used at once if the server is known to be down, and otherwise
-   * after 5 seconds without a usable response, or at the deadline of `signal` if that comes first. The
-   * request continues in the background. The server is known to be down if it is sealed, if every address
-   * refuses connections, or if a recent read has waited those 5 seconds.
+   * after 5 seconds without a usable response, or at the deadline of `signal` if that comes first.
    *
-   * A deadline is an abort whose reason is named `TimeoutError`, as from `AbortSignal.timeout`, also within
-   * `AbortSignal.any`. It may have passed before the read. A fallback function may take 5 seconds beyond the
-   * deadline. If it takes longer or fails, the read throws `ABORTED`, as it does for any other abort.
+   * It does not hide a denied read or a missing secret. A wrong host name does count as an outage, so alert
+   * on the `fallback` event.
    *
-   * It is not used if the server denies the read or has no such secret, nor for a configuration error such as
-   * a wrong auth mount. If the fallback fails too, the cache emits an event, and the read waits for the
-   * server.
-   *
-   * The 5 seconds start again after a login. A lockout, an expired server certificate and a wrong host name
-   * or port count as outages. So does a rejected login, because the server also rejects logins when it cannot
-   * reach Kubernetes, a JWKS URL or LDAP, unless the response names a missing auth mount, an invalid role,
-   * secret_id or `userpass` password, or a missing second factor.
+   * See `docs/reference/secrets.md#fallbacks`.
    */
   readonly fallback?: Data | (() => Data | Promise<Data>) | undefined;
 }

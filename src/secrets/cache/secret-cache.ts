@@ -24,20 +24,12 @@ import { isOutage, isUnavailable, Outage, type RunningRead, watchReachability } 
 
 /**
  * Returns a cache for secrets of the KV engine. Reads are served from memory for `ttlMs`, and concurrent
- * reads of one secret share one request.
+ * reads of one secret share one request. A write through the cache is seen by the next read.
  *
- * - A denied or deleted secret is removed from the cache at once.
- * - A write through the cache is seen by the next read.
- * - A read that needs control group approval is requested once. All reads throw its
- *   {@link ApprovalPendingError} until the wrapping token in it expires, or `forget` is called.
- * - Secrets are cached separately for each session identity, namespace, path and version. The cache of a
- *   session is cleared when the session closes.
- * - **All readers share what any of them has read.** If `withAuthority` gives each user their own token, create
- *   a cache for each user.
- * - Only a read that you wait for keeps the process alive. `close()` aborts all requests, and closing the
- *   session aborts those in the background.
+ * **All readers share what any of them has read.** If `withAuthority` gives each user their own token, create
+ * a cache for each user.
  *
- * A cached version is never replaced by an older one from a lagging standby.
+ * See `docs/secrets.md#cache`.
  *
  * @example
  * ```ts

@@ -77,8 +77,8 @@ interface Start<Config> {
  * it polls for changes, and keeps the last good configuration through outages and invalid updates. It does
  * not keep the process alive.
  *
- * Like {@link watchSecret}, it ignores a stale standby. Do not declare the result with `await using` in a
- * module that exports it, because it would be closed as soon as the module has loaded.
+ * Like {@link watchSecret}, it ignores a stale standby for up to a minute. Do not declare the result with
+ * `await using` in a module that exports it, because it would be closed as soon as the module has loaded.
  *
  * Wire: `GET /sys/internal/ui/mounts/{path}` once for each secret, then as {@link watchSecret}. Token: read.
  * Retried: yes.

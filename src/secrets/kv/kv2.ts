@@ -140,26 +140,16 @@ export class Kv2 {
   /**
    * Writes a new version of a secret. All its old data is replaced.
    *
-   * Before the first write to a mount, the client looks up the version of the engine.
-   *
    * A value with a `toJSON` method, such as a `Date`, is stored as its result, and an `undefined` field is
-   * omitted. With `cas_required` on the secret or the engine, the server rejects writes without `cas`.
+   * omitted.
+   *
+   * Pass the version that you read as `cas`, or concurrent writers can overwrite each other's changes.
+   *
+   * See `docs/reference/secrets.md#writes`.
    *
    * Wire: `POST /{kv2}/data/{path}`. Token: create or update. Retried: yes. If a response is lost, this reads
    * the secret to find out whether the write was applied. Without the permission to read, the write then
-   * fails. After a timeout, only a write with `cas` is retried. A lost write cannot be distinguished from
-   * equal data that another client wrote at the same time, so include the owner's id in a lock.
-   *
-   * The search for a lost write takes up to a second, and each of its reads costs a use-limited token one
-   * use. The write fails with `unsent: false` if a version of that time was deleted or pruned, or if equal
-   * data was written in the second before the call. The clocks of the nodes must agree within a second. A
-   * lost write whose metadata another client has deleted is retried.
-   *
-   * Without `cas`, a duplicate version is possible if the token may not read, if the search reaches a stale
-   * standby behind a load balancer, or if a proxy delivers a request late. A 408 or 504 counts as a timeout,
-   * after which the first attempt may still be running. A write that a standby redirects is looked up too. If
-   * a retry with `cas` may conflict with the call's own earlier attempt, the call fails with that attempt's
-   * error and `unsent: false`, so `CHECK_AND_SET_FAILED` always means that it was not applied.
+   * fails.
    *
    * @throws {@link InvalidInputError} if JSON would change the data. `where` is the path of the field.
    * @throws {@link InvalidRequestError} `CHECK_AND_SET_FAILED` if `cas` is not the newest version.

@@ -79,7 +79,7 @@ export interface RenewingLease<Data = SecretData> extends Lease<Data> {
    */
   ready(options?: {
     readonly signal?: AbortSignal | undefined;
-    /** The maximum time to wait. Default 30 000. */
+    /** The maximum time to wait. Default 30,000. */
     readonly timeoutMs?: number | undefined;
     /**
      * Whether to check with the server first if the credentials were revoked. Use it after they were

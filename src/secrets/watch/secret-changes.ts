@@ -114,7 +114,7 @@ export class SecretChanges {
 
   /**
    * Returns a poll that may be reported, or `undefined` while this one may come from a stale standby. A restore
-   * looks the same, so it takes the active node, or more time than a standby lags, to tell them apart.
+   * looks the same, so the state must come from the active node, or last longer than a standby usually lags.
    */
   async #confirm(poll: Poll): Promise<Poll | undefined> {
     const { vault, clock, call } = this.#watched;

@@ -40,12 +40,11 @@ interface WatchedSecret<Data> {
  *
  * The watch keeps the process alive until you close it, its signal fires, or its session closes.
  *
- * Where a standby may serve the polls, an older version or a deletion is reported a minute late; see
- * docs/secrets.md. If `onChange` throws, it is not called again for that change.
+ * If `onChange` throws, it is not called again for that change.
  *
- * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both. In
- * version 1, or if the metadata is denied, each poll reads the data and sees only the newest state.
- * Before it reports a state that may be stale, it queries `sys/leader` and `sys/health`.
+ * See `docs/secrets.md#watch-a-secret`.
+ *
+ * Wire: `GET /{kv2}/metadata/{path}` for each poll, and the data only after a change. Token: read on both.
  * Retried: yes, and at the next poll.
  *
  * @param source - A session or a client.

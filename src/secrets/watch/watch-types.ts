@@ -13,7 +13,7 @@ export type WatchSource =
   | { readonly vault: WatchSecretClient; readonly signal: AbortSignal };
 
 export interface PollOptions extends CallOptions {
-  /** The time between two polls. Jitter shortens it by up to 10 percent. Default 10 000. */
+  /** The time between two polls. Jitter shortens it by up to 10 percent. Default 10,000. */
   readonly intervalMs?: number | undefined;
   /** Called for every event. Its errors are ignored. */
   readonly onEvent?: ((event: SecretWatchEvent) => void) | undefined;

@@ -17,34 +17,7 @@ import type { WrappedSource } from './credential-source.ts';
  * `login` may rethrow the errors of `vault`, or throw {@link CredentialsError} if it has no credentials, or
  * only rejected ones. The session treats every other error as transient.
  *
- * @example
- * ```ts
- * import { type AuthMethod, CredentialsError, type GrantedToken, isVaultError } from '@org/vault-lifecycle';
- *
- * const userpass = (name: string, password: () => Promise<string>): AuthMethod => {
- *   let refused: string | undefined;
- *   return {
- *     name: 'userpass',
- *     async login({ vault, signal, reason }) {
- *       const text = await password();
- *       if (text === refused && reason !== 'asked') throw new CredentialsError('userpass: rejected already');
- *       try {
- *         const { body } = await vault.send({
- *           route: 'POST /auth/userpass/login/{name}',
- *           params: { name },
- *           body: { password: text },
- *           repeat: 'unsent',
- *           signal,
- *         });
- *         return (body as { auth: GrantedToken }).auth;
- *       } catch (error) {
- *         if (isVaultError(error, 'CREDENTIALS_REJECTED')) refused = text;
- *         throw error;
- *       }
- *     },
- *   };
- * };
- * ```
+ * See `docs/reference/sessions.md#custom-login-methods` for an example.
  */
 export interface AuthMethod {
   /** The name in events and errors, for example `approle`. */

@@ -15,13 +15,11 @@ export interface WrappedSecretIdOptions {
  * Returns a source for a secret_id that was delivered in a wrapping token, for {@link appRole}. Each token is
  * unwrapped once, and its secret_id stays in memory for later logins.
  *
- * If the source has `watch`, as `secretIdFile` does, a session unwraps a new token when half of its TTL is over,
- * or at a login before then. Until then, a restarted process can use it. A function is called at every login, and
- * at no other time. It must return the same token as before, or a new one that is still valid. If a new token
- * is unusable, the session emits `method-skipped` and keeps the old secret_id.
+ * It first checks that the token was created for this role. After a {@link CredentialsError} with
+ * `WRAP_TAMPERED` or an unexplained `WRAPPING_TOKEN_INVALID`, somebody else may have the secret_id, so
+ * destroy it by its accessor.
  *
- * Before it unwraps the token, it looks up the token's creation path, which must be the `secret-id` endpoint
- * of this role. The path differs if somebody unwrapped the secret_id and wrapped it again.
+ * See `docs/logins.md#use-a-wrapped-secret-id`.
  *
  * @example
  * ```ts
@@ -33,10 +31,6 @@ export interface WrappedSecretIdOptions {
  * const secretId = wrappedSecretId({ wrappingToken: secretIdFile('/run/secrets/wrapped'), role: 'app' });
  * const session = await openSession(vault, appRole({ roleId: 'my-role-id', secretId }));
  * ```
- *
- * Its `read` throws {@link CredentialsError} with one of two codes. `WRAP_TAMPERED` means that the token was
- * created elsewhere: treat the secret_id as stolen, and destroy it by its accessor. `WRAPPING_TOKEN_INVALID`
- * means that the token has expired or was used before, perhaps by somebody else.
  */
 export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSource {
   const { role, mount = 'approle' } = options;
