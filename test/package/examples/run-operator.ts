@@ -39,8 +39,22 @@ export function operatorIn(
   ]);
 }
 
+/** Builds a program that imports the package, to be run in `folder`. */
+export function programIn(folder: string, contents: string): Operator {
+  const outfile = join(folder, 'program.mjs');
+  buildSync({
+    stdin: { contents, loader: 'ts', resolveDir: import.meta.dirname },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    outfile,
+  });
+  return runnerOf(folder, undefined, args => [outfile, ...args]);
+}
+
 /** Runs Node in `folder`. The `code` of a run is its exit code, or the signal that ended it. */
-export function runnerOf(
+function runnerOf(
   folder: string,
   token: string | undefined,
   argsOf: (words: readonly string[]) => string[],

@@ -1,7 +1,5 @@
-import { join } from 'node:path';
-import { buildSync } from 'esbuild';
 import { programOf } from '../../e2e/long/manual-on-terminal.ts';
-import { type Operator, runnerOf } from './run-operator.ts';
+import { type Operator, programIn } from './run-operator.ts';
 
 interface Target {
   readonly addresses: readonly string[];
@@ -24,14 +22,5 @@ export function restorePageIn(
     const nodes = vault.nodes.map((address, at) => ({ id: 'node' + (at + 1), vault: vault.withNode(address) }));
     const restart = ({ id }) => fetch('${restartUrl}/' + id);
     ${programOf('restore.md', words)}`;
-  const outfile = join(folder, 'program.mjs');
-  buildSync({
-    stdin: { contents, resolveDir: import.meta.dirname },
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    target: 'node20',
-    outfile,
-  });
-  return runnerOf(folder, undefined, args => [outfile, ...args]);
+  return programIn(folder, contents);
 }
