@@ -53,6 +53,14 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
   if (missing.length > 0) notRun({ skip }, missing.join(', '));
 });
 
+test(`the changelog tells users of each correction since ${lastRelease}`, () => {
+  const [newer = ''] = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(`\n## ${lastRelease}`);
+  const unlisted = [...corrections, ...replacements].filter(
+    ({ changelog }) => changelog !== false && !newer.replaceAll(/\s+/g, ' ').includes(changelog),
+  );
+  expect(unlisted).toEqual([]);
+});
+
 function install(project: string): void {
   const kept = { ...readKept<Files>(lastRelease, 'contract') };
   for (const { file, from, to } of replacements) {
