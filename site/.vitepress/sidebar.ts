@@ -12,7 +12,7 @@ const startingWith = (prefix: string): string[] => pages.filter(page => page.sta
 
 /** The guides by reader. A page that no group names appears under "More". */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: ['index', 'getting-started', 'install', 'troubleshooting'],
+  Start: ['index', 'getting-started', 'core', 'install', 'troubleshooting'],
   Services: [
     'calls',
     'secrets',
@@ -30,7 +30,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'gateways',
     'api',
   ],
-  Tests: ['testing', 'transport'],
+  Tests: ['testing', 'testing-clusters', 'transport'],
   Operators: [
     'configuration',
     'bootstrap',
@@ -53,7 +53,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'key-stores',
     'shamir',
   ],
-  Reference: ['reference/index', 'routes', 'errors', 'findings'],
+  Reference: ['reference/index', 'routes', 'errors', 'findings', ...startingWith('reference-')],
   Migration: startingWith('from-'),
   Examples: ['examples', ...startingWith('example-')],
   Project: ['releases', 'changelog', 'security', 'benchmarks'],

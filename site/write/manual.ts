@@ -12,6 +12,9 @@ const pageOf = new Map<string, string>([
   ...readdirSync(join(root, 'docs'))
     .filter(name => name.endsWith('.md'))
     .map(name => [`docs/${name}`, name] as const),
+  ...readdirSync(join(root, 'docs/reference')).map(
+    name => [`docs/reference/${name}`, `reference-${name}`] as const,
+  ),
   ...readdirSync(join(root, 'examples'))
     .map(name => [`examples/${name}/README.md`, `example-${name}.md`] as const)
     .filter(([file]) => existsSync(join(root, file))),
@@ -20,6 +23,14 @@ const pageOf = new Map<string, string>([
 /** Returns the text of each page. Links lead to other pages, or else to the file in the repository. */
 export function manualPages(): Map<string, string> {
   return new Map([...pageOf].map(([file, page]) => [page, withSiteLinks(file) + programsOf(file)]));
+}
+
+/** Turns the pages that a doc comment names, such as `docs/keys.md#rehearse`, into links. */
+export function withManualLinks(text: string): string {
+  return text.replaceAll(/`(docs\/[\w/-]+\.md)(#[\w-]+)?`/g, (_, file: string, anchor = '') => {
+    const [, title] = /^# (.*)/.exec(textOf(file)) ?? [];
+    return `[${title}](/${pageOf.get(file)}${anchor})`;
+  });
 }
 
 /** Matches code blocks too, so that nothing inside them is taken for a link. */

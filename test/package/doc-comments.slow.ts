@@ -18,16 +18,22 @@ function saysSomething({ name, comment }: Documented): boolean {
   return words.filter(word => !name.toLowerCase().includes(word.replace(/(?:e?s|ed|ing)$/, ''))).length > 1;
 }
 
+const comments = sources.flatMap(({ text, fileName }) =>
+  [...text.matchAll(/^ *\/\*\*([\s\S]*?)\*\//gm)].map(({ 1: comment = '', index }) => ({
+    place: `${relative(root, fileName)}:${text.slice(0, index).split('\n').length}`,
+    text: comment.replaceAll(/^ *\* ?/gm, '').trim(),
+  })),
+);
+
 function examples(): Snippet[] {
-  return sources.flatMap(({ text, fileName }) =>
-    [...text.matchAll(/^ *\/\*\*[\s\S]*?\*\//gm)].flatMap(({ 0: comment, index }) => {
-      const place = `${relative(root, fileName)}:${text.slice(0, index).split('\n').length}`;
-      const lines = comment.replaceAll(/^ *\*(?: |$)?/gm, '');
-      return [...lines.matchAll(/^@example\b.*\n([\s\S]*?)(?=^@|^\/$)/gm)].map(({ 1: example = '' }) => {
-        const code = /^```ts\n([\s\S]*?)^```$/m.exec(example)?.[1] ?? example;
+  return comments.flatMap(({ place, text }) =>
+    text
+      .split(/^(?=@)/m)
+      .filter(tag => tag.startsWith('@example'))
+      .map(tag => {
+        const code = /^```ts\n([\s\S]*?)^```$/m.exec(tag)?.[1] ?? tag.replace(/.*/, '');
         return { place, code: withImports(code), given };
-      });
-    }),
+      }),
   );
 }
 
@@ -47,6 +53,11 @@ describe('doc comments', () => {
     expect(api.length).toBeGreaterThan(300);
     const missing = api.filter(documented => !saysSomething(documented)).map(({ name }) => name);
     expect(missing).toEqual([]);
+  });
+
+  it('fit in a hover, with at most 200 words', () => {
+    const long = comments.filter(({ text }) => text.split(/\s+/).length > 200);
+    expect(long.map(({ place }) => place)).toEqual([]);
   });
 
   it('have at least 20 examples, and all compile', () => {

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, normalize } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { sources } from '../support/source-imports.ts';
 import { errorsOf, root, type Snippet } from './snippets.ts';
 
-const pages = ['.', 'docs', 'bench'].flatMap(folder =>
+const pages = ['.', 'docs', 'docs/reference', 'bench'].flatMap(folder =>
   readdirSync(join(root, folder))
     .filter(name => name.endsWith('.md'))
     .map(name => normalize(`${folder}/${name}`)),
@@ -117,6 +117,11 @@ function anchorsOf(page: string): string[] {
   );
 }
 
+const isDead = ({ file, anchor }: Link): boolean =>
+  !existsSync(join(root, file)) || (anchor !== undefined && !anchorsOf(file).includes(anchor));
+
+const unpublished = /https:\/\/(?:org\.github\.io|github\.com\/org)\/\S*/;
+
 /** The strings of a source file, with `...` for what is put into them. */
 function stringsOf(node: ts.Node): string[] {
   const found = ts.isStringLiteralLike(node) ? [node.text] : [];
@@ -138,10 +143,7 @@ describe('the documents', () => {
   });
 
   it.each(pages)('%s has no dead link', page => {
-    const dead = linksOf(page).filter(
-      ({ file, anchor }) =>
-        !existsSync(join(root, file)) || (anchor !== undefined && !anchorsOf(file).includes(anchor)),
-    );
+    const dead = linksOf(page).filter(isDead);
     expect(dead.map(({ target }) => target)).toEqual([]);
   });
 
@@ -155,9 +157,27 @@ describe('the documents', () => {
     expect(blocks.flatMap(block => block.split('\n')).filter(line => line.length > 84)).toEqual([]);
   });
 
-  it('are all linked from the README', () => {
-    const linked = linksOf('README.md').map(({ file }) => file);
-    expect(pages.filter(page => page.startsWith('docs') && !linked.includes(page))).toEqual([]);
+  it.each(pages.filter(isPacked))('%s does not link to the unpublished site or repository', page => {
+    expect(textOf(page)).not.toMatch(unpublished);
+  });
+
+  it('are all linked: guides from the README, and reference pages from a guide', () => {
+    const pagesIn = (folder: string) => pages.filter(page => dirname(page) === normalize(folder));
+    const unlinked = (folder: string, from: string[]) => {
+      const linked = from.flatMap(linksOf).map(({ file }) => file);
+      return pagesIn(folder).filter(page => !linked.includes(page));
+    };
+    expect(unlinked('docs', ['README.md'])).toEqual([]);
+    expect(unlinked('docs/reference', pagesIn('docs'))).toEqual([]);
+  });
+
+  it('have every page and heading that the sources name', () => {
+    const text = [...sources.values()].map(source => source.text).join('\n');
+    const named = [...text.matchAll(/\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)];
+    expect(named.length).toBeGreaterThan(30);
+    const dead = named.filter(([target, file = '', anchor]) => isDead({ target, file, anchor }));
+    expect(dead.map(([target]) => target)).toEqual([]);
+    expect(unpublished.exec(text)?.[0]).toBeUndefined();
   });
 
   it('list every source folder in ARCHITECTURE.md, and no file that does not exist', () => {

@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Application, type TypeDocOptions } from 'typedoc';
-import type { PluginOptions } from 'typedoc-plugin-markdown';
+import { MarkdownPageEvent, type PluginOptions } from 'typedoc-plugin-markdown';
 import { root, subpaths } from '../../project.ts';
+import { withManualLinks } from '../manual.ts';
 import { firstPage } from './first-page.ts';
 import { groupByTask } from './group-by-task.ts';
 import { importPaths } from './import-paths.ts';
@@ -49,6 +50,9 @@ export async function writeReference(out: string): Promise<PublicFunction[]> {
   groupByTask(project, imports);
   app.renderer.defineRouter('reference', ReferenceRouter);
   app.renderer.defineTheme('reference', referenceTheme(imports));
+  app.renderer.on(MarkdownPageEvent.END, page => {
+    page.contents &&= withManualLinks(page.contents);
+  });
   await app.generateOutputs(project);
   if (app.logger.hasErrors()) throw new Error('TypeDoc could not write the reference');
   const router = new ReferenceRouter(app);
