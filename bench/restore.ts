@@ -24,7 +24,7 @@ printRow([flavor, ...ways]);
 printRow(['---', '--:', '--:']);
 print('seconds until it returns', medians(measured, 'returned'));
 print('seconds until it has returned and the restored data is served', medians(measured, 'served'));
-print('seconds without service', medians(measured, 'outage'));
+print('seconds without writes', medians(measured, 'outage'));
 
 async function measure(
   way: (typeof ways)[number],
