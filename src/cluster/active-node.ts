@@ -12,7 +12,7 @@ export interface CeremonyCall {
   /** The name of the public function, which prefixes error messages. */
   readonly where: string;
   readonly signal?: AbortSignal | undefined;
-  /** How long to wait for an active node. Default 60 000, and 10 000 for a client of a single node. */
+  /** How long to wait for an active node. Default 60,000, and 10,000 for a client of a single node. */
   readonly timeoutMs?: number | undefined;
   readonly onFailure?: OnFailure | undefined;
 }

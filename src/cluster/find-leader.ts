@@ -19,9 +19,9 @@ export interface FindLeaderOptions {
    */
   readonly discover?: (() => readonly string[] | Promise<readonly string[]>) | undefined;
   /**
-   * How long one node may take to respond, capped by the time that the poll has left. Default: 1500 at first,
-   * growing to 10 000 while nodes time out. Without `timeoutMs`, if a node timed out and no leader was found,
-   * the nodes are queried once more with a limit of 8000.
+   * How long one node may take to respond, capped by the time that the poll has left. Default: 1,500 at first,
+   * growing to 10,000 while nodes time out. Without `timeoutMs`, if a node timed out and no leader was found,
+   * the nodes are queried once more with a limit of 8,000.
    */
   readonly nodeTimeoutMs?: number | undefined;
 }

@@ -19,7 +19,7 @@ export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 
   readonly missing?: (views: readonly LeaderView[]) => string;
   /** Returns the nodes to query. Called before each poll. */
   readonly nodes: () => Nodes | Promise<Nodes>;
-  /** Default: 1500 at first, and more while nodes time out. */
+  /** Default: 1,500 at first, and more while nodes time out. */
   readonly nodeTimeoutMs?: number | undefined;
 }
 

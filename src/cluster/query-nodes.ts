@@ -11,7 +11,7 @@ export type NodeResult<Value> =
 
 export interface QueryNodesOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The time limit for all requests to one node. Default 1500. */
+  /** The time limit for all requests to one node. Default 1,500. */
   readonly nodeTimeoutMs?: number | undefined;
 }
 

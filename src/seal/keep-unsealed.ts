@@ -60,7 +60,7 @@ export interface KeepUnsealedOptions {
   /** Stops watching, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * The time between polls. Default 1000. A node is polled earlier when its connection closes, and to confirm a
+   * The time between polls. Default 1,000. A node is polled earlier when its connection closes, and to confirm a
    * failed poll. Behind an HTTP proxy, or with `fetch`, a restart between two polls leaves the node sealed.
    */
   readonly intervalMs?: number | undefined;
@@ -68,31 +68,16 @@ export interface KeepUnsealedOptions {
 }
 
 /**
- * Watches nodes and unseals those that were restarted, until it is closed or aborted. Nodes that were sealed
- * deliberately stay sealed.
+ * Watches nodes and unseals those that were restarted. It returns a promise that also has `close()`, and
+ * keeps the process alive until it is closed or aborted.
  *
- * The server does not report why it is sealed, so this keeps a connection to each node: a restart closes it,
- * and a seal does not. A node also counts as restarted if its port, host or DNS name was unreachable, if a
- * proxy could not deliver three polls in a row, 100 ms apart, or if no connection could be established for 10 s.
- * Any other node that becomes sealed is left alone until someone has unsealed it, even if it restarts later.
- *
- * A short restart leaves no evidence behind an HTTP proxy, or with a transport that does not report its
- * connections, such as `fetch`. If you cannot avoid a proxy, turn off its retries and health checks. A shorter
- * `intervalMs` then detects shorter restarts.
- *
- * A `failed` event reports a TLS error or a gateway's 403 at once, and a node that is down after ten minutes.
- *
- * Only `hold` protects a node that is already sealed at the first poll, that is sealed while this process
- * cannot reach it, or that is sealed and then stopped or disconnected before the next poll.
- *
- * A closed connection alone is no evidence if the idle timeout may have closed it, if the next one resumes its
- * TLS session, or if the peer has closed one of the running node within the last hour.
- *
- * Shares that a node has rejected are sent again only after it restarts, or after five minutes if nobody else
- * is unsealing it. The result is a promise that also has `close()`. It keeps the process alive.
+ * It tells a restart from a deliberate seal by keeping a connection to each node, so connect it directly. It
+ * cannot see every seal: make `hold` return true before you seal a node.
  *
  * Anyone who can run this can unseal the cluster, so keep it and the shares off the machines that run the
  * nodes.
+ *
+ * See `docs/bootstrap.md#unseal-automatically`.
  *
  * Wire: `GET /sys/seal-status` on each node, and what {@link unsealNode} sends. Token: none. Retried: at the next poll.
  *
@@ -100,17 +85,13 @@ export interface KeepUnsealedOptions {
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { keepUnsealed, storedShares } from '@org/vault-lifecycle/lifecycle';
- * import { keyFile } from '@org/vault-lifecycle/node';
+ * import { existsSync } from 'node:fs';
  *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
- * });
  * const keyStore = await keyFile('keys.json');
- * await keepUnsealed(vault, { shares: () => storedShares(keyStore), hold: () => false });
+ * await keepUnsealed(vault, {
+ *   shares: () => storedShares(keyStore),
+ *   hold: () => existsSync('/etc/vault-hold'),
+ * });
  * ```
  */
 export function keepUnsealed(

@@ -11,7 +11,7 @@ import { type Replication, untilReplicated } from './until-replicated.ts';
 
 export interface RotateKeyringOptions {
   readonly signal?: AbortSignal | undefined;
-  /** How long to wait for an active node, and then for the new key. Default 60 000. */
+  /** How long to wait for an active node, and then for the new key. Default 60,000. */
   readonly timeoutMs?: number | undefined;
 }
 

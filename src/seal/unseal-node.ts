@@ -39,7 +39,7 @@ export interface UnsealProgress {
 export interface UnsealNodeOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: UnsealProgress) => void) | undefined;
-  /** How long to wait for the node to unseal after the last share. Default 60 000. */
+  /** How long to wait for the node to unseal after the last share. Default 60,000. */
   readonly timeoutMs?: number | undefined;
   /** Confirms the seal migration that the server's configuration calls for. */
   readonly migrate?: boolean | undefined;
@@ -59,14 +59,9 @@ export interface UnsealedNode extends SealStatus {
  * node is already unsealed.
  *
  * Pass all the shares that you have: if one is wrong, the others still unseal the node, and the result names
- * the wrong one. An async source is read one share at a time until the node is unsealed. A malformed share is
- * reported to `onProgress`, and the next one is read.
+ * the wrong one.
  *
- * It needs a threshold of shares, even if the node already has some from someone else: if those are wrong, it
- * starts again with only its own. Holders on separate machines each call `vault.sys.unseal({ key })` instead.
- *
- * A node that is joining a cluster takes the shares of that cluster, and unseals about a second after the last
- * one.
+ * See `docs/bootstrap.md#unseal-a-node`.
  *
  * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
@@ -79,10 +74,6 @@ export interface UnsealedNode extends SealStatus {
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { unsealNode } from '@org/vault-lifecycle/lifecycle';
- * import { promptShares } from '@org/vault-lifecycle/node';
- *
  * const node = new VaultClient({ address: 'https://vault-1.example:8200' });
  * const { wrongShares } = await unsealNode(node, promptShares({ threshold: 3 }));
  * if (wrongShares.length > 0) console.log('wrong shares:', wrongShares.join(', '));

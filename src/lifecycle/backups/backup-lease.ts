@@ -12,7 +12,7 @@ import { expectRequestError } from './store-errors.ts';
 export interface BackupLeasePlan {
   readonly mount: string;
   readonly path: string;
-  /** How long the lease lasts without a renewal before another process may take it over. Default 60 000. */
+  /** How long the lease lasts without a renewal before another process may take it over. Default 60,000. */
   readonly ttlMs?: number | undefined;
 }
 
@@ -146,7 +146,7 @@ export class BackupLease {
   }
 
   /**
-   * Returns the KV engine on the current leader. An OpenBao standby serves data that is up to 600 ms old, and
+   * Returns the KV engine on the current leader. An OpenBao standby can serve stale data, and
    * evaluates check-and-set against that data, so a holder would lose the lease to its own earlier write.
    */
   async #kvAtLeader(signal: AbortSignal | undefined): Promise<Kv2> {

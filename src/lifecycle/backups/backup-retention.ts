@@ -41,16 +41,10 @@ const rules = Object.keys(periodOf) as Rule[];
  * Applies a retention policy to a list of backups, and returns which to keep and which to remove. It performs
  * no I/O.
  *
- * A backup continues the source of an earlier one with its cluster ID and prefix if they have a raft member in
- * common and its raft term and index are not lower, and each source has its own retention. A source whose
- * newest backup is more than eight days older than another's is a predecessor, and its backups stay only where
- * the policy would keep them as backups of a source that is still writing. A source that has written beside
- * another is never that one's predecessor. While that one writes, all its backups are kept, and so is the
- * backup of the other source that shows the overlap.
+ * The policy applies to each cluster, prefix and restored copy separately. The backups of replaced machines
+ * stay for eight days, and then count as backups of the machines that replaced them.
  *
- * The index may be lower if two backups started within a minute. Backups whose manifests have no `members` are
- * grouped together, and with others from the same leader address. A backup that has no cluster ID, or that is
- * dated in the future by the clock of this machine, makes no source a predecessor.
+ * See `docs/reference/backup.md#sources`.
  *
  * @throws {@link InvalidInputError} if a count is not a non-negative integer, or if no rule keeps anything.
  *

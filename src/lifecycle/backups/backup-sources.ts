@@ -28,7 +28,7 @@ const silentMs = 8 * 86_400_000;
 const concurrentMs = 60_000;
 
 /**
- * Groups backups by cluster id and prefix, and then by source, as docs/backup.md states it.
+ * Groups backups by cluster id and prefix, and then by source, by the rules in `docs/reference/backup.md#sources`.
  *
  * @param nowMs - The current time, unless the caller has set aside the backups that are dated in the future.
  * @param isOwn - Whether a source may be the caller's own. By default, any may.

@@ -32,7 +32,7 @@ export interface PruneOptions {
   readonly planOnly?: boolean | undefined;
   /**
    * Called once with the names of the files that only you can delete, if there are any: those that no valid
-   * manifest accounts for, and the backups of a source that wrote beside another and has stopped.
+   * manifest accounts for, and the backups of a cluster or copy that ran alongside another and has stopped.
    */
   readonly onLeftAlone?: ((names: readonly string[]) => void) | undefined;
 }
@@ -41,18 +41,12 @@ export interface PruneOptions {
  * Deletes the backups that the retention policy does not keep, and the unfinished writes of killed runs.
  * Returns the names of the deleted files.
  *
- * Only a valid manifest proves that this package wrote a snapshot, so all other files are kept. The policy is
- * applied as in {@link chooseBackups}: to each cluster, prefix and restored copy separately, while the backups
- * of machines that stopped writing more than eight days ago expire with those of their successor. Before a
- * backup is deleted, a newer one is verified, and the newest intact backup of each source that is still
- * writing is always kept. A backup that is dated in the future is kept, and does not count towards the policy.
- * A locked backup is left for a later call.
+ * The policy applies to each cluster and prefix separately. The newest intact backup, locked backups and
+ * files without a valid manifest are always kept.
  *
- * Give each restored copy its own prefix. Under one prefix, a copy can displace the original's backups if it
- * has the same node IDs and addresses, or if its machines took their first backup after the original's last.
+ * Give each restored copy of a cluster its own prefix, or its backups can displace the original's.
  *
- * Releases before 0.4.0 recorded no `members`. They are read from the beginning of such a snapshot until it is
- * more than eight days older than the newest backup. After that, its `leader` address identifies its source.
+ * See `docs/reference/backup.md`.
  *
  * @throws the store's error if it cannot return a manifest, or the snapshot that has to be verified.
  *

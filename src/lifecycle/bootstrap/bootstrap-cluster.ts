@@ -37,25 +37,28 @@ export type { BootstrappedNode, BootstrapReport } from './bootstrap-report.ts';
 export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstrap-run.ts';
 
 /**
- * Bootstraps a cluster: it initializes, unseals and joins the nodes, applies the plan, and revokes the root
- * token. The next overload has the details.
+ * Bootstraps a cluster or, with `planOnly: true`, previews the bootstrap. The preview lists what a run would
+ * create or change, with old and new values, and what the cluster has that is not in the plan. Its only write
+ * is the login of `admin`.
  *
- * With `planOnly: true`, it does a dry run instead, whose only write is the login of `admin`. That reports
- * what a run would create or change, with old and new values, and what the cluster has that is not in the plan.
+ * Read `nextSteps`: it warns if the plan removes this login's permission to write policies, which a real run
+ * does not prevent.
  *
- * A dry run compares only the fields that the plan sets, so give a field its default, such as `token_period: 0`, to
- * watch it. Equivalent spellings, such as `1h` and `3600` or a reordered list, are equal. It does not call
- * `configure`, so what that creates counts as `unplanned`. It lints changed policies, but cannot tell whether
- * the server accepts every value or whether the token may write. Every node must respond, one must be active,
- * and the login spends one use of a limited secret_id.
+ * See `docs/reference/bootstrap.md#dry-runs`.
  *
- * `nextSteps` warns if the plan removes this login's permission to write policies, which a real run does not
- * prevent.
- *
- * Token: one that can read and list everything that a plan can contain; see docs/bootstrap.md. If the plan
- * sets a `role_id`, it also needs read on that role's `role-id`.
+ * Token: read and list on everything that a plan can contain.
  *
  * @throws {@link VaultError} `SEALED` when every node is sealed, `PERMISSION_DENIED` when something cannot be compared.
+ *
+ * @example
+ * ```ts
+ * import type { BootstrapPlan } from '@org/vault-lifecycle/lifecycle';
+ *
+ * declare const plan: BootstrapPlan;
+ *
+ * const { changes } = await bootstrapCluster(nodes, plan, { planOnly: true });
+ * for (const { action, kind, name } of changes) console.log(action, kind, name);
+ * ```
  */
 export function bootstrapCluster(
   nodes: readonly ClusterNode[],
@@ -63,27 +66,15 @@ export function bootstrapCluster(
   options: BootstrapOptions & { readonly planOnly: true },
 ): Promise<Required<BootstrapReport>>;
 /**
- * Bootstraps a cluster from newly started servers. It initializes one node, stores the keys, unseals that
- * node, joins and unseals the others, waits until all are voters, and applies the plan. It revokes the root
- * token once the plan's `admin` has shown that someone else can administer the cluster.
+ * Initializes, unseals and joins new servers, and applies the plan. It revokes the root token once the plan's
+ * `admin` can administer the cluster.
  *
- * It is idempotent: run the same script again after a failure, after a power cut or with a changed plan, and
- * it does only what is left. It reads the keys from the plan's key store, or takes them as `shares` and
- * `token`. It never initializes a new cluster if there is any sign of an existing one.
+ * It is idempotent and deletes nothing, so run it again after a failure or with a changed plan. Always follow
+ * the report's `nextSteps`, which warns of a possible lockout.
  *
- * The node whose `id` sorts first is initialized, so of two concurrent callers only one succeeds. A run
- * writes only what differs and deletes nothing, and a field that the plan omits keeps its value. It returns
- * when every node can use what the plan created.
+ * See `docs/bootstrap.md`.
  *
- * `nextSteps` warns if the key store is outdated. That check needs raft and read on
- * `sys/storage/raft/snapshot`; otherwise it misses a rekey that kept the number of shares.
- *
- * A node that is older than the leader is named in `nextSteps`, or rejected before it joins, as by `addNode`.
- *
- * With a storage backend other than raft, such as file or Consul, nodes are only unsealed and do not join.
- * `autopilot` is then rejected, and so are several nodes with `file` or `inmem` storage.
- *
- * Token: none to begin with. Takes 20 to 40 s on three nodes, most of it autopilot's own stabilization time.
+ * Token: none to begin with.
  *
  * @throws {@link InvalidInputError} before anything is sent, {@link NotConvergedError} with what is missing,
  *   {@link VaultError} `NOT_INITIALIZED` when the cluster that the keys belong to does not exist,
@@ -92,18 +83,14 @@ export function bootstrapCluster(
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { bootstrapCluster } from '@org/vault-lifecycle/lifecycle';
- * import { keyFile } from '@org/vault-lifecycle/node';
- *
  * const nodes = ['vault-1', 'vault-2', 'vault-3'].map(id => ({
  *   id,
  *   vault: new VaultClient({ address: `https://${id}.example:8200` }),
  * }));
- * await bootstrapCluster(nodes, {
+ * const { nextSteps } = await bootstrapCluster(nodes, {
  *   init: { secret_shares: 5, secret_threshold: 3 },
  *   keyStore: await keyFile('keys.json'),
- *   mounts: { secret: { type: 'kv', options: { version: '2' } } },
+ *   mounts: { secret: { type: 'kv-v2' } },
  * });
  * ```
  */

@@ -44,8 +44,8 @@ export interface BootstrapReport {
    * The remaining manual steps, one sentence each. It is empty if there are none.
    *
    * If the administrator's secret ID or token will expire, replace it in time, or you lose access. If nobody has the
-   * root token, check that someone can log in before you store data. If a store has key shares in plaintext,
-   * rehearse the holders' shares, and then move that store into a safe.
+   * root token, check that someone can log in before you store data. If the holders' shares also have a
+   * plaintext copy, rehearse them, and then move that copy into a safe.
    */
   readonly nextSteps: readonly string[];
 }

@@ -54,7 +54,7 @@ export interface BootstrapOptions {
   readonly onEvent?: ((event: BootstrapEvent) => void) | undefined;
   /** Reports how many steps are complete. Steps that the plan does not need count as complete. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
-  /** The time limit for each wait. Default 180 000. */
+  /** The time limit for each wait. Default 180,000. */
   readonly timeoutMs?: number | undefined;
   /**
    * The key shares of an existing cluster, to unseal its nodes. They are not needed if the plan's key store

@@ -35,44 +35,21 @@ export function addNode(
   options: AddOptions & { readonly planOnly: true },
 ): Promise<MembershipResult>;
 /**
- * Adds a node to a cluster, and returns when it is a voter and has caught up. It joins it as `joinNode` does,
- * waits for autopilot to promote the node, and then waits for the node's raft index. If it is interrupted,
- * run it again to continue.
+ * Joins a node to a cluster, unseals it, and returns when it is a voter and has caught up. If it is
+ * interrupted, run it again to continue.
  *
- * It prints a console warning if the node is older than the leader. On OpenBao 2.6 and later, it also warns if
- * the node serves different mounts than the leader and has to be restarted, which can happen after a restore.
- * For this check, the token of `vault` reads `sys/mounts` and `sys/auth` on both nodes. A read that fails is
- * skipped. `onProgress` gets the warnings too, as the `problem` of the step `finished`.
+ * It prints a console warning if the node has an older version than the leader, or needs a restart because it
+ * serves stale mounts. `onProgress` gets the warnings too, as the `problem` of the step `finished`.
  *
- * If it throws `NOT_CONVERGED`, the message tells these cases apart:
- *
- * - `failed to get raft challenge`: read the new node's log. The call fails after about 8 s if the node has
- *   another seal than the cluster. Otherwise it retries until `timeoutMs`, because a missing `leader_ca_cert`
- *   looks like a network outage.
- * - `A wrong share hangs`: kill the new node with SIGKILL, restart it, and retry with the current shares.
- * - `does not vote yet`: if autopilot's `node_type` for the node is `non-voter`, call `promoteNode`. OpenBao
- *   remembers the ID of a removed non-voter, also from a restored snapshot.
- *
- * A node whose `cluster_addr` the leader cannot reach is listed as a non-voter and stays sealed. Joining
- * again does not help, and the node may then log `raft is already initialized`. If another process had the
- * port, the node logged `error starting listener` once, and runs without that listener.
+ * See `docs/members.md`.
  *
  * @throws {@link QuorumAtRiskError} if so many voters are dead that adding one would lose the quorum.
- * @throws {@link InvalidInputError} if the cluster lists another server under this id, or if the node's version
- *   is known to be unable to lead: OpenBao before 2.7 under a leader of 2.7 or later.
+ * @throws {@link InvalidInputError} if another member has this id, or the node's version cannot lead.
+ * @throws {@link VaultError} `NOT_CONVERGED` if the node does not join or become a voter.
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { addNode } from '@org/vault-lifecycle/lifecycle';
- * import { promptShares } from '@org/vault-lifecycle/node';
- *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
- * });
- * const node = { id: 'vault-4', vault: new VaultClient({ address: 'https://vault-4.example:8200' }) };
+ * const node = { id: 'node4', vault: new VaultClient({ address: 'https://node4:8200' }) };
  * await addNode(vault, node, { shares: promptShares({ threshold: 3 }) });
  * ```
  */

@@ -19,38 +19,26 @@ import { settledPlan } from './settled-plan.ts';
 import { verifiedPlan } from './verified-plan.ts';
 
 /**
- * Removes a node from a cluster, unless that would lose the quorum. The voters that remain must first apply a new raft
- * entry. Returns when the removal is committed, and autopilot no longer lists the node.
+ * Removes a node from a cluster, unless that would lose the quorum. Returns when the removal is committed,
+ * and autopilot no longer lists the node.
  *
- * A non-voter that autopilot promotes in the meantime is removed again, so check the members after a timeout or an abort.
+ * Stop the removed server afterwards, because OpenBao keeps serving stale reads.
  *
- * The new entry is a wrapping token that expires after a second, which the `default` policy allows. If a
- * voter `has not applied raft index`, free its disk or remove it, or raise `timeoutMs` if it is only slow.
- * Such a voter goes unnoticed if the token lacks `update` on `sys/wrapping/wrap`, or if autopilot is off and
- * the client lacks the voter's `api_addr`. Replacements, promotions and demotions make the same check.
+ * See `docs/members.md`.
  *
- * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST /sys/wrapping/wrap`,
- * `POST .../remove-peer`, and `PUT /sys/step-down` with `stepDown`; `GET /sys/ha-status` where autopilot is off.
- * Through an OpenBao standby, a wrapped `POST /sys/tools/hash` replaces the wrap. Token: read; update on
- * `remove-peer`; update and sudo on `sys/step-down`. If the wrap is blocked, `nextSteps` says what was not verified.
- * Retried: yes; the step-down only if nothing was sent.
+ * Wire: `GET /sys/storage/raft/configuration`, `GET .../autopilot/state`, `POST /sys/wrapping/wrap` (or
+ * `POST /sys/tools/hash`), `POST .../remove-peer`, and `PUT /sys/step-down` with `stepDown`;
+ * `GET /sys/ha-status` where autopilot is off. Token: read; update on `remove-peer`; update and sudo on
+ * `sys/step-down`. Retried: yes; the step-down only if nothing was sent.
  *
  * @throws {@link QuorumAtRiskError}, {@link InvalidInputError} for an unknown id, or {@link VaultError}
  *   `NOT_CONVERGED`.
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { removeNode } from '@org/vault-lifecycle/lifecycle';
- *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
- * });
- * const { table, plan } = await removeNode(vault, 'vault-2', { planOnly: true });
+ * const { table, plan } = await removeNode(vault, 'node2', { planOnly: true });
  * console.log(table, plan.refusals);
- * await removeNode(vault, 'vault-2');
+ * await removeNode(vault, 'node2');
  * ```
  */
 export async function removeNode(

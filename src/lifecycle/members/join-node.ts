@@ -19,37 +19,24 @@ import { nonVoterSteps } from './non-voter-steps.ts';
 export type { JoinOptions, JoinPlan };
 
 /**
- * Joins a node to a cluster, and returns only when the cluster's raft configuration lists it. The node's own
- * `joined: true` is not trusted, because a node of any other cluster responds the same way. A node that is
- * already a member is only unsealed, if necessary.
+ * Joins a node to a cluster, and returns when the cluster's raft configuration lists it. An existing member
+ * is only unsealed, if necessary.
  *
- * The node is not a voter yet when this returns. Autopilot promotes it after it has been stable for a while.
+ * The node is not a voter yet, because autopilot promotes it only once it is stable. `addNode` waits for
+ * that.
  *
- * It prints a console warning if the node is older than the leader. It rejects a new voter that is known to be
- * unable to lead, which is OpenBao before 2.7 under a leader of 2.7 or later.
+ * See `docs/reference/members.md`.
  *
- * A wrong share can hang a joining node, so the shares are verified first by decrypting a join challenge locally.
- * That needs no permission. If a gateway blocks the challenge, the node gets them unverified, with a warning.
+ * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. For checks,
+ * unless blocked: `POST /sys/storage/raft/bootstrap/challenge`, `POST /sys/storage/raft/bootstrap/answer`,
+ * `GET /sys/storage/raft/autopilot/state`, `GET /sys/ha-status`, `GET /sys/health`. Token: read on the
+ * configuration, for `member`. Retried: until `timeoutMs`, or about 8 s if the seals differ.
  *
- * To detect a duplicate `node_id` before the join, it sends the leader an invalid answer to each member's
- * join challenge, so 400 responses on that path are expected. On OpenBao, with auto-unseal, or if a gateway
- * blocks the path, a duplicate may be found only after the join.
- *
- * Wire: `POST /sys/storage/raft/join`, `PUT /sys/unseal`, `GET /sys/storage/raft/configuration`. To verify the
- * shares, unless it is blocked: `POST /sys/storage/raft/bootstrap/challenge`. To check the
- * `node_id`, unless they are blocked: `POST /sys/storage/raft/bootstrap/answer`, `GET /sys/ha-status`, and
- * for a generated ID or `nonVoter` `GET /sys/storage/raft/autopilot/state`. For an older node, unless they are
- * blocked: `GET /sys/health`, `GET /sys/ha-status`. Token: read on the configuration, for `member`. Retried: until
- * `timeoutMs`, but only for about 8 s if the node fails every join request and has another seal than the
- * cluster. `onProgress` reports a failure at once, as `problem`.
- *
- * @throws {@link InvalidInputError} if the node is found to have the `node_id` of another member before it
- *   joins, or if its version cannot lead.
- * @throws {@link VaultError} `CLUSTER_MISMATCH` if the node belongs to another cluster, `SEALED` if the
- *   cluster is sealed, `NOT_CONVERGED` with what is missing or with the member whose address it took, and
- *   what `unsealNode` throws.
- * @throws {@link InitHalfDoneError} if the node was stopped during an earlier join. Its data directory must
- *   be deleted then.
+ * @throws {@link InvalidInputError} for another member's `node_id`, or a version that cannot lead.
+ * @throws {@link VaultError} `CLUSTER_MISMATCH` for another cluster's node, `SEALED` for a sealed cluster,
+ *   `NOT_CONVERGED`, and what `unsealNode` throws.
+ * @throws {@link InitHalfDoneError} if the node was stopped during an earlier join. Delete its data
+ *   directory.
  *
  * @example
  * ```ts

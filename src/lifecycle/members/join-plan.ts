@@ -42,6 +42,6 @@ export interface JoinPlan {
 export interface JoinOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: UnsealProgress) => void) | undefined;
-  /** How long to wait for the node before it gets the shares, and again afterwards. Default 120 000. */
+  /** How long to wait for the node before it gets the shares, and again afterwards. Default 120,000. */
   readonly timeoutMs?: number | undefined;
 }

@@ -7,7 +7,7 @@ export interface MembershipOptions {
   readonly onProgress?: OnMembershipProgress;
   /**
    * How long to wait until the cluster reflects the change. Before the change, a slow voter gets as long to apply a new
-   * entry, but at least 20 s. Default 120 000.
+   * entry, but at least 20 s. Default 120,000.
    */
   readonly timeoutMs?: number | undefined;
   /**

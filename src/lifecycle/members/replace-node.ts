@@ -26,31 +26,19 @@ import { verifiedPlan } from './verified-plan.ts';
  * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance
  * never drops. The cluster keeps accepting writes meanwhile.
  *
- * It also succeeds if the old member is removed by someone else during the call. The servers do that when the
- * new node has the old one's raft address. `nextSteps` names the new node if it is older than the leader.
- * No member is removed in favour of a node that is known to be unable to become active, even if it has joined already.
- * If `vault` has only the address of a standby, the version check misses a node that is as old as that standby, and
- * the rejection needs `read` on `sys/ha-status`. The same holds for `addNode` and `joinNode`.
+ * After a failure, the new node may already be a member. Run the same call again to continue.
  *
- * @throws what `addNode` and {@link removeNode} throw. After a failure, the new node may already be a member,
- *   and the same call continues from there. If the old node was removed before the call, it throws,
- *   because that cannot be distinguished from a mistyped `oldId`. If its successor has joined by itself,
- *   through `retry_join` with auto-unseal, call `addNode` to wait for its vote.
+ * See `docs/members.md`.
+ *
+ * @throws what `addNode` and {@link removeNode} throw, also if `oldId` was removed before the call.
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { replaceNode } from '@org/vault-lifecycle/lifecycle';
- * import { promptShares } from '@org/vault-lifecycle/node';
- *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
+ * const { nextSteps } = await replaceNode(vault, {
+ *   oldId: 'node2',
+ *   node: { id: 'node4', vault: new VaultClient({ address: 'https://node4:8200' }) },
+ *   join: { shares: promptShares({ threshold: 3 }) },
  * });
- * const node = { id: 'vault-4', vault: new VaultClient({ address: 'https://vault-4.example:8200' }) };
- * const join = { shares: promptShares({ threshold: 3 }) };
- * const { nextSteps } = await replaceNode(vault, { oldId: 'vault-2', node, join });
  * for (const step of nextSteps) console.log(step);
  * ```
  */

@@ -5,7 +5,7 @@ import { sleep } from '../../core/wait.ts';
 
 type List = 'mounts' | 'auth';
 
-/** A standby shows a new mount a moment after the leader does. */
+/** A standby usually shows a new mount a moment after the leader does. */
 const lagMs = 3000;
 const intervalMs = 500;
 

@@ -36,13 +36,7 @@ import {
  * It writes one version of each secret, enables the engine if it is missing, and replaces nothing without
  * `overwrite`. It is safe to run again.
  *
- * The version gets a new number and time, and its expiry starts again. A deleted secret is not written
- * without `overwrite` if `max_versions` would drop an older version. The stored JSON is sent unchanged, and a
- * KV v1 secret with an integer of 2^53 or more is rejected for a KV v2 target, which would round it. A name
- * with an invisible character is not written, so recover that secret alone, with another name in `to.path`.
- *
- * One address is enough, even a load balancer's. An OpenBao standby can lag, so give the client all nodes to
- * compare with the leader's data.
+ * See `docs/recover-secrets.md`.
  *
  * Token: read, create and update at the target; in KV v2 on `data/` and `metadata/`, and read on `config`.
  * For a missing engine, also read on `sys/mounts`, and update on `sys/mounts/{mount}` and `config`.

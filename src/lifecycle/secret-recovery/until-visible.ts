@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { CallOptions } from '../../routes.ts';
 
-/** A healthy standby is behind by a second at most. */
+/** A healthy standby is usually less than a second behind. */
 const lagMs = 10_000;
 
 /**

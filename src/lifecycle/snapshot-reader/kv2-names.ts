@@ -15,7 +15,7 @@ export function segmentsOf(path: string): string[] {
 
 /**
  * Derives the key for {@link metadataName}, and overwrites `bytes`. HKDF-SHA256 is computed step by step,
- * because Node's implementation rejects a context of more than 1024 bytes, and paths can be longer.
+ * because Node's implementation rejects a context of more than 1,024 bytes, and paths can be longer.
  */
 export async function deriveNamesKey(bytes: Uint8Array): Promise<CryptoKey> {
   return await importHmacKey(await hmac(await importHmacKey(new Uint8Array(32)), bytes));

@@ -69,18 +69,15 @@ export interface RestoreSnapshotOptions {
    *
    * Without `restart`, the cluster's key shares or recovery shares. OpenBao standbys are then sealed and unsealed
    * one at a time, so that they drop their state from before the restore. Otherwise, they are reported as
-   * `stale`. The shares are rehearsed before the upload, and are used only if the snapshot has the same
-   * shares and the cluster can spare a node. If a standby does not rejoin, no other is sealed, and the report
-   * says to restart every node. On OpenBao, they are also read to compare audit devices that may have changed.
+   * `stale`. The shares are rehearsed before the upload. On OpenBao, they are also read to compare audit devices
+   * that may have changed.
    *
-   * That reload requires unchanged namespace keys, at least three voters, no unhealthy or demoted member, and a
-   * client with every member's `api_addr` and no load balancer. The token must be valid in the snapshot, with the
-   * `default` policy, update and sudo on `sys/seal`, and what `rehearseShares` needs.
+   * See `docs/reference/restore.md#reloading-standbys`.
    */
   readonly shares?: ShareSource | undefined;
   /**
    * How long to wait for every node to apply the snapshot. A node that is still behind then is reported as
-   * `away`. It also limits each wait of a restart. Default 120 000.
+   * `away`. It also limits each wait of a restart. Default 120,000.
    */
   readonly timeoutMs?: number | undefined;
   /**

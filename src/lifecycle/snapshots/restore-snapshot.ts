@@ -21,87 +21,26 @@ import { type UploadOptions, upload } from './upload-snapshot.ts';
 import { verifySource } from './verify-source.ts';
 
 /**
- * Restores a raft snapshot, and returns when every node serves it or the report says what is left to do.
+ * Verifies and restores a raft snapshot, and returns when every node serves it or `nextSteps` says what is
+ * left to do. With `restart`, it also restarts and unseals each member.
  *
- * The server's own response only confirms the upload, and the active node is unresponsive for some seconds
- * after it.
+ * A restore replaces all data, so you need the snapshot's key shares or KMS key, and a login that is valid in
+ * it. A copy of a running cluster must reach nothing but its KMS, or it revokes the original's database
+ * credentials.
  *
- * The whole snapshot is verified before the upload, because a damaged one can crash a server. It is sent only
- * to the leader, because an OpenBao standby accepts a snapshot, restores nothing and seals itself. If the
- * source returns different bytes the second time, the upload is aborted before it completes.
+ * See `docs/restore.md`.
  *
- * The snapshot is also compared with the cluster first. Different unseal shares or a different seal require
- * `force`. A newer server version or the other product requires `allowVersionMismatch`. The report says which
- * shares are valid afterwards. A restore that is known to seal every node, or whose keyring is known to have
- * diverged from the cluster's, requires `force` too. A divergence can go unnoticed after a change of leader,
- * so any restore across a keyring rotation may seal the nodes.
- *
- * With the snapshot's key shares, it rejects audit devices that conflict with OpenBao's configuration, also with `force`.
- * Databases and cloud accounts are not rolled back, so `nextSteps` names the engines that manage them.
- *
- * With `restart`, it finishes the job: it corrects roles, restarts and unseals every member that is up, the leader last,
- * and verifies that each applies a new entry. After a failure, the error's message ends with the steps that remain.
- * The next two paragraphs describe a restore without `restart`.
- *
- * Running nodes keep some keys in memory. Unless the snapshot is known to have the same ones, the report is
- * `restart-needed` and says to restart every node.
- *
- * OpenBao standbys also keep serving the policies and mounts from before the restore. With `shares`, they are
- * sealed and unsealed one at a time. Otherwise, the report is `restart-needed` and marks them as `stale`.
- * Vault's community edition and OpenBao with `disable_standby_reads` forward reads, so they need no reload.
- *
- * The leader keeps the keyring of a namespace with its own seal in memory. If that was rotated since the snapshot,
- * later writes would be lost at the next restart, so the restore is rejected while the namespace is unsealed:
- *
- * 1. Seal it with `POST sys/namespaces/NAME/seal`. If the restore brings back a deleted namespace, seal that right
- *    afterwards, before any write.
- * 2. Restore, and restart every node.
- * 3. Unseal it with its shares from the snapshot's time. Standbys may report `namespace is sealed` for 20 more seconds.
- *
- * A copy of a cluster that still runs must reach nothing but its KMS, because it revokes and rotates credentials in the
- * original's databases. If it reaches the original, Vault's followers can mark themselves as removed (health
- * status 530). Then follow `planRecovery` with those nodes as `lost`.
- *
- * The raft members stay as they are. A node that was sealed or down is not waited for, and no standby is
- * reloaded without it. The report says whether it needs a restart or has to be replaced.
- *
- * OpenBao's list of permanent non-voters is restored too, so autopilot then promotes or demotes members to match
- * the snapshot. `nextSteps` says how to keep their roles, and no standby is reloaded if a voter would be demoted.
- * It can miss a member after an earlier restore or a denied read, but `node_type` in autopilot's state always shows
- * the coming role.
- *
- * A restore can deadlock the leader, which then needs SIGKILL. Short autopilot intervals make that likely on Vault,
- * and a lease that is just expiring can cause it on OpenBao.
- *
- * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader, sent once; `GET /sys/leader` and
- * `GET /sys/seal-status` on every node. Token: update, and read to compare the keys. The restore may
- * invalidate the token. With `restart`, it needs read on `sys/ha-status` and `sys/storage/raft/configuration`, and
- * corrects roles only if it still has update on `sys/storage/raft/promote` and `demote`. With update and sudo on
- * `sys/step-down`, a restarted node must take over before the leader stops. With `shares` alone it must stay
- * valid, and needs those two reads, what `rehearseShares` needs, and update and sudo on `sys/seal`. Retried: the upload
- * never.
+ * Wire: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader; `GET /sys/leader` and
+ * `GET /sys/seal-status` on every node. Token: update and read; for `restart` and `shares`, see
+ * `docs/reference/restore.md#permissions`. Retried: the upload never.
  *
  * @param client - A client with the addresses of all nodes of the cluster.
- * @throws {@link SnapshotInvalidError} before anything is sent.
- * @throws {@link SharesRejectedError} before the upload, if `shares` are wrong.
- * @throws {@link QuorumAtRiskError} before the upload if the restarts would cost the quorum, or before a restart if a
- *   voter has failed since.
- * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster still has its previous data;
- *   `NOT_CONVERGED` if that is unknown, or if the probe fails; `CLUSTER_MISMATCH`, `NO_ACTIVE_NODE` or
- *   `ABORTED`. Aborting after the upload ends the wait, but does not cancel the restore.
+ * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster still has its previous data. After
+ *   `NOT_CONVERGED` or `ABORTED`, the snapshot may have been applied.
  *
  * @example
  * ```ts
- * import { createReadStream } from 'node:fs';
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { restoreSnapshot } from '@org/vault-lifecycle/lifecycle';
- *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
- * });
- * const { nextSteps } = await restoreSnapshot(vault, () => createReadStream('vault.snap'));
+ * const { nextSteps } = await restoreSnapshot(vault, fileSource('raft.snap'));
  * for (const step of nextSteps) console.log(step);
  * ```
  */

@@ -43,11 +43,11 @@ export interface SaveSnapshotOptions {
   readonly onProgress?: ((progress: SaveProgress) => void) | undefined;
   /** The maximum number of attempts, in case the leader fails during the download. Default 5. */
   readonly attempts?: number | undefined;
-  /** How long to wait for a leader before each attempt. Default 60 000. */
+  /** How long to wait for a leader before each attempt. Default 60,000. */
   readonly leaderTimeoutMs?: number | undefined;
-  /** How long the server may send no data during the download. Default 60 000. */
+  /** How long the server may send no data during the download. Default 60,000. */
   readonly idleTimeoutMs?: number | undefined;
-  /** How long a sink may take to write one chunk, or to commit. Default 120 000. */
+  /** How long a sink may take to write one chunk, or to commit. Default 120,000. */
   readonly sinkTimeoutMs?: number | undefined;
   /**
    * The cluster's unseal key. If it is given, the sealed checksums are verified too, which proves that this

@@ -25,20 +25,7 @@ import { printableLines, severities, Verdict } from './verdict.ts';
  * path, reports `unknown` and never `pass`. It sends no requests, and uses the time of the survey as the
  * current time.
  *
- * A check of seals, listeners, versions, hosts or configuration can only pass with the list of members and a
- * response from each. A check of policies, roles, tokens or mounts needs every namespace. A survey stored by
- * an older release is accepted, and whatever it lacks is `unknown`. Without raft, RFT-2, RFT-4 and RFT-5 have
- * nothing to check.
- *
- * The audit has these blind spots:
- *
- * - It cannot see batch tokens from before a role changed its `token_type`, or those requested from a token
- *   role whose default is `service`.
- * - It attributes a token to the role that issued it. Child tokens and the tokens of users are only evaluated
- *   by TOK-1 to TOK-3, and by their remaining TTL.
- * - It does not see privileges that come from an entity or a group, not even those of a break-glass role.
- * - At depth `status`, AUD-8 cannot distinguish a blocked audit device from a login of your session that
- *   hangs.
+ * See `docs/survey.md`.
  *
  * @throws {@link InvalidInputError} for an entry of `ignore` without a known id, a reason or an end date.
  *

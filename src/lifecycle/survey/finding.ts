@@ -66,7 +66,7 @@ export interface AuditLimits {
    * these, but only for new tokens. Batch tokens cannot be renewed.
    */
   readonly loginHours?: number;
-  /** The maximum number of leases (LEA-1). Default 256000, at which the servers start to log warnings. */
+  /** The maximum number of leases (LEA-1). Default 256,000, at which the servers start to log warnings. */
   readonly leases: number;
   /** The minimum free space on each disk (HST-1). Default 15. Below 5, the severity is high. */
   readonly diskFreePercent: number;

@@ -20,7 +20,7 @@ export interface SurveyOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * The time limit for the whole survey. A node that does not respond within half of it is reported as
-   * `unreachable`. Default 10000. Raise it for a slow network, a low rate limit, many namespaces, or
+   * `unreachable`. Default 10,000. Raise it for a slow network, a low rate limit, many namespaces, or
    * thousands of policies, roles or tokens.
    */
   readonly timeoutMs?: number | undefined;
@@ -30,13 +30,13 @@ export interface SurveyOptions {
    */
   readonly depth?: 'status' | 'full' | undefined;
   /**
-   * Also looks up existing credentials: every token and up to 1000 secret IDs, with one `POST` request each.
+   * Also looks up existing credentials: every token and up to 1,000 secret IDs, with one `POST` request each.
    * If the token can read a snapshot, the generation of the key shares is read too. These requests only read,
    * but a server may revoke a token that is looked up while it is being issued. Default false.
    *
    * Changing a role does not change the credentials that it has issued. Without this option, APR-1, APR-2,
    * APR-4, AUT-2, AUT-3, POL-3 and TOK-1 to TOK-4 therefore cannot pass, unless the auth method has no
-   * tokens. BKP-1 cannot pass either. The same applies beyond 1000 secret IDs, or when the time runs out.
+   * tokens. BKP-1 cannot pass either. The same applies beyond 1,000 secret IDs, or when the time runs out.
    * The snapshot request triggers a `snapshot` audit alert, or is logged as denied.
    */
   readonly lookUpTokens?: boolean | undefined;
@@ -54,14 +54,7 @@ export interface SurveyOptions {
  * Anything that could not be read is listed with the reason. It returns within `timeoutMs`, and does not
  * throw, whatever state the cluster is in. Pass the result to `auditCluster` or `planRecovery`.
  *
- * It limits its concurrent requests to each node. If no node is active, it queries a standby, whose responses
- * can be stale on OpenBao. Certificates are read on a new connection with the client's TLS settings, which
- * needs the Node transport. Without raft, it only discovers nodes that have recently contacted the leader.
- * Namespaces are tested on OpenBao, but not on Vault Enterprise.
- *
- * A full survey sends five requests without a token to each node, to verify that they are denied. Several
- * surveys in a minute can therefore trigger a `denial-burst` alert. To verify that a mount responds, it
- * requests help on `MOUNT/survey`, which reads no data.
+ * See `docs/survey.md`.
  *
  * Wire: only `GET`, unless `lookUpTokens` is set; only to the client's nodes, in every namespace. Token: none
  * for the state of the nodes, one with `surveyPolicy()` for the rest. Retried: only after a 429, until the

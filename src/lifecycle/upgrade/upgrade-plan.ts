@@ -57,10 +57,10 @@ export interface UpgradeOptions {
   readonly planOnly?: boolean | undefined;
   /**
    * The time limit of each wait: for `restart`, and for a node to respond, unseal or catch up. Default
-   * 300 000.
+   * 300,000.
    */
   readonly timeoutMs?: number | undefined;
-  /** The pause between two nodes, which lets load balancers notice that the first is back. Default 5000. */
+  /** The pause between two nodes, which lets load balancers notice that the first is back. Default 5,000. */
   readonly pauseMs?: number | undefined;
   /**
    * Cleans up after an interrupted run: cancels a rekey in progress, and restarts one node that is down or

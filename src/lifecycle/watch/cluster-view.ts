@@ -34,7 +34,7 @@ export interface ClusterView {
 
 /** The thresholds above which `watchCluster` reports a problem. */
 export interface WatchLimits {
-  /** The number of raft entries by which a member may lag. Default 1000. */
+  /** The number of raft entries by which a member may lag. Default 1,000. */
   readonly lagEntries: number;
   /** The maximum difference between a node's clock and the client's. Default 5. */
   readonly clockSkewSeconds: number;

@@ -26,38 +26,7 @@ type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly forma
  * Every event has a timestamp, the cluster ID and a severity. The watch keeps the process alive until the
  * signal fires, you call `close()`, or you leave the loop.
  *
- * Each poll sends one request to each node, and every other poll sends two more to the leader. Responses are
- * evaluated as they arrive, so a slow node only delays the decision on whether there is exactly one leader.
- *
- * A problem stays open while its end cannot be observed: a lost voter stays lost while there is no leader.
- * Stopping the watch ends no problem. The requests to the leader appear in its audit log. Without a token,
- * the watch only sees each node's health, and reports `members-unknown`.
- *
- * | `type` | Severity | Meaning |
- * | --- | --- | --- |
- * | `no-leader` | critical | No reachable node is active. |
- * | `several-leaders` | critical | Several nodes claim to be active. |
- * | `two-clusters` | critical | The nodes belong to different clusters. |
- * | `audit-stalled` | critical | Audited requests time out on the leader. |
- * | `leader-failing` | critical | Audited requests fail, as with a full audit disk. |
- * | `node-down` | warning | A node is unreachable, sealed or otherwise not serving. |
- * | `voter-lost` | warning | Autopilot reports an unhealthy voter. |
- * | `quorum-at-risk` | warning | One more failure would lose quorum. |
- * | `lag` | warning | A voter is behind the leader. |
- * | `version-skew` | warning | The nodes run different versions. |
- * | `clock-skew` | warning | A node's clock differs from the client's. |
- * | `snapshot-too-old` | warning | The newest backup is too old. |
- * | `snapshot-unknown` | warning | No backup age is available. |
- * | `members-unknown` | warning | Autopilot's state cannot be read. Check the token. |
- * | `leader-changed` | info | A leader was first seen, or has changed. |
- *
- * A leader that is partitioned from the others, or whose data disk is full, shows up as `voter-lost` and
- * `quorum-at-risk`. Backups still work in that state, but fail during `no-leader`, `audit-stalled` and
- * `leader-failing`.
- *
- * A node that was removed from the cluster is reported as `removed`. Vault nodes report this themselves.
- * OpenBao nodes do not notice their removal, so it is only detected if the client addresses them by their
- * configured `api_addr`.
+ * See `docs/reference/monitoring.md#watch-events`.
  *
  * Wire: `GET /sys/health` on every node, `GET /sys/storage/raft/autopilot/state` and `GET /sys/ha-status` on
  * the leader, and `GET /sys/storage/raft/configuration` to confirm a removal. Token: none for the first,
@@ -67,15 +36,8 @@ type EitherOptions = WatchEventOptions | (WatchClusterOptions & { readonly forma
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { watchCluster } from '@org/vault-lifecycle/lifecycle';
- *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
- * });
- * for await (const event of watchCluster(vault, { format: 1 })) console.log(event);
+ * const events = watchCluster(vault, { format: 1 });
+ * for await (const { severity, message } of events) console.log(severity, message);
  * ```
  */
 export function watchCluster(

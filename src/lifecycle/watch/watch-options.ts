@@ -5,12 +5,12 @@ import type { WatchEvent, WatchStatus } from './watch-event.ts';
 
 /** Options of `watchCluster`. */
 export interface WatchClusterOptions {
-  /** The time between polls. Default 5000. */
+  /** The time between polls. Default 5,000. */
   readonly intervalMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly limits?: { readonly [Key in keyof WatchLimits]?: WatchLimits[Key] | undefined } | undefined;
   /**
-   * How long a node may take to send its complete response before it counts as unreachable. Default 3000.
+   * How long a node may take to send its complete response before it counts as unreachable. Default 3,000.
    * With TLS, allow at least four round trips, which a new connection can take.
    */
   readonly nodeTimeoutMs?: number | undefined;

@@ -12,26 +12,17 @@ import { readObject } from './read-object.ts';
 import { sweepUploads } from './sweep-uploads.ts';
 
 /**
- * Returns a backup store for a bucket on S3 or an S3-compatible server.
+ * Returns a backup store for a bucket on S3 or an S3-compatible server. This call sends no requests.
  *
  * An object becomes visible only after its snapshot has been verified, and it never overwrites another
- * object. In a bucket with Object Lock, the store also finds backups that someone has deleted or overwritten,
- * although a delete marker or a newer version hides them from other tools. It recognizes its objects by
- * `x-amz-meta-write-id`, so preserve metadata when you copy them. An archived object, as in Glacier, must be
- * retrieved from that storage class before it can be read.
+ * object.
  *
- * This call sends no requests. Before its first write, the store tests whether the server honors conditional
- * writes, `lock` and `encryption`. If it does not, that write throws `UNSUPPORTED_BY_SERVER`. Retried: each
- * request and each part, up to 4 times.
+ * Do not let the cluster that you back up issue the bucket's credentials or act as its KMS, or you lose the
+ * backups together with the cluster.
  *
- * The test leaves an object whose name begins with `_probe`, and its rejected requests appear in the server's
- * log. Credentials that may not delete versions can only check that the bucket reports Object Lock.
- * `rclone serve s3` needs `allowUnconditionalWrites`, and has no Object Lock.
+ * See `docs/buckets.md`.
  *
- * Nothing is written to disk, and an interrupted download resumes at the next byte. On a connection slower
- * than 300 kB/s, raise `sinkTimeoutMs` of `takeBackup`. A backup aborts the incomplete uploads of killed
- * runs: at once for this machine, and after 15 idle minutes for another. The store honors `HTTPS_PROXY`,
- * `HTTP_PROXY` and `NO_PROXY`.
+ * Retried: each request and each part, up to 4 times.
  *
  * @throws {@link InvalidInputError} for an option that is invalid or unknown.
  *

@@ -59,39 +59,25 @@ export interface HolderFiles extends KeyStore {
 }
 
 /**
- * Returns a key store that writes each key share to a separate file, encrypted so that only its holder can
- * decrypt it. Give each holder their files, and keep only `holders.json`.
+ * Returns a key store that writes each key share to a separate file, which only its holder can decrypt: with
+ * an age key, a PGP key or a passphrase. The folder must be new or empty.
  *
- * With age, each holder gets two files. `key-share-alice.txt` explains what the share is and how to decrypt
- * it, and ends with the encrypted share. `key-share-alice.age` contains only the encrypted share, because age
- * rejects files with other text. With PGP, the server encrypts the shares, and each holder gets one file,
- * `key-share-alice.asc`.
+ * Give each holder their files. Keep `holders.json`, which contains no secrets and lets `promptShares` detect
+ * a wrong share.
  *
- * A holder with `passphrase: true` needs no key pair. `prepare` prompts them twice with hidden input, before
- * any key exists.
- *
- * `holders.json` lists the holders, the threshold and a check code for each share, and contains no secrets.
- * Keep it, because `promptShares` uses it to detect a wrong share.
- *
- * The files appear atomically, after all of them have been read back. `prepare` rejects a folder that is not
- * empty. `load` returns `undefined`, because only the holders can decrypt their files.
+ * See `docs/keys.md`.
  *
  * @throws {@link InvalidInputError} if a public key is invalid, or two holders have the same key.
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { bootstrapCluster } from '@org/vault-lifecycle/lifecycle';
- * import { holderFiles } from '@org/vault-lifecycle/node';
- *
- * const alice = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';
- * const bob = 'age1lggyhqrw2nlhcxprm67z43rta597azn8gknawjehu9d9dl0jq3yqqvfafg';
- * const keyStore = holderFiles('envelopes', [{ name: 'Alice', age: alice }, { name: 'Bob', age: bob }], {
- *   threshold: 2,
- *   rootTokenTo: 'nobody',
- * });
- * const vault = new VaultClient({ address: 'https://vault-1.example:8200' });
- * await bootstrapCluster([{ id: 'vault-1', vault }], { keyStore, init: keyStore.init });
+ * const holders = [
+ *   { name: 'Alice', age: 'age1…' },
+ *   { name: 'Bob', age: 'age1…' },
+ *   { name: 'Carol', passphrase: true },
+ * ];
+ * const keyStore = holderFiles('envelopes', holders, { threshold: 2, rootTokenTo: 'Alice' });
+ * await bootstrapCluster(nodes, { keyStore, init: keyStore.init });
  * ```
  */
 export function holderFiles(

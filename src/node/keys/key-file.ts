@@ -34,22 +34,14 @@ export interface KeyFile extends KeyStore {
 }
 
 /**
- * Returns a key store that keeps the keys of a cluster in a file that only its owner can read. The same call
- * works on the first run, when the file does not exist, and on later runs, when `load()` returns its keys.
- *
- * If the file does not exist, this call verifies that it can be written, and leaves nothing on disk.
- * `prepare()` reserves the space. Existing keys are never overwritten: `prepare()` and `save()` reject a file
- * that exists. The file contains the complete response of `init` as JSON, and gets its final name only after
- * it has been flushed to disk. `load()` also reads the output of `operator init` as text, JSON or YAML.
- *
- * The output of `operator init` is never rewritten. It may contain notes, lines that start with `#`, wrapped
- * lines, colours and log prefixes. A truncated key, a key without its label, or the keys of two clusters are
- * rejected with the line number, and the line is never quoted. Missing shares cause a process warning in text
- * and JSON, and an error in YAML. A JSON file with comments is never rewritten either, so its `mark` is not
- * updated. Put notes in a JSON field instead.
+ * Returns a key store that keeps the keys of a cluster in a plaintext file that only its owner can read. The
+ * file need not exist yet, and existing keys are never overwritten. It also reads the saved output of
+ * `operator init` as text, JSON or YAML.
  *
  * This one file gives full access to the cluster. Use it for test environments, or on an encrypted disk that
  * is kept in a safe. Otherwise use `holderFiles`, so that each share can only be read by its holder.
+ *
+ * See `docs/reference/keys.md#keyfile`.
  *
  * @throws {@link InvalidInputError} if the file cannot be written, or an earlier run left a temporary file
  *   next to it that may contain keys.

@@ -3,7 +3,7 @@ import { waitFor } from '../../core/wait.ts';
 import type { HiddenInput } from './hidden-input.ts';
 
 const minCharacters = 12;
-/** age reads the passphrase as one line, and some terminals limit a line to 1024 bytes. */
+/** age reads the passphrase as one line, and some terminals limit a line to 1,024 bytes. */
 const maxBytes = 1000;
 
 export interface Terminal {

@@ -30,7 +30,7 @@ export interface SnapshotReadOptions {
    */
   readonly maxUnpackedBytes?: number | undefined;
   /**
-   * The maximum size of each file other than state.bin. Default 8192, which is OpenBao's limit for a restore.
+   * The maximum size of each file other than state.bin. Default 8,192, which is OpenBao's limit for a restore.
    */
   readonly maxSmallMemberBytes?: number | undefined;
   /**

@@ -21,22 +21,12 @@ export interface VerifySnapshotOptions extends SnapshotReadOptions {
 }
 
 /**
- * Verifies that a raft snapshot is intact, and returns all problems if it is not. It reads the snapshot once,
- * in constant memory.
+ * Verifies the structure, metadata and checksums of a raft snapshot. It reads the snapshot once, in constant
+ * memory. With `unsealKey`, it also proves that the snapshot belongs to that key.
  *
- * It checks the gzip stream (structure, CRC, length, and no trailing bytes), the tar (header checksums, each
- * of the four files exactly once, and the end marker), meta.json, both checksums, the size of state.bin, and
- * that SHA256SUMS.sealed is present. With `unsealKey`, it also checks that the key decrypts that file and
- * that it contains the same checksums. A damaged archive is reported in the verdict, not thrown. Reading
- * stops as soon as the rest cannot reveal anything more.
+ * A damaged snapshot does not throw, so check the verdict's `ok`. Its `problems` lists all that is wrong.
  *
- * It accepts the four files in any order (see `usualOrder`) and any compression level, as servers do. It
- * rejects an archive that expands to more than 64 times its size, beyond the first 64 MiB. A changed bit that
- * decompresses to the same bytes, which is possible in Vault's snapshots, is detected only with
- * `expectedSha256`.
- *
- * For a large file, pass `{ highWaterMark: 1 << 20 }` to `createReadStream`. In browsers, the checksums are
- * several times slower unless you pass `hasher` and `crc32`.
+ * See `docs/snapshots.md`.
  *
  * @throws {@link InvalidInputError} if the source yields something other than bytes, or an option is invalid.
  * @throws {@link VaultError} `ABORTED` when `signal` is aborted. Errors of the source are rethrown unchanged.

@@ -12,26 +12,14 @@ import {
 import { MigrationRun } from './migration-run.ts';
 
 /**
- * Migrates a running cluster to another type of seal, such as from Shamir to auto-unseal or back. Returns
- * when every node has been restarted and unsealed with only the new seal configured. The key shares stay the
- * same. Take a backup first.
+ * Migrates a running cluster to another type of seal, such as from Shamir to auto-unseal or back. It restarts
+ * every node twice: first with both seals configured, and then with only the new one. The key shares stay the
+ * same.
  *
- * It verifies the shares before the first restart. Then it does two rolling restarts, with the leader last:
- * one with both seals configured, and one with only the new seal. A healthy node is restarted only while all
- * others apply new raft entries, and the leader only after another node has taken over. Clients notice one
- * election in each round.
+ * Take a backup first. If it is interrupted, run it again with the same plan. For a rollback, swap `from` and
+ * `to`.
  *
- * If it is interrupted, run it again with the same plan. On a cluster that has already migrated, it runs only
- * the second round. After `NOT_CONVERGED`, first start and unseal the nodes that the message shows as down or sealed.
- *
- * Until the leader has migrated, OpenBao standbys can return 500 for `sys/seal-status`.
- *
- * For a rollback, swap `from` and `to`. That also works while the migration is unfinished, as long as the
- * cluster has an active node. If the keys have not been migrated yet, the abandoned seal is not configured again,
- * so the rollback needs no access to its KMS.
- *
- * To test a migration on the fake, let `restart` call `cluster.restart(id, { seal, previousSeal })`.
- * `createFakeCluster({ seal: { type: 'transit' } })` starts with auto-unseal.
+ * See `docs/configuration.md#migrate-the-seal`.
  *
  * Wire: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, `sys/wrapping/wrap`, `sys/health`,
  * `sys/internal/ui/mounts`, `sys/host-info`, and those of {@link rehearseShares}.
@@ -39,17 +27,18 @@ import { MigrationRun } from './migration-run.ts';
  * needs. Retried: reads only; run it again to continue.
  *
  * @param nodes - All members of the cluster, each with a client that has the token.
- * @throws {@link VaultError} before any restart: `SHARES_REJECTED`, `PERMISSION_DENIED`, `CLUSTER_MISMATCH`
- *   when the nodes or their seals differ from the plan, `QUORUM_AT_RISK` for fewer than three voters. Later:
- *   `NOT_CONVERGED` with the state of the nodes, `ABORTED`, and any error that `restart` throws.
+ * @throws {@link VaultError} if a check fails, or `NOT_CONVERGED` with the state of the nodes.
  *
  * @example
  * ```ts
- * import { migrateSeal } from '@org/vault-lifecycle/lifecycle';
+ * declare function deploy(id: string, keepPreviousSeal: boolean): Promise<void>;
  *
- * declare function deploy(id: string): Promise<void>;
- *
- * await migrateSeal(nodes, { from: 'shamir', to: 'transit', shares, restart: node => deploy(node.id) });
+ * await migrateSeal(nodes, {
+ *   from: 'shamir',
+ *   to: 'transit',
+ *   shares,
+ *   restart: ({ id }, { keepPreviousSeal }) => deploy(id, keepPreviousSeal),
+ * });
  * ```
  */
 export async function migrateSeal(

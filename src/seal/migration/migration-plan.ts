@@ -54,7 +54,7 @@ export interface MigrateSealOptions {
   readonly onProgress?: ((progress: SealMigrationProgress) => void) | undefined;
   /**
    * The time limit for each wait: for a node to respond, unseal or catch up, and for an election. Default
-   * 120 000. If you set it, it also limits `restart`.
+   * 120,000. If you set it, it also limits `restart`.
    */
   readonly timeoutMs?: number | undefined;
   /**

@@ -27,7 +27,7 @@ export interface RekeyOptions {
   readonly onEvent?: CeremonyListener | undefined;
   readonly onProgress?: ((progress: RekeyProgress) => void) | undefined;
   /**
-   * How long to wait for an active node, each time one is needed. Default 60 000, and 10 000 for a client of a
+   * How long to wait for an active node, each time one is needed. Default 60,000, and 10,000 for a client of a
    * single node.
    */
   readonly timeoutMs?: number | undefined;
@@ -41,60 +41,30 @@ export interface RekeyOptions {
 const where = 'rekeyCluster';
 
 /**
- * Replaces the key shares of a cluster, and reports which set is valid afterwards.
+ * Replaces the key shares of a cluster, or its recovery keys, without downtime, and reports which set is
+ * valid. The old shares stay valid until the new ones have been stored, read back and verified.
  *
- * The new shares are stored before they become valid, and the old ones stay valid until the new ones have
- * been read back and verified. One complete set works at every moment. Unsealed nodes stay unsealed, and
- * clients are not affected.
+ * Keep the old shares, because older backups and stopped nodes still need them. After an interruption, keep
+ * the key store too, and run the same plan again.
  *
- * Read `nextSteps`: older backups, and nodes that were stopped, still need the old shares. A running standby
- * loads a new threshold only when it restarts or becomes the leader, so if you seal one manually, restart it
- * before you unseal it.
- *
- * Aborting the first run cancels the rekey. Aborting a resumed run leaves it pending, so the stored shares can
- * still become valid. Keep the key store in both cases.
- *
- * After a crash, run it again with the same plan. It finds the new shares in `keyStore`, finishes the rekey
- * if that is still pending, and reports which set is valid. `valid: 'old'` means that the new shares never
- * became valid, so start again with an empty key store. With auto-unseal, it replaces the recovery keys.
- *
- * If only holders can decrypt `keyStore`, what they enter does not show what it holds. A resumed run reports
- * `new` or `old` only if the store's check codes or its mark prove it, or if the run itself completes a pending
- * rekey. PGP shares have no check codes. The mark records a cancelled rekey, and the key generation if the token
- * may take snapshots. If nothing proves the outcome, rehearse the new shares: if they work, the rekey has
- * finished, and otherwise you start again with an empty key store.
+ * See `docs/keys.md#rekey`.
  *
  * Wire: `sys/rotate/root/*` on OpenBao, `sys/rekey/*` on Vault. Token: on OpenBao create, read, update and delete on
  * `sys/rotate/root/*`; on Vault none before 2.0. Retried: as a new attempt, until new shares exist.
  *
  * @param source - A client or session that has the addresses of all nodes.
- * @throws {@link InvalidInputError} for a plan that cannot work, before anything is changed.
- * @throws {@link VaultError} `PERMISSION_DENIED` when the token expires during the rekey. The message says
- *   which set is valid. Log in, and retry with `takeOver`.
- * @throws {@link SharesRejectedError} when the current shares do not work. Nothing was changed.
- * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` when the new shares could not be stored; the old ones
- *   stay valid. `NOT_CONVERGED` when the cluster is down and the outcome is unknown: both sets are stored, so
- *   run it again. It is also thrown when only the holders can decrypt `keyStore` and nothing shows whether
- *   its shares are valid: the message says how to test them.
+ * @throws {@link SharesRejectedError} if the current shares do not work.
+ * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` if the new shares could not be stored, or `NOT_CONVERGED`
+ *   if the outcome is unknown.
  *
  * @example
  * ```ts
- * import { VaultClient } from '@org/vault-lifecycle';
- * import { rekeyCluster } from '@org/vault-lifecycle/lifecycle';
- * import { keyFile, promptShares } from '@org/vault-lifecycle/node';
- *
- * const vault = new VaultClient({
- *   address: 'https://vault-1.example:8200',
- *   nodes: ['https://vault-2.example:8200', 'https://vault-3.example:8200'],
- *   token: process.env.VAULT_TOKEN,
- * });
- * const { valid } = await rekeyCluster(vault, {
+ * const { valid, nextSteps } = await rekeyCluster(vault, {
  *   shares: promptShares({ threshold: 3 }),
  *   secret_shares: 5,
  *   secret_threshold: 3,
  *   keyStore: await keyFile('new-keys.json'),
  * });
- * console.log(`the ${valid} shares open the cluster`);
  * ```
  */
 export async function rekeyCluster(

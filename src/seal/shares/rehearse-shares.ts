@@ -16,7 +16,7 @@ import { openIntake, takeShares } from './take-shares.ts';
 export interface RehearseOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: CeremonyListener | undefined;
-  /** How long to wait for an active node. Default 60 000, and 10 000 for a client of a single node. */
+  /** How long to wait for an active node. Default 60,000, and 10,000 for a client of a single node. */
   readonly timeoutMs?: number | undefined;
   /** Cancels a rekey that is already in progress. Without this option, such a rekey is an error. */
   readonly takeOver?: boolean | undefined;

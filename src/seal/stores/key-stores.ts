@@ -33,7 +33,7 @@ export type { KeyStoreProblem };
 export interface KeyStoresOptions {
   /** How many stores must have the keys. Default: all of them. */
   readonly atLeast?: number | undefined;
-  /** How long to wait for one store. Default 30 000. */
+  /** How long to wait for one store. Default 30,000. */
   readonly timeoutMs?: number | undefined;
   /**
    * Called for each store that failed, is empty or has different keys, when enough other stores succeeded.
@@ -72,21 +72,13 @@ export class KeysNotStoredError extends VaultError {
  * Combines several key stores into one that replicates the keys to all of them. It succeeds when `atLeast` of
  * them have the keys.
  *
- * The stores are called concurrently, each with a limit of `timeoutMs`. `prepare` fails if any store already
- * holds keys. While too few stores have the keys, `save` retries those that had a transient error. If it
- * still fails, the error lists the stores that have the keys; call `save` again with the same keys to resume.
- *
- * A store that prompts people for passphrases runs after the others, and has no timeout.
- *
- * `load` compares the contents of the stores. It returns the keys if all non-empty stores agree, or if at
- * least `atLeast` do, and reports the others to `onProblem`. To fill a store that failed, call `store.save()`
- * with the result, or copy the folder of `holderFiles`.
- *
- * The report of a bootstrap or rekey names only the stores that had the keys, and lists a missing copy in
- * `nextSteps`. The text of that store's error goes only to `onProblem`, because it may quote keys.
- *
  * You can pass the promise of a store, such as `keyFile(path)` without `await`. A missing disk then counts as
  * one failed store, and the others continue.
+ *
+ * `onProblem` reports each store that fails. Take care where you log it, because a store's error may quote
+ * keys.
+ *
+ * See `docs/reference/keys.md#keystores`.
  *
  * @throws {@link InvalidInputError} when two stores have the same location, or are set up for different
  *   schemes.

@@ -87,7 +87,7 @@ export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: strin
         if (!isVaultError(error, 'CHECK_AND_SET_FAILED') && !isWritten(await readContent())) throw error;
       }
     }
-    // A standby may be a moment behind.
+    // A standby may not have the write yet.
     await pollUntil(readContent, isWritten, {
       clock: vault.clock,
       where: 'vaultKeyStore',
