@@ -11,6 +11,8 @@ const roles = {
   web,
   lax: { key_type: 'any', allow_any_name: true, enforce_hostnames: false, allowed_uri_sans: 'spiffe://*' },
   'no-sans': { ...web, use_csr_sans: false },
+  'other-sans': { ...web, allowed_other_sans: '1.3.6.1.4.1.311.20.2.3;utf8:*' },
+  serials: { ...web, allowed_serial_numbers: '12*' },
   glob: { key_type: 'ec', allowed_domains: '*.example.com,*.Example.org', allow_glob_domains: true },
 };
 type Row = [what: string, role: keyof typeof roles, parts: CsrParts, expected: string];
@@ -74,6 +76,8 @@ describe('pki, given a CSR,', () => {
     ['a URI of another scheme', 'lax', uri('urn:x'), 'not valid for this role'],
     ['an other SAN', 'lax', upn(0x0c), 'other SAN OID 1.3.6.1.4.1.311.20.2.3 not allowed'],
     ['an other SAN that is not UTF-8', 'lax', upn(0x16), 'no UTF-8 string found'],
+    ['an other SAN', 'serials', upn(0x0c), 'other SAN OID 1.3.6.1.4.1.311.20.2.3 not allowed'],
+    ['a serial number', 'other-sans', serialNumber, 'serial_number 1234 not allowed'],
     ['a serial number', 'no-sans', serialNumber, 'serial_number 1234 not allowed'],
     ['a user ID', 'lax', subjectWith(attribute('0992268993f22c640101', text(0x0c, 'a'))), 'user_id a is not'],
     ['a second common name', 'web', subjectWith(commonName('example.org')), 'common name example.org not'],
@@ -154,6 +158,23 @@ describe('pki, given a CSR,', () => {
     const { subject, subjectAltName } = (await sign(`sign/${role}`, parts)).certificate;
     expect([subject, subjectAltName]).toEqual(['CN=shop.example.com', 'DNS:shop.example.com']);
   });
+
+  it.each(['other-sans', 'serials'])(
+    'signs and issues an ordinary certificate for the role %s',
+    async role => {
+      const { root } = await sharedNode();
+      const signed = await sign(`sign/${role}`, {});
+      const issued = await root.write<{ certificate: string }>(`${mount}/issue/${role}`, {
+        common_name: 'shop.example.com',
+        ttl: '1h',
+      });
+      for (const { subject, subjectAltName } of [
+        signed.certificate,
+        new X509Certificate(issued.data.certificate),
+      ])
+        expect([subject, subjectAltName]).toEqual(['CN=shop.example.com', 'DNS:shop.example.com']);
+    },
+  );
 
   it.each(['A.EXAMPLE.COM', 'a.example.org'])(
     'matches %s to a glob in another case only on Vault',

@@ -67,7 +67,7 @@ import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
  *
  * - `pki`: in roles, `allowed_domains_template`, `allowed_uri_sans_template`,
  *   `allow_globs_in_identity_templates`, `allow_token_displayname`, `allowed_ip_sans_cidr`,
- *   `allowed_other_sans`, `allowed_serial_numbers`, `cn_validations`, `ext_key_usage_oids`,
+ *   `cn_validations`, `ext_key_usage_oids`,
  *   `policy_identifiers`, `not_before`, `not_before_bound`, `not_after_bound`, `serial_number_source`,
  *   `use_pss`. In requests, `key_ref`, `key_usage`, `ext_key_usage`, `other_sans`, `serial_number`, `skid`,
  *   `permitted_dns_domains`, `excluded_dns_domains`, `use_csr_values`, and `user_ids` for a CA. In URLs and

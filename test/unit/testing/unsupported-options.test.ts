@@ -36,7 +36,6 @@ const groups: readonly Group[] = [
         'allowed_domains_template allowed_uri_sans_template allow_globs_in_identity_templates allow_token_displayname use_pss',
       ),
       ...all('1.2.3', 'ext_key_usage_oids policy_identifiers'),
-      ...all('*', 'allowed_other_sans allowed_serial_numbers'),
       ...all('forbid', 'not_before_bound not_after_bound'),
       allowed_ip_sans_cidr: '10.0.0.0/8',
       cn_validations: 'disabled',

@@ -45,15 +45,19 @@ export function checkKey({ publicKey }: SigningRequest, role?: Role): void {
     );
 }
 
-/** No role here allows a serial number or other SANs, because `usableRole` reports such a role as unsupported. */
+/** The fake cannot write a subject's serial number or other SANs, so they are unsupported if the role may allow them. */
 export function checkCsrNames(
   { serialNumber, otherNames, hasAmbiguousName }: SigningRequest,
   role: Role,
 ): void {
+  if (serialNumber !== '' && role.allowed_serial_numbers.length > 0)
+    throw new UnsupportedByFake('a CSR with a serial number in its subject');
   if (serialNumber !== '') throw errorResponse(`serial_number ${serialNumber} not allowed by this role`);
   if (!role.use_csr_sans) return;
   if (otherNames.some(({ isUtf8 }) => !isUtf8))
     throw errorResponse('could not parse requested other SAN: no UTF-8 string found in OtherName');
+  if (otherNames[0] && role.allowed_other_sans.length > 0)
+    throw new UnsupportedByFake('a CSR with other SANs');
   if (otherNames[0]) throw errorResponse(`other SAN OID ${otherNames[0].oid} not allowed by this role`);
   if (hasAmbiguousName)
     throw new UnsupportedByFake('a CSR with an "@" in a DNS name, or without one in an email address');

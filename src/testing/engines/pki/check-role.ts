@@ -17,7 +17,7 @@ type Checked = Readonly<
     >
 >;
 
-/** Rejects invalid values of the settings that the fake stores in a role and does not apply. */
+/** Rejects invalid values of the settings that the fake stores in a role and does not fully apply. */
 export function checkStoredSettings(role: Checked, facts: Facts): void {
   const { allowed_other_sans: otherNames, not_after_bound: end, serial_number_source: source } = role;
   if (otherNames.join() !== '*') otherNames.forEach(checkOtherName);
