@@ -43,7 +43,8 @@ export function fakeAgent(harness: Harness, options: AgentOptions): Agent {
       reset: error =>
         server.breakLine(error instanceof Error ? error : networkError('ECONNRESET', undefined)),
     });
-    return client;
+    // The `request` package, which older versions of node-vault use, rejects a socket that is not `authorized`.
+    return url.protocol === 'https:' ? Object.assign(client, { authorized: true }) : client;
   };
   // Loaded here, so that tests that use no agent do not pay for node:http.
   const { Agent } = process.getBuiltinModule('node:http');

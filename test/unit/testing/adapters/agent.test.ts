@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { describe, expect, test } from 'vitest';
@@ -80,6 +81,14 @@ describe("the fake's HTTP agent", () => {
     const agent = vault.agent();
     expect((await send('https://localhost:8200/v1/sys/health', { agent, secure: true })).status).toBe(200);
     expect((await send('http://127.0.0.1:8200/v1/sys/health', { agent })).status).toBe(200);
+  });
+
+  test('reports an https connection as authorized, which node-vault 0.10 requires', async () => {
+    await using vault = createFakeVault({ url: 'https://vault.invalid' });
+    const sent = httpsRequest(`${vault.url}/v1/sys/health`, { agent: vault.agent() }).end();
+    const [response] = await once(sent, 'response');
+    expect(response.socket.authorized).toBe(true);
+    await once(response.resume(), 'end');
   });
 
   test('reaches every node of a cluster, and fails to connect to killed nodes and unknown ports', async () => {
