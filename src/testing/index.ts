@@ -10,7 +10,7 @@ export { createFakeVault, type FakeKeys, FakeVault } from './api/fake-vault.ts';
 export type { Inspector, RaftView, TokenView } from './api/inspector.ts';
 export type { LoadBalancing } from './api/load-balancer.ts';
 export { oidcRedirect } from './api/oidc-redirect.ts';
-export type { SeedRole, SeedState } from './api/seed-state.ts';
+export type { SeedFixture, SeedRole, SeedState } from './api/seed-state.ts';
 export type { DirectoryUsers } from './api/set-directory.ts';
 export type {
   StubAnswer,

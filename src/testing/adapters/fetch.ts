@@ -17,7 +17,7 @@ export function fakeFetch(
   { anyHost = false }: { readonly anyHost?: boolean } = {},
 ): typeof globalThis.fetch {
   return async (input, init) => {
-    harness.life.check('fetch');
+    harness.life.checkNotDisposed('fetch');
     const node = typeof home === 'function' ? home() : home;
     const request = await readRequest(input, init, node.url);
     return await send(harness, request, 0, anyHost ? { origin: request.url.origin, node } : undefined);

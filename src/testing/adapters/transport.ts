@@ -14,7 +14,7 @@ const stallMs = 500;
 export function fakeTransport(harness: Harness): Transport {
   const connections = new WatchedConnections(harness);
   return async request => {
-    harness.life.check('transport');
+    harness.life.checkNotDisposed('transport');
     const { origin, method, path, signal, timeoutMs, connectionWatch } = request;
     if (signal?.aborted) throw signal.reason;
     const node = harness.nodeAt(origin);

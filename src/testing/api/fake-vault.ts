@@ -57,6 +57,14 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
     return this.#node.state.sealed;
   }
 
+  /** Seals the server. It rejects requests until a client unseals it with `keys.unseal`. */
+  seal(): void {
+    this.world.life.check('seal');
+    settle(this.world);
+    this.#node.sealNow();
+    this.clock.wake();
+  }
+
   /** Simulates a restart of the server. It keeps its data and comes back sealed. */
   restart(): void {
     this.world.life.check('restart');
@@ -123,53 +131,8 @@ export function checkShares(
  * `node:http`, through MSW, or on a real port after `vault.listen()`. Control time with `vault.clock`, and
  * inject failures with `vault.faults`.
  *
- * {@link Fake} lists the supported routes and options. The fake differs from real servers in these details:
- *
- * - Settings are validated, and an invalid one is rejected with the server's message or
- *   `UNSUPPORTED_BY_FAKE`. Connection details are checked only for PostgreSQL and MySQL, and templates only
- *   for common mistakes.
- * - A quota's `role` is unsupported.
- * - The text of `?help=1` differs, and Vault's legacy `generic` mounts are reported as `kv`.
- * - TOTP is the only second factor, and the `X-Vault-MFA` header is unsupported. `admin-generate` returns the
- *   key in `url`, and an empty `barcode`. Compute the codes for `clock.now()`.
- * - PGP keys must be of version 4, with RSA, Curve25519, NIST, brainpool or secp256k1. They expire on the
- *   fake's clock.
- * - `sys/metrics` has gauges for the active and unsealed state, mounts and leases, but none for memory,
- *   threads or durations. `sys/host-info` describes a fictional machine, and `sys/internal/specs/openapi`
- *   lists what the fake serves.
- * - As Vault 2, a rekey and root token generation always need a token, because there is no
- *   `enable_unauthenticated_access`. A role's `alias_metadata` and an alias's `external_id` and `issuer` are
- *   unsupported.
- * - Raft storage rejects a value above 1 MiB, the default `max_entry_size`, which only the configuration file
- *   of `vault-fake` can change. Servers also count up to a few hundred bytes of overhead. The fake does not
- *   limit `seed`, identities, Vault's mount table, or a record that grows by small writes other than patches.
- * - PKI issues real certificates, with generated or imported issuers, and like a server rejects PEM with
- *   damaged line breaks. It ignores `signature_bits`, `add_basic_constraints` and constraints on IP
- *   addresses, email and URIs. `tidy` follows the fake's clock, and has finished when it responds. A CRL has
- *   no CRL Number extension.
- * - Unlike Vault, PKI does not verify an imported chain's name constraints, path lengths or critical
- *   extensions when it issues. Vault 1.21.4 and 2.0 also reject a certificate that would be valid before its
- *   issuer, as in a new CA's first 30 seconds; only the flavor `vault-2.0` does so.
- * - The database engine has no leases in namespaces, and no credentials other than passwords. It formats user
- *   names as for PostgreSQL by default, and does not retry a failed revocation.
- * - A `kubernetes` login checks the claims, and the signature only with `pem_keys`. There is no TokenReview.
- * - A `cert` login has no CRLs, OCSP or checks at renewal.
- * - `aws` supports only `iam` roles. `gcp` and `azure` check the claims, and do not support a binding that
- *   only the cloud can check. None of the three verifies signatures.
- *
- * The command `vault-fake` has `server` with `-dev`, `-dev-tls`, `-dev-kv-v1`, `-dev-three-node` or
- * `-config`, as well as `status`, `version` and `operator generate-root -decode`. Its banner, log lines, exit
- * codes and TLS flags are those of the real commands. It has these limits:
- *
- * - Unsupported flags, such as `-dev-ha` and `-recovery`, are rejected.
- * - A `cluster_addr` with a go-sockaddr template is neither rendered nor checked.
- * - A process has no `setJwks` or `setDirectory`. For such logins, use `listen()` instead.
- * - Processes cannot form a cluster, and `retry_join` only logs a warning. Use `-dev-three-node`.
- * - There is no auto-unseal, Unix socket, HTTP/2, ACME or log rotation, and `-dev-plugin-dir` must be empty.
- * - `-decode` needs a running server and a token. With the flavor `vault-1.21`, it needs no token, and no
- *   server unless an address is set.
- * - It starts in four cases where the real command fails: `-dev-three-node` as Vault, `-dev-tls-san` as
- *   OpenBao, a `-dev-tls-cert-dir` that does not exist, and a `-dev-root-token-id` with a dot.
+ * Its default `url` is that of a real dev server, so a client that bypasses the fake may change real data.
+ * See `docs/testing.md`, and `docs/reference/fake.md` for the differences from real servers.
  *
  * @example
  * ```ts

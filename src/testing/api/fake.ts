@@ -6,14 +6,7 @@ import { fakeAgent } from '../adapters/agent.ts';
 import type { Listening, ListenOptions } from '../adapters/listen.ts';
 import { fakeTransport } from '../adapters/transport.ts';
 import type { Diagnostics, StorageType, WorldEvent } from '../cluster/world.ts';
-import {
-  aFunction,
-  anObject,
-  aString,
-  checkArgument,
-  checkMembers,
-  either,
-} from '../controls/check-argument.ts';
+import { aFunction, anObject, aString, checkArgument, either } from '../controls/check-argument.ts';
 import type { DatabaseUserChange } from '../controls/database-users.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Faults } from '../controls/faults.ts';
@@ -24,7 +17,7 @@ import type { Facts, FakeFlavor, Flavor } from '../wire/flavor.ts';
 import { type AuditTap, auditTap, warnOfIgnoredDevices } from './audit-tap.ts';
 import type { FakeOptions } from './fake-options.ts';
 import { type Inspector, inspector } from './inspector.ts';
-import { type SeedState, seedState } from './seed-state.ts';
+import { type SeedFixture, type SeedState, seedState } from './seed-state.ts';
 import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { setJwks } from './set-jwks.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
@@ -32,56 +25,8 @@ import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 /**
  * The base class of `FakeVault` and `FakeCluster`.
  *
- * ## Supported routes
- *
- * Each route includes the paths below it, and `+` matches one segment. Other routes fail with
- * `UNSUPPORTED_BY_FAKE`. Other built-in engines, such as `rabbitmq`, can be mounted, but serve no requests
- * without {@link stubEngine}.
- *
- * - `kv`, `cubbyhole`, `database`, `auth/token`, `auth/approle`, `auth/userpass`, `auth/kubernetes`,
- *   `auth/radius`, `auth/okta`, `auth/github`: all.
- * - `identity`: all except `oidc`, `mfa/method/duo`, `mfa/method/okta`, `mfa/method/pingid`.
- * - `transit`: all except `derive-key`, `keys/+/csr`, `keys/+/set-certificate`.
- * - `pki`: `ca`, `ca_chain`, `cert`, `certs`, `config/ca`, `config/issuers`, `config/urls`, `crl`,
- *   `intermediate/generate`, `intermediate/set-signed`, `issue`, `issuer`, `issuers`, `LIST keys`, `revoke`,
- *   `roles`, `DELETE root`, `root/generate`, `root/sign-intermediate`, `sign`, `tidy`, `tidy-status`; except
- *   `cert/delta-crl`, `cert/+/raw`, `certs/detailed`, `crl/delta`, `crl/rotate-delta`, `issuer/+/acme`,
- *   `issuer/+/crl/delta`, `issuer/+/resign-crls`, `issuer/+/revoke`, `issuer/+/roles`,
- *   `issuer/+/sign-revocation-list`, `issuer/+/sign-self-issued`, `issuer/+/sign-verbatim`, `PATCH roles`,
- *   `roles/+/acme`.
- * - `ssh`: `config/ca`, `public_key`, `roles`, `sign`.
- * - `sys`: all except `activation-flags/enable-scim`, `billing`, `external-keys`, `internal/inspect/request`,
- *   `monitor`, `pprof`, `raw`, `workflows`.
- * - `auth/jwt`, `auth/oidc`: all except `POST cel/role`.
- * - `auth/cert`: all except `crls`.
- * - `auth/aws`: `config/client`, `login`, `role`, `roles`; except `DELETE config/client`, `role/+/tag`.
- * - `auth/azure`: all except `DELETE config`, `rotate-root`.
- * - `auth/gcp`: all except `config/rotate-root`, `role/+/labels`, `role/+/service-accounts`.
- * - `auth/ldap`: all except `config/rotate-root`.
- *
- * ## Unsupported options
- *
- * On a flavor whose server has them, these options fail with `UNSUPPORTED_BY_FAKE` unless they have their
- * default value. So do rare key types and Enterprise options. A role may store them, and fail when it is
- * used.
- *
- * - `pki`: in roles, `allowed_domains_template`, `allowed_uri_sans_template`,
- *   `allow_globs_in_identity_templates`, `allow_token_displayname`, `allowed_ip_sans_cidr`,
- *   `cn_validations`, `ext_key_usage_oids`,
- *   `policy_identifiers`, `not_before`, `not_before_bound`, `not_after_bound`, `serial_number_source`,
- *   `use_pss`. In requests, `key_ref`, `key_usage`, `ext_key_usage`, `other_sans`, `serial_number`, `skid`,
- *   `permitted_dns_domains`, `excluded_dns_domains`, `use_csr_values`, and `user_ids` for a CA. In URLs and
- *   issuers, `enable_templating`, `enable_aia_url_templating`, `delta_crl_distribution_points`,
- *   `manual_chain`.
- * - `ssh`: for an imported CA, `private_key`, `public_key`. In roles, one-time passwords,
- *   `allowed_users_template`, `allowed_domains_template`, `default_user_template`,
- *   `default_extensions_template`, `allowed_user_key_lengths`, `issuer_ref`, `key_id_format`.
- * - `database`: `credential_type`, `rotation_schedule`, `rotation_window`, `self_managed_password`.
- * - `auth/approle`: `alias_metadata`, as in the other auth methods.
- * - `auth/userpass`: `password_hash`.
- * - `auth/kubernetes`: `bound_service_account_namespace_selector`, `use_annotations_as_alias_metadata`.
- * - `auth/jwt`: `provider_config`, `callback_mode`, `oauth2_metadata`, `oidc_disable_confirmation`,
- *   `token_policies_template_claims`.
+ * A route or option that the fake lacks fails with `UNSUPPORTED_BY_FAKE`, and {@link stubEngine} can fill the
+ * gap. See `docs/reference/fake.md#supported-routes`.
  */
 export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   /** @internal */
@@ -224,20 +169,28 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   }
 
   /**
-   * Creates mounts, policies, secrets, roles and tokens. The changes appear in neither the request log nor
-   * the audit log.
+   * Applies a fixture with plain API `writes`, such as database roles, PKI roles and transit keys. Await it:
+   * until it has finished, requests wait, and methods that change the fake throw. See
+   * `docs/reference/fake.md#fixtures`.
+   *
+   * @example
+   * ```ts
+   * await createFakeVault().seed({
+   *   mounts: { transit: 'transit' },
+   *   writes: [{ path: 'transit/keys/orders', data: { type: 'ed25519' } }],
+   * });
+   * ```
+   *
+   * @throws {@link InvalidInputError} naming the first bad entry. Earlier entries stay applied.
    */
-  seed(state: SeedState): void {
-    this.world.life.check('seed');
-    checkMembers<SeedState>('seed', state, {
-      mounts: anObject,
-      auth: anObject,
-      policies: anObject,
-      kv: anObject,
-      approle: anObject,
-      tokens: anObject,
-    });
-    seedState(this.world, state);
+  seed(fixture: SeedFixture): Promise<void>;
+  /**
+   * Creates mounts, policies, secrets, roles and tokens, synchronously. The changes appear in neither the
+   * request log nor the audit log. For anything else, add `writes`. See `docs/reference/fake.md#fixtures`.
+   */
+  seed(state: SeedState): void;
+  seed(state: SeedState): Promise<void> | void {
+    return seedState(this.world, state);
   }
 
   /**
@@ -276,8 +229,9 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    * node-vault. It connects to this fake in memory, without opening a port. `options` are those of
    * `http.Agent`.
    *
-   * It serves `http:` and `https:` URLs without TLS. node-vault takes it as `requestOptions.httpAgent` from
-   * 0.11.1 on, and as `requestOptions.agent` up to 0.10.9. For the versions in between, use {@link listen}.
+   * It serves `http:` and `https:` URLs without TLS. Give it to axios and node-vault as both `httpAgent` and
+   * `httpsAgent`, or they connect to the real address for the other scheme. See
+   * `docs/testing.md#intercept-other-clients`.
    */
   agent(options: AgentOptions = {}): Agent {
     this.world.life.check('agent');

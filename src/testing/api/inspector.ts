@@ -47,6 +47,7 @@ export interface Inspector {
 
 export function inspector(harness: Harness): Inspector {
   const serving = (): FakeNode => {
+    harness.life.checkSeeded('inspect');
     settle(harness);
     const node =
       harness.nodes.find(one => one.isActive) ?? harness.nodes.find(one => one.group !== undefined);

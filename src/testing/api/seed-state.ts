@@ -1,12 +1,14 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { stringifyJson } from '../../core/json.ts';
-import { settle } from '../cluster/settle.ts';
-import type { FakeNode } from '../cluster/world.ts';
+import {
+  anObject,
+  arrayOf,
+  aString,
+  checkArgument,
+  checkMembers,
+  objectOf,
+} from '../controls/check-argument.ts';
 import type { Harness } from '../dispatch/harness.ts';
-import { serveMounted } from '../dispatch/serve-request.ts';
-import type { Json } from '../wire/json.ts';
-import type { WireRequest, WireResponse } from '../wire/message.ts';
-import { UnsupportedByFake } from '../wire/unsupported.ts';
+import { type SeedWriter, withSeedWriter } from './seed-writer.ts';
 
 /** The objects that `seed` creates. Field names are those of Vault's API. */
 export interface SeedState {
@@ -24,6 +26,17 @@ export interface SeedState {
   readonly tokens?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
+/** A {@link SeedState} with plain API writes. `seed` applies it asynchronously. */
+export interface SeedFixture extends SeedState {
+  /** `POST` requests, such as `{ path: 'transit/keys/orders' }`. They run in order, after the other sections. */
+  readonly writes: readonly {
+    /** The API path, as `vault write` takes it. */
+    readonly path: string;
+    /** The request body. Default: empty. */
+    readonly data?: Readonly<Record<string, unknown>> | undefined;
+  }[];
+}
+
 /** The fields of an AppRole role, optionally with a fixed role ID and secret ID. */
 export interface SeedRole extends Readonly<Record<string, unknown>> {
   readonly role_id?: string;
@@ -32,114 +45,84 @@ export interface SeedRole extends Readonly<Record<string, unknown>> {
 }
 
 /**
- * Creates the state through the fake's own endpoints. These requests are not logged, audited or counted, and
- * trigger no faults.
+ * Creates the state through the fake's own endpoints. Writes can reach engines whose code is not loaded yet, so they
+ * make it asynchronous. They always do, or a test could depend on what earlier tests have loaded.
  */
-export function seedState(harness: Harness, state: SeedState): void {
-  settle(harness);
-  const node = harness.nodes.find(one => one.isActive);
-  if (node === undefined)
-    throw new InvalidInputError('seed', 'no node is active; initialize and unseal first');
-  withRoot(node, write => {
+export function seedState(harness: Harness, state: Partial<SeedFixture>): Promise<void> | void {
+  harness.life.check('seed');
+  return state?.writes === undefined ? apply(harness, state) : loadAndApply(harness, state);
+}
+
+async function loadAndApply(harness: Harness, state: Partial<SeedFixture>): Promise<void> {
+  const { life } = harness;
+  life.seeding = harness.loadAll().then(() => {
+    life.seeding = undefined;
+    life.check('seed');
+    apply(harness, state);
+  });
+  // Waiting requests handle a rejection of `seeding`. The caller's own promise stays unhandled if it is not awaited.
+  await life.seeding;
+}
+
+function apply(harness: Harness, state: Partial<SeedFixture>): void {
+  checkShape(state);
+  withSeedWriter(harness, writer => {
     for (const [path, spec] of Object.entries(state.mounts ?? {}))
-      write('POST', `sys/mounts/${path}`, bodyOf(spec));
+      writer.write(`sys/mounts/${path}`, bodyOf(spec));
     for (const [path, spec] of Object.entries(state.auth ?? {}))
-      write('POST', `sys/auth/${path}`, bodyOf(spec));
-    for (const [name, policy] of Object.entries(state.policies ?? {})) {
-      write('POST', `sys/policies/acl/${name}`, { policy });
-    }
-    for (const [path, data] of Object.entries(state.kv ?? {})) seedSecret(node, write, path, data);
-    for (const [name, role] of Object.entries(state.approle ?? {})) seedRole(node, write, name, role);
-    for (const [id, body] of Object.entries(state.tokens ?? {}))
-      write('POST', 'auth/token/create', { ...body, id });
+      writer.write(`sys/auth/${path}`, bodyOf(spec));
+    for (const [name, policy] of Object.entries(state.policies ?? {}))
+      writer.write(`sys/policies/acl/${name}`, { policy });
+    for (const [path, data] of Object.entries(state.kv ?? {})) seedSecret(writer, path, data);
+    for (const [name, role] of Object.entries(state.approle ?? {})) seedRole(writer, name, role);
+    for (const [index, [id, body]] of Object.entries(state.tokens ?? {}).entries())
+      writer.write(
+        'auth/token/create',
+        { ...body, id },
+        { where: `seed.tokens (entry ${index + 1})`, secrets: id },
+      );
+    for (const [index, { path, data = {} }] of (state.writes ?? []).entries())
+      writer.write(path, data, { where: `seed.writes[${index}] (${path})`, secrets: data });
   });
 }
 
-type Write = (method: string, path: string, body: Readonly<Record<string, unknown>>) => void;
+function checkShape(state: Partial<SeedFixture>): void {
+  checkMembers('seed', state, {
+    mounts: anObject,
+    auth: anObject,
+    policies: anObject,
+    kv: anObject,
+    approle: anObject,
+    tokens: anObject,
+    writes: arrayOf(objectOf({ path: aString, data: anObject })),
+  });
+  for (const [index, { path }] of (state.writes ?? []).entries())
+    checkArgument(`seed.writes[${index}].path`, path, aString);
+}
 
 function bodyOf(spec: string | Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return typeof spec === 'string' ? { type: spec } : spec;
 }
 
-function seedSecret(
-  node: FakeNode,
-  write: Write,
-  path: string,
-  data: Readonly<Record<string, unknown>>,
-): void {
-  const plain = path.replace(/^\//, '');
-  const mount = node.core.mounts.matching(plain);
-  if (mount?.type !== 'kv')
-    throw new InvalidInputError(`seed.kv["${path}"]`, 'no KV engine is mounted there');
-  const below = plain.slice(mount.path.length);
+function seedSecret(writer: SeedWriter, path: string, data: Readonly<Record<string, unknown>>): void {
+  const where = `seed.kv["${path}"]`;
+  checkArgument(where, data, anObject);
+  const { mount, prefix, below } = writer.locate(path);
+  if (mount?.type !== 'kv') throw new InvalidInputError(where, 'no KV engine is mounted there');
+  const isVersioned = mount.options?.['version'] === '2';
   // "data/" is part of the URL, but not of the secret's path.
-  if (mount.options?.['version'] === '2' && below.startsWith('data/'))
-    throw new InvalidInputError(
-      `seed.kv["${path}"]`,
-      `leave out "data/"; use "${mount.path}${below.slice(5)}"`,
-    );
-  if (mount.options?.['version'] === '2') write('POST', `${mount.path}data/${below}`, { data });
-  else write('POST', plain, data);
+  if (isVersioned && below.startsWith('data/'))
+    throw new InvalidInputError(where, `leave out "data/"; use "${prefix}${below.slice(5)}"`);
+  if (isVersioned) writer.write(`${prefix}data/${below}`, { data }, { secrets: data });
+  else writer.write(path, data, { secrets: data });
 }
 
-function seedRole(node: FakeNode, write: Write, name: string, role: SeedRole): void {
-  if (node.core.mounts.at('auth/approle/') === undefined)
-    write('POST', 'sys/auth/approle', { type: 'approle' });
+function seedRole(writer: SeedWriter, name: string, role: SeedRole): void {
+  checkArgument(`seed.approle["${name}"]`, role, anObject);
+  if (writer.locate('auth/approle/').mount === undefined)
+    writer.write('sys/auth/approle', { type: 'approle' });
   const { secret_id, ...fields } = role;
-  write('POST', `auth/approle/role/${name}`, fields);
-  if (secret_id !== undefined) write('POST', `auth/approle/role/${name}/custom-secret-id`, { secret_id });
-}
-
-/** Sends requests with a root token that exists only during this call. */
-function withRoot(node: FakeNode, work: (write: Write) => void): void {
-  const { core, group } = node;
-  const entry = core.tokens.issueRoot();
-  if (entry === undefined || group === undefined)
-    throw new InvalidInputError('seed', 'the token store is not mounted');
-  core.audit.muted = true;
-  // Disk faults use this hook, so occupying it exempts seeding from them.
-  group.store.beforeWrite = () => {};
-  try {
-    work((method, path, body) => {
-      const clean = path.replace(/\/{2,}/g, '/');
-      checkFields(node, clean, body);
-      const response = responseTo(node, clean, {
-        method,
-        target: `/v1/${clean.split('/').map(encodeURIComponent).join('/')}`,
-        headers: { 'x-vault-token': entry.id, 'content-type': 'application/json' },
-        body: Buffer.from(stringifyJson(body)),
-        remoteAddress: '127.0.0.1',
-        remotePort: 49_152,
-      });
-      if (response.status >= 400) throw new InvalidInputError(`seed: ${path}`, errorText(response));
-    });
-  } finally {
-    group.store.beforeWrite = undefined;
-    core.audit.muted = false;
-    core.tokens.revokeAndOrphan(entry);
-    group.changes.spread();
-  }
-}
-
-function responseTo(node: FakeNode, path: string, wire: WireRequest): WireResponse {
-  try {
-    return serveMounted(node, wire, path);
-  } catch (error) {
-    throw error instanceof UnsupportedByFake ? error.toError() : error;
-  }
-}
-
-/** Rejects unknown fields. A server would ignore a misspelt one and use the default, which hides the mistake. */
-function checkFields({ core }: FakeNode, path: string, body: Readonly<Record<string, unknown>>): void {
-  const endpoint = core.endpointAt(path, 'update');
-  if (endpoint === undefined || endpoint.freeForm) return;
-  const known = Object.keys(endpoint.fields);
-  const unknown = Object.keys(body).find(name => body[name] !== undefined && !known.includes(name));
-  if (unknown === undefined) return;
-  throw new InvalidInputError(`seed: ${path}`, `unknown field "${unknown}"; fields are: ${known.join(', ')}`);
-}
-
-function errorText({ status, body }: WireResponse): string {
-  const parsed = JSON.parse(Buffer.from(body).toString() || '{}') as { readonly errors?: readonly Json[] };
-  return `the server responded with ${status} ${(parsed.errors ?? []).join('; ')}`.trimEnd();
+  writer.write(`auth/approle/role/${name}`, fields);
+  if (secret_id !== undefined)
+    writer.write(`auth/approle/role/${name}/custom-secret-id`, { secret_id }, { secrets: secret_id });
 }

@@ -8,12 +8,31 @@ export class Life {
   #over = false;
   readonly #listeners = new Set<(why: WhyGone) => void>();
 
-  /** Throws if the fake was disposed. `where` names the function that was called. */
+  /**
+   * Settles when an asynchronous `seed` has finished. Requests wait for it.
+   *
+   * @internal
+   */
+  seeding: Promise<void> | undefined;
+
+  /** Throws if the fake was disposed, or is still being seeded. `where` names the function that was called. */
   check(where: string): void {
+    this.checkNotDisposed(where);
+    this.checkSeeded(where);
+  }
+
+  /** @internal */
+  checkNotDisposed(where: string): void {
     if (this.#over) throw disposedError(where);
   }
 
-  /** Returns the error that `check` would throw, or `undefined` if the fake was not disposed. */
+  /** @internal */
+  checkSeeded(where: string): void {
+    if (this.seeding !== undefined)
+      throw new InvalidInputError(where, 'a seed with "writes" has not finished; await fake.seed(…) first');
+  }
+
+  /** Returns the error for a call to a disposed fake, or `undefined` if the fake was not disposed. */
   refusal(where: string): InvalidInputError | undefined {
     return this.#over ? disposedError(where) : undefined;
   }

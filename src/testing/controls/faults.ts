@@ -6,14 +6,8 @@ import { type ClockStep, type FakeClock, stepMs } from './fake-clock.ts';
 import { type Fault, SetFault } from './fault.ts';
 import { type Effect, noStrike, type Strike, strikeByChance, strikeOf } from './fault-effect.ts';
 import { type FaultKinds, faultKinds } from './fault-kinds.ts';
-import {
-  checkMatch,
-  checkNode,
-  type MatchedRequest,
-  type RequestMatch,
-  requestMatches,
-} from './request-match.ts';
-import { secretMatches } from './secret-match.ts';
+import { checkMatch, checkNode, type MatchedRequest, type RequestMatch } from './request-match.ts';
+import { matchesAnyPath } from './secret-match.ts';
 import type { Random } from './seeded-random.ts';
 
 /** The servers that faults are set on. */
@@ -81,8 +75,7 @@ export class Faults {
    * Injects a fault into matching requests, as in
    * `vault.faults.on({ path: 'secret/*' }).respond(503).times(2)`. A string can also name a KV v2 secret as `seed`
    * does: `secret/app/db` matches `secret/data/app/db`, `secret/metadata/app/db` and its other endpoints.
-   * A `+` right after the mount still stands for `data` or `metadata`, so write `secret/data/+/db`. A regular
-   * expression sees only the path that was sent.
+   * See `docs/reference/fake.md#path-patterns`.
    *
    * @throws {@link InvalidInputError} for an unknown node, and for a response that no server could send, such
    * as a status below 200.
@@ -125,28 +118,14 @@ export class Faults {
    * Injects a disk fault on all servers, or on the one named by `node`. `'slow'` works with any storage, and
    * delays the response to each request that writes by `by`, which defaults to one second.
    *
-   * **Raft storage** behaves like OpenBao 2.7.2 and Vault 1.21.0 on a full or read-only file system:
+   * With raft storage, a full or read-only disk fails the first write, and the node then loses its
+   * leadership. With `'read-only'`, its process also exits, so remove the fault and call `restart`. See
+   * `docs/reference/fake.md#disk-faults`.
    *
-   * - The active node rejects the first write with 500 (400 on some endpoints), usually with
-   *   `unable to store logs within log store`. Until then, it serves reads and other requests that store
-   *   nothing.
-   * - After that write, the node loses its leadership. `sys/health` returns 429, and requests fail with 500
-   *   `local node not active but active cluster node not found`. OpenBao still serves reads.
-   * - With `'full'`, the servers hold an election every 5 to 10 seconds until one with a working disk wins. A
-   *   single server waits until it has space again. No node is sealed, and rejected writes are not applied.
-   * - With `'read-only'`, the process exits at its next election. Remove the fault, then call `restart`.
-   * - In a cluster, the other servers redirect (307) to the former leader until a new one is elected. A
-   *   server with a full disk does not notice the new leader until it has space again.
-   * - A standby with a failed disk goes unnoticed, and serves reads from its stale data.
-   *
-   * A failed election counts as a trigger of the fault, so `times(1)` rejects exactly one write. The fake
-   * throws `UNSUPPORTED_BY_FAKE` where the behaviour of real servers is unknown: on other endpoints, and for
-   * writes while too many standbys have failed disks. A real full disk may still accept small writes, but the
-   * fake's accepts none.
-   *
-   * **File storage** behaves like OpenBao 2.6.2: each write is rejected with
-   * `write /vault/data/…: no space left on device`, and `sys/health` still returns 200. Deletes succeed on a
-   * full disk.
+   * @example
+   * ```ts
+   * createFakeVault({ storage: 'raft' }).faults.storage('full').times(1);
+   * ```
    *
    * @throws {@link InvalidInputError} for `'full'` and `'read-only'` on a fake without a disk. Create it with
    * `{ storage: 'raft' }`.
@@ -257,9 +236,7 @@ export class Faults {
    */
   strike(request: MatchedRequest, kvMount?: () => string | undefined): Strike {
     const mount = this.#requestFaults.length > 0 ? kvMount?.() : undefined;
-    const matches = (match: RequestMatch): boolean =>
-      requestMatches(match, request) || (mount !== undefined && secretMatches(match, request, mount));
-    const fault = this.#requestFaults.find(one => matches(one.match) && one.strikes());
+    const fault = this.#requestFaults.find(one => matchesAnyPath(one.match, request, mount) && one.strikes());
     if (fault !== undefined) return strikeOf(fault.effect, this.#random);
     return this.#buggify === undefined ? noStrike : strikeByChance(this.#buggify);
   }

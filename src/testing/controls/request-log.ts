@@ -2,7 +2,8 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { WireRequest } from '../wire/message.ts';
 import { checkArgument } from './check-argument.ts';
 import { secretFinder } from './find-secret.ts';
-import { checkMatch, decodePath, type RequestMatch, requestMatches } from './request-match.ts';
+import { checkMatch, decodePath, type RequestMatch } from './request-match.ts';
+import { matchesAnyPath } from './secret-match.ts';
 
 /** A request that reached a node, with the status of its response. */
 export interface LoggedRequest {
@@ -46,6 +47,13 @@ const accessOf = new WeakMap<LoggedRequest, NeededAccess>();
 
 export function noteAccess(request: LoggedRequest, access: NeededAccess): void {
   accessOf.set(request, access);
+}
+
+/** The KV v2 mount of each request when it arrived. The mount may be gone when a test searches the log. */
+const kvMountOf = new WeakMap<LoggedRequest, string>();
+
+export function noteKvMount(request: LoggedRequest, mount: string): void {
+  kvMountOf.set(request, mount);
 }
 
 /** Sealing and stepping down are checked outside the mount table. */
@@ -94,10 +102,13 @@ export class RequestLog {
     return this.#entries;
   }
 
-  /** Returns the logged requests that match, the oldest first. */
+  /**
+   * Returns the logged requests that match, the oldest first. It takes the same paths as `faults.on`, so
+   * `secret/app/db` finds a read of `secret/data/app/db`. See `docs/reference/fake.md#path-patterns`.
+   */
   match(match: RequestMatch): readonly LoggedRequest[] {
     this.#checkMatch('requests.match', match);
-    return this.#entries.filter(entry => requestMatches(match, entry));
+    return this.#entries.filter(entry => matchesAnyPath(match, entry, kvMountOf.get(entry)));
   }
 
   /**
@@ -145,7 +156,7 @@ export class RequestLog {
     if (except !== undefined) this.#checkMatch('assertNeverSent', except);
     const isIn = secretFinder(secret);
     for (const entry of this.#entries) {
-      if (except && requestMatches(except, entry)) continue;
+      if (except && matchesAnyPath(except, entry, kvMountOf.get(entry))) continue;
       const place = placeOf(entry, secret, isIn);
       if (place !== undefined) {
         throw new Error(

@@ -8,9 +8,9 @@ export interface RequestMatch {
   readonly method?: string;
   /**
    * The path, with or without `/v1/`. A string must match the whole path: `*` matches any text, and a `+`
-   * segment matches one segment. Query parameters after a `?` must be present in the request. A regular
-   * expression is tested against the decoded path including `/v1/`. If it begins with `^` followed by a name,
-   * it is also tested against the path without that prefix.
+   * segment matches one segment. It can name a KV v2 secret as `seed` does, so `secret/app/db` matches
+   * `secret/data/app/db`. A regular expression sees only the path that was sent. See
+   * `docs/reference/fake.md#path-patterns`.
    */
   readonly path?: string | RegExp;
   /** The ID of the node that receives the request. */
@@ -21,6 +21,7 @@ export interface MatchedRequest {
   readonly method: string;
   readonly path: string;
   readonly query?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly node: string;
 }
 

@@ -21,6 +21,7 @@ import { type Disk, Faults } from '../controls/faults.ts';
 import {
   type NeededAccess,
   noteAccess,
+  noteKvMount,
   RequestLog,
   type ServedRequest,
   servedRequest,
@@ -28,14 +29,14 @@ import {
 import { type Random, seededRandom } from '../controls/seeded-random.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import { lazyParts, PartIsLoading } from '../endpoint/lazy-module.ts';
-import { expectPgp } from '../pgp/pgp.ts';
+import { expectPgp, pgp } from '../pgp/pgp.ts';
 import type { EngineCatalog } from '../server/engine-catalog.ts';
 import { namespaceTarget } from '../server/namespace-target.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
 import { type Facts, type FakeFlavor, factsOf } from '../wire/flavor.ts';
 import type { WireOutcome, WireRequest } from '../wire/message.ts';
 import { jsonReply } from '../wire/reply.ts';
-import { UnsupportedByFake } from '../wire/unsupported.ts';
+import { type Host, UnsupportedByFake } from '../wire/unsupported.ts';
 import { engineCatalog } from './engine-catalog.ts';
 import { RequestSignal } from './request-signal.ts';
 import { serveRequest } from './serve-request.ts';
@@ -80,6 +81,7 @@ export class Harness implements World {
   readonly ui: boolean;
   readonly diagnostics: Diagnostics;
   maxEntryBytes: number = 1024 * 1024;
+  host: Host = 'test';
   readonly engines: EngineCatalog = engineCatalog;
   readonly stubs: Map<string, Engine> = new Map();
   readonly databaseListeners: Set<DatabaseListener> = new Set();
@@ -194,6 +196,13 @@ export class Harness implements World {
     if (this.#current) noteAccess(this.#current, access);
   }
 
+  /** Loads all code that requests would load on demand. */
+  async loadAll(): Promise<void> {
+    this.engines.loadAll();
+    void pgp.loaded;
+    await lazyParts.loading;
+  }
+
   slow(byMs: number): void {
     this.#slowMs = byMs;
   }
@@ -208,15 +217,17 @@ export class Harness implements World {
     wire: WireRequest,
     signal?: AbortSignal | (() => AbortSignal),
   ): Exchanged | Promise<Exchanged> {
-    this.life.check('request');
+    this.life.checkNotDisposed('request');
     if (wire.body.length > 0) expectPgp(wire);
     // This request describes every engine. Serving it again after each one loads would also audit it again.
     if (wire.target.includes('/sys/internal/specs/openapi')) this.engines.loadAll();
-    const { loading } = lazyParts;
+    const loading = this.life.seeding ?? lazyParts.loading;
     if (loading) return loading.then(() => this.exchange(node, wire, signal));
     const request = servedRequest(wire, node.id, this.clock.now());
     this.requests.add(request);
-    const strike = this.faults.strike(request, () => kvMountOf(node, wire, request.path));
+    const kvMount = kvMountOf(node, wire, request.path);
+    if (kvMount !== undefined) noteKvMount(request, kvMount);
+    const strike = this.faults.strike(request, () => kvMount);
     const served = this.#serve({ node, wire, request, strike });
     return served.outcome.kind === 'wait' || served.lateMs > 0
       ? this.#respondLater(
@@ -266,8 +277,8 @@ export class Harness implements World {
       if (error instanceof DroppedConnection) return { kind: 'cut', code: 'ECONNRESET' };
       if (error instanceof PartIsLoading) return { kind: 'wait', ready: lazyParts.loading };
       if (!(error instanceof UnsupportedByFake)) throw error;
-      if (this.#unsupported === 'throw') throw error.toError();
-      return { kind: 'response', response: jsonReply(501, { errors: [error.toError().message] }) };
+      if (this.#unsupported === 'throw') throw error.toError(this.host);
+      return { kind: 'response', response: jsonReply(501, { errors: [error.toError(this.host).message] }) };
     } finally {
       this.#current = undefined;
     }

@@ -91,6 +91,7 @@ Commands:
 
 Linked as "vault" it is Vault 1.21, as "bao" OpenBao 2.7; VAULT_FAKE_FLAVOR overrides.
 Its values: ${flavors.join(', ')}.
+VAULT_FAKE_FIXTURE names a JSON file that a dev server applies before it is ready.
 A linked command passes any other command on to the real CLI of its name on the PATH.
 `;
 }

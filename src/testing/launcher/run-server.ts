@@ -4,6 +4,7 @@ import { createFakeVault, type FakeVault } from '../api/fake-vault.ts';
 import type { StorageType } from '../cluster/world.ts';
 import type { ServerConfig } from '../server-config/index.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
+import { applyFixture } from './apply-fixture.ts';
 import { checkClusterAddress } from './check-cluster-address.ts';
 import { writeClusterJson } from './cluster-json.ts';
 import { slowDown } from './dev-latency.ts';
@@ -85,7 +86,8 @@ async function runOne(
   }
   warnOfIgnoredSettings(config, storage, log);
   const fake = makeFake(options, facts, storage, io);
-  // `createFakeVault` has no option for this setting.
+  // `createFakeVault` has no options for these settings.
+  fake['world'].host = 'command';
   if (config.storage?.maxEntryBytes) fake['world'].maxEntryBytes = config.storage.maxEntryBytes;
   followFake(fake, log, io);
   if (config.apiAddress === undefined) {
@@ -103,6 +105,9 @@ async function runOne(
     listeners.unshift({ address: options.devAddress, ...(devTls && { tls: devTls.files }) });
   }
   try {
+    // Suites take an open port for readiness, so the data comes first.
+    if (dev && options.devKv !== '2') await replaceKv(fake, options.devKv);
+    await applyFixture(fake, options);
     const { banner } = await openListeners(fake, listeners, config.apiAddress, log);
     const apiAddress = config.apiAddress ?? fake.url;
     const [first] = banner;
@@ -115,7 +120,6 @@ async function runOne(
         logLevel: level,
       })}`,
     );
-    if (dev && options.devKv !== '2') await replaceKv(fake, options.devKv);
     writeClusterJson(options, [apiAddress], devTls?.caFile ?? '', fake.keys.root);
     slowDown(fake, options);
     io.out(startedText(facts));

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createFakeCluster } from '../api/fake-cluster.ts';
 import type { Facts } from '../wire/flavor.ts';
+import { applyFixture } from './apply-fixture.ts';
 import { writeClusterJson } from './cluster-json.ts';
 import { slowDown } from './dev-latency.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
@@ -24,6 +25,7 @@ export async function runThreeNodes(
 ): Promise<number> {
   const { host, port } = loopbackOf(options.devAddress, log);
   const cluster = createFakeCluster({ flavor: facts.flavor, nodes: 3, ui: true, unsupported: 'respond-501' });
+  cluster['world'].host = 'command';
   const folder = mkdtempSync(join(tmpdir(), 'vault-test-cluster-'));
   try {
     const { urls, caPem = '' } = await cluster.listen({ host, port, portStep: 1, tls: true }).catch(error => {
@@ -34,6 +36,8 @@ export async function runThreeNodes(
     const { keysBase64, rootToken } = cluster.initAndUnseal({ shares: 3, threshold: 3 });
     followFake(cluster, log, io);
     const token = await prepare(cluster.lb(), rootToken, options);
+    // The nodes needed their ports to form a cluster. Requests that arrive now wait for the fixture.
+    await applyFixture(cluster, options);
     slowDown(cluster, options);
     storeToken(token, options.flags, io);
     writeClusterJson(options, urls, caFile, token);

@@ -26,6 +26,7 @@ export interface ServerOptions {
   readonly devRootToken: string | undefined;
   /** The version of KV at `secret/`, if it is mounted. */
   readonly devKv: '1' | '2' | undefined;
+  readonly fixtureFile: string | undefined;
 }
 
 export function readServerOptions(args: readonly string[], facts: Facts, io: LauncherIo): ServerOptions {
@@ -47,6 +48,11 @@ export function readServerOptions(args: readonly string[], facts: Facts, io: Lau
   const paths = lists.get('config') ?? (fromEnv === undefined ? [] : [fromEnv]);
   if (!dev && paths.length === 0)
     throw new LauncherProblem('Must specify at least one config path using -config');
+  const fixtureFile = io.env['VAULT_FAKE_FIXTURE'] || undefined;
+  if (fixtureFile !== undefined && (!dev || on('dev-skip-init')))
+    throw new LauncherProblem(
+      'vault-fake: VAULT_FAKE_FIXTURE needs a server that starts unsealed; use -dev without -dev-skip-init, or unset it',
+    );
   let config = emptyConfig;
   const warnings: string[] = [];
   for (const file of paths.flatMap(filesAt)) {
@@ -71,6 +77,7 @@ export function readServerOptions(args: readonly string[], facts: Facts, io: Lau
     devAddress: (flags.get('dev-listen-address') ?? env('DEV_LISTEN_ADDRESS')) || '127.0.0.1:8200',
     devRootToken: (flags.get('dev-root-token-id') ?? env('DEV_ROOT_TOKEN_ID')) || undefined,
     devKv: on('dev-no-kv') ? undefined : on('dev-kv-v1') ? '1' : '2',
+    fixtureFile,
   };
 }
 

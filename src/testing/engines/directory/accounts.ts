@@ -16,7 +16,9 @@ export function putAccounts(storage: Storage, accounts: readonly Account[]): voi
 export function findAccount(storage: Storage, password: string, name?: string): Account | undefined {
   const directory = storage.get<{ readonly accounts: readonly Account[] }>('directory');
   if (directory === undefined)
-    throw new UnsupportedByFake('a login at a directory whose users were not given with setDirectory');
+    throw new UnsupportedByFake("a login without the directory's users", {
+      test: 'supply them with fake.setDirectory(path, users)',
+    });
   return directory.accounts.find(
     one => one.password === password && one.name.toLowerCase() === (name ?? one.name).toLowerCase(),
   );

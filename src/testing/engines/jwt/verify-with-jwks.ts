@@ -71,9 +71,10 @@ function suppliedSets(call: Login, config: JwtConfig): PublishedJwks {
       if (keys !== undefined) return [url, keys];
       // A password or a query may be a secret.
       const shown = url.replace(/\/\/[^/?#]*@/, '//...@').replace(/\?.*/s, '?...');
-      throw new UnsupportedByFake(
-        `a JWT login without the provider's keys (supply them with fake.setJwks(${goQuote(shown)}, { keys }))`,
-      );
+      throw new UnsupportedByFake("a JWT login without the provider's keys", {
+        test: `supply them with fake.setJwks(${goQuote(shown)}, { keys })`,
+        command: 'configure jwt_validation_pubkeys instead of a URL, or use a real server',
+      });
     }),
   );
 }

@@ -39,6 +39,7 @@ describe('a single fake that was disposed', () => {
       ['transport', () => transport({ ...healthRequest, signal: undefined, timeoutMs: undefined })],
       ['agent', () => vault.agent()],
       ['listen', () => vault.listen()],
+      ['seal', () => vault.seal()],
       ['seed', () => vault.seed({})],
       ['mark', () => vault.mark()],
       ['reset', () => vault.reset()],

@@ -362,3 +362,29 @@ it('createFakeVault rejects a file device without file_path in its audit option,
     'audit file/: the server rejects this device: file_path is required',
   );
 });
+
+describe('fake.seal()', () => {
+  it.each(['inmem', 'raft'] as const)(
+    'seals a server with %s storage, which keeps its data',
+    async storage => {
+      const fake = createFakeVault({ rootToken: 'root', storage });
+      fake.seed({ kv: { 'secret/a': { n: 1 } } });
+      fake.seal();
+      expect(fake.sealed).toBe(true);
+      expect(await send(fake, 'GET', 'secret/data/a')).toMatchObject({
+        status: 503,
+        body: { errors: ['Vault is sealed'] },
+      });
+      await send(fake, 'POST', 'sys/unseal', { key: fake.keys.unseal[0] });
+      fake.clock.advance('30s');
+      expect((await send(fake, 'GET', 'secret/data/a')).status).toBe(200);
+    },
+  );
+
+  it.each(['sealed', 'uninitialized'] as const)('does nothing to a server that is %s', state => {
+    const fake = createFakeVault({ state });
+    const before = [...fake.trace()];
+    fake.seal();
+    expect(fake.trace()).toEqual(before);
+  });
+});

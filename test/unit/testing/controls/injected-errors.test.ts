@@ -87,7 +87,7 @@ describe('faults.respond', () => {
   });
 });
 
-describe('a fault whose KV v2 path pattern omits "data/"', () => {
+describe('a pattern of faults or requests that omits "data/"', () => {
   it.each([
     ['secret/app/db', 'GET secret/data/app/db', true],
     ['secret/app/db', 'POST secret/destroy/app/db', true],
@@ -95,6 +95,10 @@ describe('a fault whose KV v2 path pattern omits "data/"', () => {
     ['secret/app/*', 'GET secret/subkeys/app/db', true],
     ['secret/app/', 'LIST secret/metadata/app', true],
     ['secret/app/db?version=1', 'GET secret/data/app/db?version=1', true],
+    ['v1/secret/app/db', 'GET secret/data/app/db', true],
+    ['secret/s*', 'GET secret/data/stripe', true],
+    ['secret/s*', 'GET secret/data/mail', false],
+    ['secret/data*', 'GET secret/metadata/database', false],
     ['secret/config', 'GET secret/data/config', true],
     ['team/kv/app', 'GET team/kv/data/app', true],
     ['secret/app/db', 'GET secret/app/db', true],
@@ -104,12 +108,48 @@ describe('a fault whose KV v2 path pattern omits "data/"', () => {
     ['secret/+/db', 'GET secret/data/app/db', false],
     ['secret/data/app', 'GET secret/metadata/data/app', false],
     ['old/app', 'GET old/data/app', false],
-  ])('for the path %s is triggered by %s (expected: %s)', async (path, request, triggers) => {
+  ])('such as %s matches %s (expected: %s)', async (path, request, matches) => {
     const { fake } = setUp();
     const fault = fake.faults.on({ path }).respond(500);
     await send(fake, request);
-    expect(fault.struck).toBe(Number(triggers));
+    expect(fault.struck).toBe(Number(matches));
+    expect(fake.requests.match({ path })).toHaveLength(Number(matches));
   });
+
+  it('selects the requests of needs() and the exceptions of assertNeverSent()', async () => {
+    const { fake } = setUp();
+    await send(fake, 'POST secret/data/app/db', { data: { key: 'hunter2' } });
+    expect(fake.requests.needs({ path: 'secret/app/db' })).toEqual([
+      { path: 'secret/data/app/db', capabilities: ['update'] },
+    ]);
+    fake.requests.assertNeverSent('hunter2', { path: 'secret/app/db' });
+    expect(() => fake.requests.assertNeverSent('hunter2', { path: 'secret/app' })).toThrow('was sent');
+  });
+
+  it('finds a request to a mount that has since been removed', async () => {
+    const { fake } = setUp();
+    await send(fake, 'GET team/kv/data/app');
+    fake.reset();
+    expect(fake.requests.match({ path: 'team/kv/app' })).toHaveLength(1);
+  });
+
+  it.each(['shop/own/app', '/shop/own/app', 'v1/shop/own/app', '/v1/shop/own/app'])(
+    'names the same secret as %s does in seed()',
+    async path => {
+      const { fake, vault } = setUp();
+      await vault.write('sys/namespaces/shop', {});
+      fake.seed({ mounts: { own: 'kv-v2' }, kv: { 'own/app': { of: 'root' } } });
+      await vault.write('shop/sys/mounts/own', { type: 'kv-v2' });
+      fake.seed({ kv: { [path]: { of: 'shop' } } });
+      const shop = vault.withNamespace('shop').kv('own');
+      expect((await shop.get('app')).data).toEqual({ of: 'shop' });
+
+      fake.faults.on({ path }).respond(403);
+      await expect(shop.get('app')).rejects.toMatchObject({ status: 403 });
+      expect((await vault.kv('own').get('app')).data).toEqual({ of: 'root' });
+      expect(fake.requests.match({ path }).map(({ status }) => status)).toEqual([200, 403]);
+    },
+  );
 
   it('triggers in a namespace, whether the request names it in the header or in the path', async () => {
     const { fake, vault } = setUp();

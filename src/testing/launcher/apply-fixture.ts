@@ -1,0 +1,48 @@
+import { readFileSync } from 'node:fs';
+import { isVaultError } from '../../core/errors.ts';
+import { parseJson } from '../../core/json.ts';
+import { encodingOf } from '../../core/text-encoding.ts';
+import type { Fake } from '../api/fake.ts';
+import type { SeedFixture } from '../api/seed-state.ts';
+import { LauncherProblem } from './launcher-io.ts';
+import { type ServerOptions, systemError } from './server-options.ts';
+
+/** Seeds a fake from the JSON file in `VAULT_FAKE_FIXTURE`, if that is set. */
+export async function applyFixture(fake: Pick<Fake, 'seed'>, { fixtureFile }: ServerOptions): Promise<void> {
+  if (fixtureFile === undefined) return;
+  try {
+    await fake.seed(readJson(fixtureFile) as SeedFixture);
+  } catch (error) {
+    throw isVaultError(error) ? problem(`${fixtureFile}: ${error.message}`) : error;
+  }
+}
+
+function readJson(file: string): unknown {
+  const text = readText(file);
+  try {
+    return parseJson(text);
+  } catch (error) {
+    // The parser's message may quote a secret, so only its position is used.
+    const position = /at position (\d+)/.exec(String(error))?.[1];
+    const line = position === undefined ? '' : `:${text.slice(0, Number(position)).split('\n').length}`;
+    throw problem(`${file}${line}: is not valid JSON; check its commas and quotes, and remove any comments`);
+  }
+}
+
+function readText(file: string): string {
+  try {
+    const bytes = readFileSync(file);
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+  } catch (error) {
+    const isMisencoded = (error as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA';
+    throw problem(
+      isMisencoded
+        ? `${file}: is neither UTF-8 nor UTF-16; save it as UTF-8`
+        : systemError('open', file, error),
+    );
+  }
+}
+
+function problem(text: string): LauncherProblem {
+  return new LauncherProblem(`vault-fake: VAULT_FAKE_FIXTURE: ${text}`);
+}

@@ -1,0 +1,114 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { VaultClient } from '../../../../src/index.ts';
+import { createFakeVault } from '../../../../src/testing/index.ts';
+import { failure } from '../../../support/failure.ts';
+import fixture from '../api/fixture.json' with { type: 'json' };
+import { launcherIn } from './launched.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const { serve, run } = launcherIn(folder);
+
+const file = join(folder, 'fixture.json');
+const env = { VAULT_FAKE_FIXTURE: file };
+const dev = ['-dev', '-dev-root-token-id=root', '-dev-listen-address=127.0.0.1:0', '-dev-no-store-token'];
+
+async function serveWith(content: string | Buffer, name = 'bao', flag = '-dev'): Promise<VaultClient> {
+  const clusterFile = join(folder, 'cluster.json');
+  writeFileSync(file, content);
+  await serve(name, [...dev, flag, `-dev-cluster-json=${clusterFile}`], env);
+  const { nodes, ca_cert_path } = JSON.parse(readFileSync(clusterFile, 'utf8'));
+  return new VaultClient({
+    address: nodes[0].api_address,
+    token: 'root',
+    retry: { attempts: 1 },
+    ...(ca_cert_path && { tls: { ca: readFileSync(ca_cert_path, 'utf8') } }),
+  });
+}
+
+describe('VAULT_FAKE_FIXTURE', () => {
+  test.each([
+    ['vault', '-dev', 'secret/data/app/db'],
+    ['bao', '-dev-kv-v1', 'secret/app/db'],
+    ['bao', '-dev-three-node', 'secret/data/app/db'],
+  ])('is applied when %s server %s has started', async (name, flag, path) => {
+    const vault = await serveWith(JSON.stringify(fixture), name, flag);
+    expect(JSON.stringify((await vault.read(path))?.data)).toContain('correct horse');
+    expect((await vault.read('database/creds/app'))?.data).toHaveProperty('username');
+  });
+
+  test('is applied before the port opens, so its error precedes that of a port in use', async () => {
+    await using taken = await createFakeVault().listen();
+    const args = ['server', ...dev, `-dev-listen-address=${new URL(taken.url).host}`];
+    writeFileSync(file, '{"writes":[{"path":"none/a"}]}');
+    expect(await run('bao', args, env)).toEqual([1, expect.stringContaining('seed.writes[0]')]);
+    expect(await run('bao', args)).toEqual([1, expect.stringContaining('address already in use')]);
+  });
+
+  const text = '\ufeff{\r\n"kv": {"secret/a": {"name": "Zoë"}}\r\n}\r\n';
+  test.each([
+    ['UTF-8 with a byte order mark', Buffer.from(text)],
+    ['UTF-16LE', Buffer.from(text, 'utf16le')],
+    ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
+  ])('may be %s', async (_encoding, bytes) => {
+    const vault = await serveWith(bytes);
+    expect((await vault.kv('secret').get('a')).data).toEqual({ name: 'Zoë' });
+  });
+
+  test.each([
+    ['a trailing comma', '{\n"kv": "hunter2",\n}', ':3: is not valid JSON'],
+    ['a value without quotes', '{"kv": hunter2}', ': is not valid JSON'],
+    ['no content', '', ': is not valid JSON'],
+    ['null', 'null', ': seed: must be an object'],
+    ['Latin-1', Buffer.from(text.slice(1), 'latin1'), ': is neither UTF-8 nor UTF-16'],
+    [
+      'a bad entry',
+      '{"writes":[{"path":"secret/data/a","data":{"data":"hunter2"}}]}',
+      ': seed.writes[0] (secret/data/a): ',
+    ],
+  ])('with %s stops the server, and is named without its values', async (_what, content, problem) => {
+    writeFileSync(file, content);
+    const [code, output] = await run('vault', ['server', ...dev], env);
+    expect([code, output]).toEqual([1, expect.stringContaining(`VAULT_FAKE_FIXTURE: ${file}${problem}`)]);
+    expect(output).not.toMatch(/hunter2|server started/);
+  });
+
+  test.each([
+    [dev, 'no such file or directory'],
+    [[...dev, '-dev-skip-init'], 'needs a server that starts unsealed'],
+    [[`-config=${join(folder, 'server.hcl')}`], 'needs a server that starts unsealed'],
+  ])('stops a server that cannot apply it (%#)', async (flags, problem) => {
+    const missing = { VAULT_FAKE_FIXTURE: join(folder, 'missing.json') };
+    expect(await run('bao', ['server', ...flags], missing)).toEqual([1, expect.stringContaining(problem)]);
+  });
+});
+
+test.each(['-dev', '-dev-three-node'])(
+  'a 501 of server %s advises no method of the in-process fake',
+  async flag => {
+    const logins = {
+      auth: { github: 'github', jwt: 'jwt' },
+      writes: [
+        { path: 'auth/github/config', data: { organization: 'shop' } },
+        { path: 'auth/jwt/config', data: { jwks_url: 'https://id.invalid/keys' } },
+        { path: 'auth/jwt/role/app', data: { role_type: 'jwt', user_claim: 'sub', bound_subject: 'a' } },
+      ],
+    };
+    const vault = await serveWith(JSON.stringify(logins), 'vault', flag);
+    const jwt = ['{"alg":"RS256"}', '{}', 'signature']
+      .map(part => Buffer.from(part).toString('base64url'))
+      .join('.');
+    for (const [path, body, advice] of [
+      ['identity/oidc/key/a', {}, 'the real vault or bao binary'],
+      ['auth/github/login', { token: 'hunter2' }, 'the real vault or bao binary'],
+      ['auth/jwt/login', { role: 'app', jwt }, 'configure jwt_validation_pubkeys'],
+    ] as const) {
+      const error = await failure(vault.write(path, body));
+      expect(error).toMatchObject({ status: 501, message: expect.stringContaining(advice) });
+      expect(error.message).not.toMatch(/stubEngine|setJwks|setDirectory/);
+    }
+  },
+);
