@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
-import { blockOf } from './migration-pages.ts';
+import { blockOf, outputOf } from './migration-pages.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const vitest = 'node_modules/vitest/vitest.mjs';
@@ -54,4 +54,39 @@ test("the lasting 503 of docs/testing.md passes within Vitest's default timeout"
     target: 'node20',
   });
   expect(node(vitest, 'run', '--root', folder)).toMatch(/Tests {2}1 passed \(1\)/);
+});
+
+/** Runs the fixture program of docs/testing.md in a new process, in which no engine is loaded yet. */
+function runWithFixture(json: string, edit: (code: string) => string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'testing-page-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'fixture.json');
+  writeFileSync(file, json);
+  const code = blockOf('testing.md', '**Await a `seed`').code.replace(
+    "'./fixture.json'",
+    JSON.stringify(file),
+  );
+  return outputOf({ language: 'ts', code: edit(code) }, { folder, env: {} });
+}
+
+const credentials = "fake.fetch('/v1/database/creds/app', { headers: { 'X-Vault-Token': fake.keys.root } })";
+
+test.each(['await', 'void'])(
+  'the fixture of docs/testing.md serves credentials after "%s fake.seed"',
+  async keyword => {
+    const { code: json } = blockOf('testing.md', '## Seed a server from a fixture');
+    const output = runWithFixture(
+      json,
+      code => `${code.replace('await', keyword)} console.log((await ${credentials}).status);`,
+    );
+    expect(await output).toBe('200');
+  },
+);
+
+test('a bad fixture that is not awaited fails a program that expects its request to fail', async () => {
+  const output = runWithFixture(
+    '{"writes":[{"path":"none/a"}]}',
+    code => `${code.replace('await', 'void')} await ${credentials}.catch(() => {});`,
+  );
+  await expect(output).rejects.toThrow('seed.writes[0] (none/a)');
 });
