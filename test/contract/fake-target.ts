@@ -30,6 +30,10 @@ export function startFakes(flavor: FakeFlavor, options: StartOptions): Subject {
       start: async () => fake.restart(id),
       pause: async () => fake.pause(id),
       resume: () => fake.resume(id),
+      fillDisk() {
+        const fault = fake.faults.storage('full', { node: id });
+        return () => fault.remove();
+      },
       wipe: async () => fake.wipe(id),
     };
   });
@@ -106,6 +110,7 @@ function singleNode(address: string): SubjectNode {
     start: never,
     pause: never,
     resume: never,
+    fillDisk: never,
     wipe: never,
   };
 }

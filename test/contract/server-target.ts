@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { systemClock } from '../../src/core/clock.ts';
 import { nodeTransport } from '../../src/node/transport/node-transport.ts';
+import { fillDisk } from '../servers/full-disk.ts';
 import type { FlavorId } from '../servers/index.ts';
 import { type Balancer, plainRequest, startBalancer, startCluster, waitUntil } from '../servers/index.ts';
 import { connector } from './connect.ts';
@@ -28,6 +29,7 @@ export async function startServers(flavor: FlavorId, options: StartOptions): Pro
         });
       },
       resume: () => node.resume(),
+      fillDisk: () => fillDisk(node),
       async wipe() {
         await node.kill();
         rmSync(node.dataDir, { recursive: true, force: true });

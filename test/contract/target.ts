@@ -18,6 +18,8 @@ export interface SubjectNode {
   /** Freezes the node: connections stay open, and it does not respond. */
   pause(): Promise<void>;
   resume(): void;
+  /** Fills the disk of an idle node, and returns a function that frees it. A real server needs `prlimit`. */
+  fillDisk(): () => void;
   /** Kills the node, deletes its data and starts it uninitialized. */
   wipe(): Promise<void>;
 }

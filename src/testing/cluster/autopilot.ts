@@ -1,3 +1,4 @@
+import { replicationProbeKey } from '../server/wrapping.ts';
 import { struct } from '../wire/go-json-write.ts';
 import { goDuration, goTime } from '../wire/go-time.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
@@ -44,6 +45,11 @@ function desiredChange(
     return {
       fromMs: Math.max(peer.stableSinceMs + stabilizationMs, peer.reportsMs, peer.changedMs),
       run: atMs => {
+        if (trailsTooFar(world, group, peer)) {
+          // The peer is unhealthy, so its stabilization time starts again.
+          peer.stableSinceMs = world.clock.now() + 1;
+          return;
+        }
         peer.voter = true;
         world.onEvent({ atMs, kind: 'promoted', node: peer.id });
         statusChanged(world, atMs);
@@ -98,12 +104,12 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
     const downMs = peer.downSinceMs === undefined ? undefined : now - peer.downSinceMs;
     const reported = peer.stableSinceMs !== undefined && peer.reportsMs <= now;
     const lastContactMs = leads ? 0 : (downMs ?? contactAge(world, group, now));
-    const healthy = leads || (reported && lastContactMs < config.last_contact_threshold * 1000);
+    const isInContact = leads || (reported && lastContactMs < config.last_contact_threshold * 1000);
+    const healthy = isInContact && !trailsTooFar(world, group, peer);
     healthyAll &&= healthy;
     if (healthy && peer.voter) healthyVoters++;
-    const knownTerm = leads || (reported && (downMs === undefined || healthy));
+    const knownTerm = leads || (reported && (downMs === undefined || isInContact));
     const node = world.nodes.find(({ id }) => id === peer.id);
-    const isCutOff = node?.group === group && !node.state.fed;
     servers[peer.id] = struct({
       id: peer.id,
       name: peer.id,
@@ -111,7 +117,7 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
       node_status: 'alive',
       last_contact: goDuration(lastContactMs),
       last_term: knownTerm ? state.term : 0,
-      last_index: knownTerm ? (isCutOff ? raftIndex(node) : group.index()) : 0,
+      last_index: knownTerm ? reportedIndex(world, group, peer) : 0,
       healthy,
       stable_since: goTime(Math.min(peer.stableSinceMs ?? state.activeSinceMs, now)),
       status: leads ? 'leader' : peer.voter ? 'voter' : 'non-voter',
@@ -131,6 +137,22 @@ export function autopilotState(world: World, group: RaftGroup): JsonObject {
     voters: voters.sort((a, b) => Number(b === state.activeId) - Number(a === state.activeId)),
     ...(permanent.length > 0 && { non_voters: permanent }),
   };
+}
+
+/** The index that a peer has applied. The usual lag of a standby is over before its next heartbeat. */
+function reportedIndex(world: World, group: RaftGroup, peer: Peer): number {
+  const node = world.nodes.find(({ id }) => id === peer.id);
+  if (node?.group !== group || node.state.appliedAt === undefined) return group.index();
+  const { fed, lag } = node.state;
+  // A lag of some writes stands for a slow node, but never ends in an idle cluster. The node would seem stuck to a
+  // procedure, unless it reports the entry that the procedure waits for.
+  const isOnlySlow = fed && lag > 0 && lag <= group.autopilot().max_trailing_logs;
+  const probed = isOnlySlow ? group.changes.lastChangeOf(replicationProbeKey) + group.state.term : 0;
+  return Math.max(raftIndex(node), probed);
+}
+
+function trailsTooFar(world: World, group: RaftGroup, peer: Peer): boolean {
+  return group.index() - reportedIndex(world, group, peer) > group.autopilot().max_trailing_logs;
 }
 
 function contactAge(world: World, group: RaftGroup, now: number): number {

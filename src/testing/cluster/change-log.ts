@@ -61,6 +61,11 @@ export class ChangeLog {
     return this.#batches.findLast(batch => batch.atMs <= timeMs)?.write ?? 0;
   }
 
+  /** The last write of the latest request that changed this key, or 0. */
+  lastChangeOf(key: string): number {
+    return this.#batches.findLast(batch => batch.before.has(key))?.write ?? 0;
+  }
+
   /** Replicates the newest change to every standby that is not lagging. */
   spread(): void {
     const { newest } = this;

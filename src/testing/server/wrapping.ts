@@ -23,6 +23,8 @@ export type Wrapped = {
 
 const prefix = 'sys/wrapping/';
 
+export const replicationProbeKey: string = `${prefix}probe`;
+
 /** Stores a response under a single-use wrapping token. */
 export function wrapResponse(
   core: ServerCore,
@@ -55,8 +57,8 @@ function replicationProbe(
 ): WrapInfo | undefined {
   const random = addedRequestRandom(core, path, headers);
   if (random === undefined || ttl !== 1) return undefined;
-  core.store.put(`${prefix}probe`, true);
-  core.store.delete(`${prefix}probe`);
+  core.store.put(replicationProbeKey, true);
+  core.store.delete(replicationProbeKey);
   const token = core.facts.servicePrefix + random.base62(24);
   return { token, accessor: random.base62(24), ttl, creation_time: goTime(core.now()), creation_path: path };
 }

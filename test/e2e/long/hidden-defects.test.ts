@@ -13,6 +13,7 @@ import {
 import { backupFolder } from '../../../src/node/index.ts';
 import { prepareService } from '../../interop/libraries/service.ts';
 import { clientOfAll, underLoad } from '../../interop/libraries/upgraded-cluster.ts';
+import { fillDisk } from '../../servers/full-disk.ts';
 import { flavors, initAndUnseal, selectedFlavors, startCluster, waitUntil } from '../../servers/index.ts';
 import type { ServerNode } from '../../servers/server-node.ts';
 import { describeOnServer, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
@@ -20,7 +21,6 @@ import { failure } from '../../support/failure.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 import { prepareUpgrader } from '../../unit/lifecycle/upgrade/upgrader.ts';
 import { startTransitSeal } from '../live/transit-seal.ts';
-import { fillDisk } from './full-disk.ts';
 
 const slow = { timeout: 300_000, retry: 0 };
 const procedures = ['a rolling restart', 'an upgrade', 'a seal migration'] as const;

@@ -14,6 +14,7 @@ import {
   removeNode,
   restoreSnapshot,
 } from '../../../src/lifecycle/index.ts';
+import { fillDisk } from '../../servers/full-disk.ts';
 import {
   type Flavor,
   initAndUnseal,
@@ -26,7 +27,6 @@ import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest
 import { failure } from '../../support/failure.ts';
 import { memoryStore } from '../../unit/seal/memory-store.ts';
 import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
-import { fillDisk } from './full-disk.ts';
 
 const tlsRecord = 'sys/raw/core/raft/tls';
 const polling = { timeout: 60_000, interval: 250 };

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { demoteNode, removeNode, replaceNode } from '../../../src/lifecycle/index.ts';
+import { fillDisk } from '../../servers/full-disk.ts';
 import { type FlavorId, initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
 import { needsProgram } from '../../support/needs-program.ts';
-import { fillDisk } from './full-disk.ts';
 
 /** node1 leads, node2 and node3 vote, and node4 is empty. */
 async function start(flavor: FlavorId) {
