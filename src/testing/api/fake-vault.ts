@@ -68,6 +68,7 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
   /** Simulates a restart of the server. It keeps its data and comes back sealed. */
   restart(): void {
     this.world.life.check('restart');
+    this.world.scheduler.catchUp();
     this.#node.restart();
     this.clock.wake();
   }

@@ -103,6 +103,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   onEvent(listener: (event: WorldEvent) => void): () => void {
     checkArgument('onEvent', listener, aFunction);
+    this.world.scheduler.reschedule();
     return this.world.events.listen(listener);
   }
 
@@ -113,6 +114,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    */
   onDatabaseUser(listener: (change: DatabaseUserChange) => void): () => void {
     checkArgument('onDatabaseUser', listener, aFunction);
+    this.world.scheduler.reschedule();
     this.world.databaseListeners.add(listener);
     return () => void this.world.databaseListeners.delete(listener);
   }
@@ -221,6 +223,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
 
   /** Returns the cluster events so far, such as elections, joins, promotions and process exits. */
   trace(): readonly WorldEvent[] {
+    this.world.scheduler.catchUp();
     return this.world.events.entries;
   }
 

@@ -1,3 +1,4 @@
+import type { ExpireOptions } from '../server/server-core.ts';
 import { openRootKey, sealConfig } from '../storage/barrier.ts';
 import { appliedWrite } from './applied-write.ts';
 import { duePeerChange } from './autopilot.ts';
@@ -24,16 +25,46 @@ interface Due {
   run(): void;
 }
 
-/** Runs everything that has become due since the last request, in chronological order. */
+/** Runs everything that is due. Call it before a request or a test reads or changes the state. */
 export function settle(world: World): void {
+  world.scheduler.hold(() => runDue(world, ({ core }) => core.expire({ rotates: true })));
+  world.earlyDraws.commit();
+}
+
+/** Runs what is due when only time has passed. */
+export function settleBetweenRequests(world: World): void {
+  runDue(world, node => {
+    if (canCommit(node)) node.core.expire(betweenRequests(world));
+  });
+}
+
+/** When `settleBetweenRequests` may next call a listener or a stub, or `Infinity`. */
+export function nextDueMs(world: World): number {
+  const expiries = world.nodes.filter(canCommit).map(({ core }) => core.nextDueMs(betweenRequests(world)));
+  return Math.min(earliest(world, world.nodes)?.atMs ?? Number.POSITIVE_INFINITY, ...expiries);
+}
+
+/** Without a listener, nobody can see a password before the next request, so that request generates it. */
+function betweenRequests({ databaseListeners }: World): ExpireOptions {
+  return { rotates: databaseListeners.size > 0 };
+}
+
+/** Whether a node is active, has its quorum, and is not loading a snapshot. */
+function canCommit({ isActive, running, group }: FakeNode): boolean {
+  return isActive && running && group?.state.leaseEndsMs === undefined && group?.state.restore === undefined;
+}
+
+/** Runs the cluster's events in chronological order, and then the tasks of the active nodes. */
+function runDue(world: World, expire: (active: FakeNode) => void): void {
   const backMs = world.clock.takeStepBack();
   if (backMs > 0) rewindTimers(world, backMs);
   const now = world.clock.now();
   const isQuiet = !world.faults.onStorage && areSettled(world.nodes);
   if (!isQuiet) noteDisks(world);
   let next = earliest(world, isQuiet ? [] : world.nodes);
-  for (; next !== undefined && next.atMs <= now; next = earliest(world, world.nodes)) next.run();
-  runActiveNodeTasks(world);
+  for (; next !== undefined && next.atMs <= now; next = earliest(world, world.nodes))
+    world.earlyDraws.election(next.run);
+  runActiveNodeTasks(world, expire);
   if (world.nodes.length > 1) for (const group of world.groups) closeChanges(world, group);
 }
 
@@ -46,11 +77,11 @@ function areSettled(nodes: readonly FakeNode[]): boolean {
   return true;
 }
 
-function runActiveNodeTasks(world: World): void {
+function runActiveNodeTasks(world: World, expire: (active: FakeNode) => void): void {
   let groupsLeft = world.groups.length;
   for (const node of world.nodes) {
     if (!node.isActive) continue;
-    node.core.expire();
+    expire(node);
     rotateRaftTlsKey(node);
     if (world.nodes.length > 1) shareNamespaceKeys(node);
     if (--groupsLeft === 0) return;

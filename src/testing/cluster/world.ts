@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import type { BuggifySite } from '../controls/buggify.ts';
 import type { DatabaseListener } from '../controls/database-users.ts';
+import type { EarlyDraws } from '../controls/early-draws.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Faults } from '../controls/faults.ts';
 import type { NeededAccess } from '../controls/request-log.ts';
@@ -12,6 +13,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { NodeState } from './node-state.ts';
 import type { RaftGroup } from './raft-group.ts';
+import type { Scheduler } from './scheduler.ts';
 
 /**
  * The durations of cluster operations on the fake's clock, in milliseconds. The defaults were measured on
@@ -126,6 +128,8 @@ export interface World {
   readonly facts: Facts;
   readonly clock: FakeClock;
   readonly random: Random;
+  readonly earlyDraws: EarlyDraws;
+  readonly scheduler: Scheduler;
   readonly timing: Timing;
   readonly storageType: StorageType;
   /** Raft's `max_entry_size`. */

@@ -16,6 +16,8 @@ export class FakeClock {
   /** Every pending timer with its due time. 0 means that it runs at every change. */
   readonly #sleepers = new Map<() => void, number>();
   readonly #life: Life;
+  /** @internal */
+  onAdvance: (() => void) | undefined;
 
   /**
    * Creates a clock. The default source looks up `Date` on every call, because fake timers may replace it at
@@ -43,13 +45,21 @@ export class FakeClock {
   }
 
   /**
-   * Advances the clock. Anything that becomes due, such as a lease expiry, takes effect at the next request.
+   * Advances the clock. When it returns, everything that became due has happened, such as elections, lease
+   * revocations and password rotations, and listeners and stubs have been called.
+   *
+   * Fake timers move the clock without calling them, so follow those with `advance(0)`. See
+   * `docs/reference/fake-time.md`.
    */
   advance(by: ClockStep): void {
     this.#life.check('clock.advance');
     checkArgument('clock.advance', by, aStep);
     this.#offset += stepMs(by);
-    this.wake();
+    try {
+      this.onAdvance?.();
+    } finally {
+      this.wake();
+    }
   }
 
   /**
@@ -122,7 +132,7 @@ export class FakeClock {
     for (const [check] of inTurn) if (this.#sleepers.has(check)) check();
   }
 
-  /** The only place that sets real timers: one for each waiter. */
+  /** Sets one timer for each waiter. */
   #schedule(untilMs: number, callback: () => void, holds: 'process' | 'nothing' = 'process'): () => void {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const arm = (delayMs: number): void => {

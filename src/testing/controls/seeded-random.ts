@@ -2,20 +2,28 @@ import { createCipheriv, createHash } from 'node:crypto';
 
 const base62Alphabet = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 const hexPairs = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+const blockSize = 16;
 const poolSize = 4096;
 const zeroes = new Uint8Array(poolSize);
 
 /** Random bytes that are the same for the same seed: the key stream of AES-256-CTR. */
-export function seededRandom(seed: number | string): Random {
+export function seededRandom(seed: number | string): SeededRandom {
   const key = createHash('sha256').update(`vault fake ${seed}`).digest();
-  const cipher = createCipheriv('aes-256-ctr', key, new Uint8Array(16));
   let pool: Uint8Array = new Uint8Array();
+  let poolStart = 0;
   let at = 0;
+  const seek = (position: number): void => {
+    at = position % poolSize;
+    poolStart = position - at;
+    const counter = Buffer.alloc(blockSize);
+    counter.writeBigUInt64BE(BigInt(poolStart / blockSize), 8);
+    const cipher = createCipheriv('aes-256-ctr', key, counter);
+    pool = cipher.update(zeroes);
+    // Deno reports an unfinished cipher as a leak.
+    cipher.final();
+  };
   const byte = (): number => {
-    if (at === pool.length) {
-      pool = cipher.update(zeroes);
-      at = 0;
-    }
+    if (at === pool.length) seek(poolStart + at);
     return pool[at++] as number;
   };
   const bytes = (length: number): Uint8Array => {
@@ -37,6 +45,8 @@ export function seededRandom(seed: number | string): Random {
     return text.slice(0, length);
   };
   return {
+    position: () => poolStart + at,
+    seek,
     bytes,
     int,
     hex,
@@ -50,6 +60,12 @@ export function seededRandom(seed: number | string): Random {
       return text;
     },
   };
+}
+
+/** A sequence of random bytes that can be continued from any position. */
+export interface SeededRandom extends Random {
+  position(): number;
+  seek(position: number): void;
 }
 
 /** Random bytes and the ids made from them. */

@@ -4,6 +4,7 @@ import type { NodeState } from '../cluster/node-state.ts';
 import type { GroupState, RaftGroup } from '../cluster/raft-group.ts';
 import { rewindTimers } from '../cluster/rewind-timers.ts';
 import type { FakeNode, PublishedJwks } from '../cluster/world.ts';
+import type { Drawn } from '../controls/early-draws.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import type { StoreMark } from '../storage/store.ts';
 import type { Harness } from './harness.ts';
@@ -30,6 +31,7 @@ interface KeptState {
   readonly nodes: readonly { readonly node: FakeNode; readonly state: NodeState }[];
   readonly stubs: readonly (readonly [mount: string, engine: Engine])[];
   readonly jwks: PublishedJwks;
+  readonly drawn: Drawn;
 }
 
 const marks = new WeakMap<StateMark, { readonly of: Harness; readonly kept: KeptState }>();
@@ -48,6 +50,7 @@ export function markState(harness: Harness): StateMark {
     nodes: nodes.map(node => ({ node, state: structuredClone(node.state) })),
     stubs: [...stubs],
     jwks,
+    drawn: harness.earlyDraws.mark(),
   };
   marks.set(kept, { of: harness, kept });
   return kept;
@@ -58,10 +61,11 @@ export function resetState(harness: Harness, to: StateMark): void {
   const mark = marks.get(to);
   if (mark?.of !== harness)
     throw new InvalidInputError('reset', 'this mark is not from this fake; pass what its mark() returned');
-  const { atMs, groups, nodes, stubs, jwks } = mark.kept;
+  const { atMs, groups, nodes, stubs, jwks, drawn } = mark.kept;
   harness.groups.splice(0, harness.groups.length, ...groups.map(({ group }) => group));
   harness.keepOnly(nodes.map(({ node }) => node));
   harness.jwks = jwks;
+  harness.earlyDraws.reset(drawn);
   harness.stubs.clear();
   for (const [mount, engine] of stubs) harness.stubs.set(mount, engine);
   for (const { group, store, changes, state } of groups) {
@@ -77,5 +81,6 @@ export function resetState(harness: Harness, to: StateMark): void {
   clock.takeStepBack();
   if (atMs > clock.now()) rewindTimers(harness, atMs - clock.now());
   harness.resets.add(undefined);
+  harness.scheduler.reschedule();
   clock.wake();
 }

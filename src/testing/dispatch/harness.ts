@@ -1,5 +1,7 @@
 import { NodeProcess } from '../cluster/node-process.ts';
 import type { RaftGroup } from '../cluster/raft-group.ts';
+import { Scheduler } from '../cluster/scheduler.ts';
+import { nextDueMs, settleBetweenRequests } from '../cluster/settle.ts';
 import {
   type AuditedLine,
   type DeclaredAudit,
@@ -14,6 +16,7 @@ import {
 import { Buggify, type BuggifySite } from '../controls/buggify.ts';
 import type { DatabaseListener } from '../controls/database-users.ts';
 import { Life } from '../controls/disposal.ts';
+import { EarlyDraws } from '../controls/early-draws.ts';
 import { EventLog } from '../controls/event-log.ts';
 import { FakeClock } from '../controls/fake-clock.ts';
 import { noStrike, type Strike } from '../controls/fault-effect.ts';
@@ -26,7 +29,7 @@ import {
   type ServedRequest,
   servedRequest,
 } from '../controls/request-log.ts';
-import { type Random, seededRandom } from '../controls/seeded-random.ts';
+import { type SeededRandom, seededRandom } from '../controls/seeded-random.ts';
 import type { Engine } from '../endpoint/engine.ts';
 import { lazyParts, PartIsLoading } from '../endpoint/lazy-module.ts';
 import { expectPgp, pgp } from '../pgp/pgp.ts';
@@ -73,7 +76,9 @@ export class Harness implements World {
   readonly life: Life = new Life();
   readonly facts: Facts;
   readonly clock: FakeClock;
-  readonly random: Random;
+  readonly random: SeededRandom;
+  readonly earlyDraws: EarlyDraws;
+  readonly scheduler: Scheduler;
   readonly timing: Timing;
   readonly storageType: StorageType;
   readonly disableStandbyReads: boolean;
@@ -110,6 +115,14 @@ export class Harness implements World {
     this.facts = options.systemTtls ? { ...facts, systemTtls: options.systemTtls } : facts;
     this.clock = new FakeClock(options.now, this.life);
     this.random = seededRandom(options.seed);
+    this.earlyDraws = new EarlyDraws(this.random, seededRandom(`${options.seed} between requests`));
+    this.scheduler = new Scheduler(this.clock, {
+      run: () => settleBetweenRequests(this),
+      nextMs: () => nextDueMs(this),
+      isObserved: () => this.databaseListeners.size > 0 || this.stubs.size > 0 || this.events.hasListeners,
+    });
+    this.clock.onAdvance = () => this.scheduler.catchUp();
+    this.life.onEnd(() => this.scheduler.stop());
     this.seed = options.seed;
     this.timing = { ...defaultTiming, ...options.timing };
     this.storageType = options.storage;
@@ -272,7 +285,7 @@ export class Harness implements World {
   #outcomeOf(node: FakeNode, wire: WireRequest, request: ServedRequest): WireOutcome {
     this.#current = request;
     try {
-      return serveRequest(node, wire);
+      return this.scheduler.hold(() => serveRequest(node, wire));
     } catch (error) {
       if (error instanceof DroppedConnection) return { kind: 'cut', code: 'ECONNRESET' };
       if (error instanceof PartIsLoading) return { kind: 'wait', ready: lazyParts.loading };

@@ -93,7 +93,7 @@ export class NamespaceStore {
   }
 
   /** A namespace and all below it, children first, sealed or not. */
-  tree(root: NamespaceEntry): readonly NamespaceEntry[] {
+  tree(root: Namespace): readonly NamespaceEntry[] {
     const paths = this.#store.keys(prefix + root.path);
     return paths
       .map(path => this.#stored(root.path + path))

@@ -157,19 +157,23 @@ export class SecretLeases {
   /** Revokes expired leases. There are none before `nextExpiryMs`. */
   expire(): void {
     const now = this.#parts.now();
+    for (const lease of this.#all()) if (lease.expireMs <= now) this.revoke(lease);
+    // This is a second pass, because a listener may have requested a new lease.
     let next = Number.POSITIVE_INFINITY;
-    for (const id of this.#parts.store.keys(prefix)) {
-      const lease = this.#stored(id);
-      if (lease === undefined) continue;
-      if (lease.expireMs <= now) this.revoke(lease);
-      else next = Math.min(next, lease.expireMs);
-    }
+    for (const { expireMs } of this.#all()) next = Math.min(next, expireMs);
     this.nextExpiryMs = next;
   }
 
   /** Called when the storage was replaced. */
   forget(): void {
     this.nextExpiryMs = 0;
+  }
+
+  *#all(): Generator<StoredLease> {
+    for (const id of this.#parts.store.keys(prefix)) {
+      const lease = this.#stored(id);
+      if (lease) yield lease;
+    }
   }
 
   #stored(id: string): StoredLease | undefined {

@@ -1,4 +1,5 @@
 import type { DatabaseListener } from '../controls/database-users.ts';
+import type { EarlyDraws } from '../controls/early-draws.ts';
 import type { FakeClock } from '../controls/fake-clock.ts';
 import type { Random } from '../controls/seeded-random.ts';
 import type { Core } from '../endpoint/core.ts';
@@ -28,6 +29,7 @@ export interface ServerCoreParts {
   readonly store: CoreStore;
   readonly facts: Facts;
   readonly random: Random;
+  readonly earlyDraws: EarlyDraws;
   readonly clock: FakeClock;
   readonly activeSinceMs: () => number;
   readonly onAuditLine: (line: AuditLine) => void;
@@ -35,6 +37,11 @@ export interface ServerCoreParts {
   readonly databaseListeners: ReadonlySet<DatabaseListener>;
   /** The stubs of a test, by the uuid of the mount and the path below it: `UUID/`, `UUID/oidc/`. */
   readonly stubs: ReadonlyMap<string, Engine>;
+}
+
+export interface ExpireOptions {
+  /** Whether engines do their periodic work, which is the rotation of static roles. */
+  readonly rotates: boolean;
 }
 
 /**
@@ -60,6 +67,8 @@ export class ServerCore implements Core {
   readonly #children = new Map<string, ServerCore>();
   /** No engine has periodic work before this time. 0: not known. */
   #nextWorkMs = 0;
+  #hasAllChildren = false;
+  #isExpiring = false;
 
   constructor(parts: ServerCoreParts, top?: ServerCore, namespace: Namespace = rootNamespace) {
     const { store, facts, random, clock } = parts;
@@ -127,6 +136,10 @@ export class ServerCore implements Core {
     return this.#parts.databaseListeners;
   }
 
+  get earlyDraws(): EarlyDraws {
+    return this.#parts.earlyDraws;
+  }
+
   get activeSinceMs(): number {
     return this.#parts.activeSinceMs();
   }
@@ -145,6 +158,7 @@ export class ServerCore implements Core {
   /** Called when the storage was replaced: drops what was cached. */
   forget(): void {
     this.#children.clear();
+    this.#hasAllChildren = false;
     this.tokens.forget();
     this.leases.forget();
     this.wakeEngines();
@@ -178,11 +192,25 @@ export class ServerCore implements Core {
   }
 
   /** Revokes expired tokens and leases, and lets engines do their periodic work. */
-  expire(): void {
-    const now = this.clock.now();
-    if (now >= this.tokens.nextExpiryMs) this.tokens.expire();
-    this.#catchUp(now);
-    for (const child of this.#children.values()) child.#catchUp(now);
+  expire(options: ExpireOptions): void {
+    // A listener may call the fake, while the change that it is told about is still due.
+    if (this.#isExpiring) return;
+    this.#isExpiring = true;
+    try {
+      const now = this.clock.now();
+      if (now >= this.tokens.nextExpiryMs) this.tokens.expire();
+      for (const core of this.#cores()) {
+        if (now >= core.#ownDueMs(options) && core.#isUnsealed()) core.#catchUp(now, options);
+      }
+    } finally {
+      this.#isExpiring = false;
+    }
+  }
+
+  /** `expire` has nothing to do before this time. */
+  nextDueMs(options: ExpireOptions): number {
+    const unsealed = this.#cores().filter(core => core.#isUnsealed());
+    return Math.min(this.tokens.nextExpiryMs, ...unsealed.map(core => core.#ownDueMs(options)));
   }
 
   /** Called when the periodic work of an engine may be due earlier than scheduled. */
@@ -195,9 +223,25 @@ export class ServerCore implements Core {
     this.#parts.engines.load(mountClass, type);
   }
 
-  #catchUp(now: number): void {
+  /** The cores of all namespaces, including those that no request has used on this node. */
+  #cores(): readonly ServerCore[] {
+    if (!this.#hasAllChildren)
+      for (const { id, path } of this.namespaces.tree(rootNamespace)) this.of({ id, path });
+    this.#hasAllChildren = true;
+    return [this, ...this.#children.values()];
+  }
+
+  #isUnsealed(): boolean {
+    return this.namespaces.knows(this.namespace) && this.namespaces.closure(this.namespace) === 'open';
+  }
+
+  #ownDueMs({ rotates }: ExpireOptions): number {
+    return rotates ? Math.min(this.leases.nextExpiryMs, this.#nextWorkMs) : this.leases.nextExpiryMs;
+  }
+
+  #catchUp(now: number, { rotates }: ExpireOptions): void {
     if (now >= this.leases.nextExpiryMs) this.leases.expire();
-    if (now < this.#nextWorkMs) return;
+    if (!rotates || now < this.#nextWorkMs) return;
     this.#nextWorkMs = Math.min(
       ...this.mounts.all().flatMap(mount => this.engineOf(mount)?.timePassed?.(this.#placeOf(mount)) ?? []),
     );

@@ -244,16 +244,11 @@ export class TokenStore implements Tokens {
 
   /** Revokes expired tokens. There are none before `nextExpiryMs`. */
   expire(): void {
-    const { store, clock } = this.#parts;
-    const now = clock.now();
+    const now = this.#parts.clock.now();
+    for (const { entry, expireMs } of this.#expiring()) if (expireMs <= now) this.revoke(entry);
+    // This is a second pass, because a listener may have requested a new token.
     let next = Number.POSITIVE_INFINITY;
-    for (const id of store.list(byId)) {
-      const entry = store.get<TokenEntry>(byId + id);
-      const end = entry?.lease?.expireMs;
-      if (entry === undefined || end === null || end === undefined) continue;
-      if (end <= now) this.revoke(entry);
-      else next = Math.min(next, end);
-    }
+    for (const { expireMs } of this.#expiring()) next = Math.min(next, expireMs);
     this.nextExpiryMs = next;
   }
 
@@ -262,6 +257,14 @@ export class TokenStore implements Tokens {
     this.nextExpiryMs = 0;
     this.#signingKey = undefined;
     this.#inner.clear();
+  }
+
+  *#expiring(): Generator<{ readonly entry: TokenEntry; readonly expireMs: number }> {
+    const { store } = this.#parts;
+    for (const id of store.list(byId)) {
+      const entry = store.get<TokenEntry>(byId + id);
+      if (entry?.lease?.expireMs != null) yield { entry, expireMs: entry.lease.expireMs };
+    }
   }
 
   #findBatch(text: string): TokenEntry | undefined {

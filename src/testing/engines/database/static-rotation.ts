@@ -1,6 +1,7 @@
+import { coreOf } from '../../cluster/node-of.ts';
 import type { Place } from '../../endpoint/engine.ts';
 import { changeUser } from './change-user.ts';
-import { newPassword } from './new-password.ts';
+import { type Draw, newPassword } from './new-password.ts';
 import { connectionOf, Failure, type StaticRole } from './records.ts';
 
 /** Servers retry a failed rotation after this time. */
@@ -11,9 +12,15 @@ export function dueMs(role: StaticRole): number {
 }
 
 /** Sets a new password and stores the role. */
-export function rotate(place: Place, name: string, role: StaticRole, rotatedMs: number): StaticRole {
+export function rotate(
+  place: Place,
+  name: string,
+  role: StaticRole,
+  rotatedMs: number,
+  draw?: Draw,
+): StaticRole {
   const { db_name: connection, username, rotation_statements: statements } = role;
-  const password = newPassword(place.core, connectionOf(place, connection, name), role);
+  const password = newPassword(place.core, connectionOf(place, connection, name), role, draw);
   changeUser(place, { connection, role: name, username, statements }, { type: 'rotate', password });
   const rotated = { ...role, password, rotatedMs };
   place.storage.put(`static-role/${name}`, rotated);
@@ -27,8 +34,12 @@ export function rotateDue(place: Place): number {
   for (const name of place.storage.list('static-role/')) {
     const role = place.storage.get(`static-role/${name}`) as StaticRole;
     const lastDueMs = nowMs - ((nowMs - role.rotatedMs) % (role.rotation_period * 1000));
+    const draw: Draw = generate => coreOf(place).earlyDraws.password(`${place.mount.uuid}/${name}`, generate);
     try {
-      nextMs = Math.min(nextMs, dueMs(dueMs(role) > nowMs ? role : rotate(place, name, role, lastDueMs)));
+      nextMs = Math.min(
+        nextMs,
+        dueMs(dueMs(role) > nowMs ? role : rotate(place, name, role, lastDueMs, draw)),
+      );
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       nextMs = Math.min(nextMs, nowMs + retryMs);

@@ -109,6 +109,26 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('true,true false');
   });
 
+  test('exits and garbage-collects a fake whose stub waits for a lease to expire', () => {
+    const printed = run(`
+      import { createFakeVault } from './testing.mjs';
+      import { setFlagsFromString } from 'node:v8';
+      import { runInNewContext } from 'node:vm';
+      setFlagsFromString('--expose-gc');
+      const withLease = async () => {
+        const vault = createFakeVault({ rootToken: 'root' });
+        vault.stubEngine('queue', { handle: () => ({ data: {}, lease: { ttl: '1h' } }), revoke() {} });
+        await vault.fetch('/v1/queue/creds', { headers: { 'X-Vault-Token': 'root' } });
+        return new WeakRef(vault.clock);
+      };
+      const clock = await withLease();
+      await new Promise(resolve => setTimeout(resolve, 10));
+      runInNewContext('gc')();
+      console.log(clock.deref());
+    `);
+    expect(printed).toBe('undefined');
+  });
+
   test('has open ports after listen, and none after close', () => {
     const printed = run(`
       import { createFakeCluster } from './testing.mjs';
