@@ -37,24 +37,8 @@ export interface FakeInitResult {
  * A fake cluster with integrated storage that runs in this process.
  *
  * OpenBao standbys serve stale reads, as {@link lag} describes, unless you pass
- * `timing: { standbyLagMs: 0 }`. Vault standbys forward every request. {@link restart} describes upgrades. A
- * restore has these hazards, as on real servers:
- *
- * - The leader rotates the raft TLS key every 24 hours on `clock`, and a restore replaces it. A node loads
- *   that key when it is unsealed, and while it runs only if the rotation counter differs. Nodes with
- *   different keys cannot reach each other, so a node that misses the restore of a backup from before the
- *   last rotation never catches up.
- * - A namespace with its own seal keeps its keyring until it is sealed. If that keyring was rotated since the
- *   backup, later writes to the namespace's secrets engines cannot be decrypted after a restart.
- *
- * The fake differs from a real cluster in these details:
- *
- * - It simulates auto-unseal and seal migration, but its KMS is never down and has no key versions.
- * - A node that is locked out by its raft TLS key knows no leader, whereas a real one may go on forwarding
- *   requests.
- * - After the restore of a backup with a newer keyring, a real namespace with its own seal cannot decrypt the
- *   newer entries until it is sealed and unsealed. The fake serves them.
- * - A restore keeps the non-voters, whereas OpenBao resets their roles.
+ * `timing: { standbyLagMs: 0 }`. Vault standbys forward every request. Upgrades and restores have the
+ * hazards that they have on real servers. See `docs/reference/fake-cluster.md`.
  */
 export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   readonly #handles = new WeakMap<FakeNode, FakeClusterNode>();
@@ -130,17 +114,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
    * Restarts a node with its existing data. It comes back sealed, unless it uses auto-unseal.
    *
    * The process ends as with {@link kill}, so step the leader down first. Upgrades behave as on real
-   * clusters:
-   *
-   * - Autopilot reports a restarted node as healthy, and with its old version until it is unsealed.
-   *   `sys/version-history` lists a version once it has been active.
-   * - OpenBao 2.7 lists an `ldap`, `radius` or `kerberos` mount, but responds with `backend is nil`. If an
-   *   active 2.6 node writes to such a mount, every 2.7 standby crashes.
-   * - OpenBao 2.7 does not start with a cloud or PKCS#11 seal. Pass `seal` again to simulate the plugin.
-   * - While 2.7 is active, a 2.6 standby ignores `X-Vault-Index`. On data where 2.7 has been active, 2.6
-   *   unseals but never becomes active.
-   * - Once Vault 2 is active, a rekey and root token generation need a token, and `agent-registry/` and
-   *   `default-ceiling` appear. Vault 1.21 still runs on that data, but `agent-registry/` does not work.
+   * clusters. See `docs/reference/fake-cluster.md#upgrades`.
    *
    * @param changes - `flavor` installs another version of the same product. `seal` and `previousSeal` replace
    *   the seals in the node's configuration, for a seal migration; `seal` defaults to Shamir. If only
@@ -245,8 +219,9 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
    * freezes its data at the current state, and 0 or `heal()` removes the lag. OpenBao standbys serve reads
    * from this stale data, and validate writes against it.
    *
-   * By default, the newest write reaches a standby after 100 ms on `clock`, or together with the next write.
-   * After a restore, a standby keeps its old policies and mounts until it is sealed, restarted or elected.
+   * Autopilot reports the index that the node has applied. Use a duration for a node that is only slow: one
+   * that lags by a number of writes never catches up in an idle cluster. See
+   * `docs/reference/fake-cluster.md#replication-lag`.
    */
   lag(id: string, behind: number | string): void {
     checkArgument('lag behind', behind, aLag);
@@ -327,7 +302,7 @@ function placeOf(index: number, basePort: number): { readonly id: string; readon
 /**
  * Creates a fake Vault or OpenBao cluster with integrated storage in this process. Its nodes are
  * uninitialized, and `initAndUnseal()` brings the cluster up in one step. Nodes can be killed, partitioned,
- * healed and joined like real ones.
+ * healed and joined like real ones. See `docs/testing-clusters.md`.
  *
  * @example
  * ```ts

@@ -38,23 +38,28 @@ test('03-test-with-the-fake passes under node:test', { timeout: 240_000 }, () =>
   expect(output).toMatch(/^# fail 0$/m);
 });
 
-test("the lasting 503 of docs/testing.md passes within Vitest's default timeout", {
-  timeout: 240_000,
-}, () => {
-  const folder = mkdtempSync(join(tmpdir(), 'testing-page-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const { code } = blockOf('testing.md', '## Test a lasting outage');
-  buildSync({
-    stdin: { contents: code, loader: 'ts', resolveDir: root },
-    outfile: join(folder, 'outage.test.mjs'),
-    external: ['vitest'],
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20',
-  });
-  expect(node(vitest, 'run', '--root', folder)).toMatch(/Tests {2}1 passed \(1\)/);
-});
+test.for([
+  { page: 'testing.md', section: 'Test a lasting outage', tests: 1 },
+  { page: 'testing-clusters.md', section: 'Testing a procedure', tests: 3 },
+])(
+  "$section of $page passes within Vitest's default timeout",
+  { timeout: 240_000 },
+  ({ page, section, tests }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'testing-page-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const { code } = blockOf(page, `## ${section}`);
+    buildSync({
+      stdin: { contents: code, loader: 'ts', resolveDir: root },
+      outfile: join(folder, 'page.test.mjs'),
+      external: ['vitest'],
+      bundle: true,
+      format: 'esm',
+      platform: 'node',
+      target: 'node20',
+    });
+    expect(node(vitest, 'run', '--root', folder)).toContain(`Tests  ${tests} passed (${tests})`);
+  },
+);
 
 /** Runs the fixture program of docs/testing.md in a new process, in which no engine is loaded yet. */
 function runWithFixture(json: string, edit: (code: string) => string): Promise<string> {
