@@ -18,7 +18,9 @@ it('autopilot reports the index of a stuck voter, which is unhealthy only beyond
       'autopilot reports the expected lag',
       async () => {
         const { raft_applied_index: index } = await root.sys.leader();
-        const { servers, healthy, failure_tolerance } = await root.raft.autopilot.state();
+        const state = await root.raft.autopilot.state();
+        if (state === undefined) return false;
+        const { servers, healthy, failure_tolerance } = state;
         const behind = (id: string) => Number(index) - Number(servers[id]?.last_index);
         const { healthy: isVoterHealthy, last_term } = servers[stuck.id] ?? {};
         const hasTerm = last_term === servers[leader.id]?.last_term;

@@ -15,7 +15,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('autopilot of %s', flavor =
         for (let n = 0; n < count; n++) await vault.write('cubbyhole/lag', { n });
       },
       async node2() {
-        const { node1, node2 } = (await vault.raft.autopilot.state()).servers;
+        const { node1, node2 } = (await vault.raft.autopilot.state())?.servers ?? {};
         return { behind: Number(node1?.last_index) - Number(node2?.last_index), healthy: node2?.healthy };
       },
     };

@@ -134,7 +134,7 @@ describe('revocation and rotation wait', () => {
     const created = await vault.write('sys/namespaces/team', {
       seal: 'seal "shamir" {\nshares = 1\nthreshold = 1\n}',
     });
-    const [key] = (created?.data?.['key_shares'] ?? []) as string[];
+    const [key] = (created?.data as { key_shares: string[] } | undefined)?.key_shares ?? [];
     await vault.write('sys/namespaces/team/unseal', { key });
     await addRoles(vault.withNamespace('team'));
     await vault.write('sys/namespaces/team/seal', {});

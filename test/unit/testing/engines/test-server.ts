@@ -1,9 +1,11 @@
 import { initialize } from '../../../../src/testing/cluster/initialize.ts';
 import { NodeProcess } from '../../../../src/testing/cluster/node-process.ts';
 import type { RaftGroup } from '../../../../src/testing/cluster/raft-group.ts';
+import { Scheduler } from '../../../../src/testing/cluster/scheduler.ts';
 import type { FakeNode } from '../../../../src/testing/cluster/world.ts';
 import { defaultTiming, type World } from '../../../../src/testing/cluster/world.ts';
 import { Life } from '../../../../src/testing/controls/disposal.ts';
+import { EarlyDraws } from '../../../../src/testing/controls/early-draws.ts';
 import { FakeClock } from '../../../../src/testing/controls/fake-clock.ts';
 import { Faults } from '../../../../src/testing/controls/faults.ts';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
@@ -26,10 +28,13 @@ export class TestServer {
   constructor(flavor: Flavor) {
     const nodes: FakeNode[] = [];
     const groups: RaftGroup[] = [];
+    const random = seededRandom(flavor);
     const world: World = {
       facts: factsOf(flavor),
       clock: this.clock,
-      random: seededRandom(flavor),
+      random,
+      earlyDraws: new EarlyDraws(random, seededRandom('spare')),
+      scheduler: new Scheduler(this.clock, { run() {}, nextMs: () => 0, isObserved: () => false }),
       timing: defaultTiming,
       storageType: 'inmem',
       maxEntryBytes: 1024 * 1024,
