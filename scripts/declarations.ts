@@ -1,9 +1,12 @@
 /**
  * Writes the types of the package, called by `npm run build`: one readable file for each source file that the subpaths
  * reach. tsup would write a few files with hashed names instead, and "go to definition" would lead there.
+ *
+ * The files are CommonJS declarations, which both module systems can import. The ES module of each subpath re-exports
+ * them, so a class is the same type for `require` and `import`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
@@ -26,7 +29,7 @@ const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root, {
 });
 const program = ts.createProgram(subpaths, options);
 
-/** The sources import each other as `./name.ts`, the package has them as `./name.js`. */
+/** The sources import each other as `./name.ts`, the package has them as `./name.cjs`. */
 const imported = /(?<=\b(?:from |import\()['"])\.[^'"]+\.ts(?=['"])/g;
 
 const reached = new Set(subpaths);
@@ -35,9 +38,14 @@ for (const path of reached) {
   if (source === undefined) throw new Error(`${path} is imported, but not there`);
   const declarations = source.statements.every(isType) ? `${source.text}export {};\n` : emitted(source);
   for (const [to] of declarations.matchAll(imported)) reached.add(join(dirname(path), to));
-  const file = join(root, 'dist', relative(join(root, 'src'), path).replace(/\.ts$/, '.d.ts'));
+  write(path, '.d.cts', published(declarations));
+}
+for (const path of subpaths) write(path, '.d.ts', `export * from './${basename(path, '.ts')}.cjs';\n`);
+
+function write(source: string, extension: string, text: string): void {
+  const file = join(root, 'dist', relative(join(root, 'src'), source).replace(/\.ts$/, extension));
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, published(declarations));
+  writeFileSync(file, text);
 }
 
 /** A file of types is a declaration file already, and shorter than what TypeScript makes of it. */
@@ -60,7 +68,7 @@ function emitted(source: ts.SourceFile): string {
 }
 
 function published(declarations: string): string {
-  const text = declarations.replaceAll(imported, path => path.replace(/\.ts$/, '.js'));
+  const text = declarations.replaceAll(imported, path => path.replace(/\.ts$/, '.cjs'));
   // A program whose `types` are empty has no `AsyncDisposable` otherwise.
   return /\bAsyncDisposable\b|\bSymbol\.asyncDispose\b/.test(text)
     ? `/// <reference lib="esnext.disposable" />\n${text}`

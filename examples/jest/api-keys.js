@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto';
-import { isVaultError } from '@org/vault-lifecycle';
+const { randomUUID } = require('node:crypto');
+const { isVaultError } = require('@org/vault-lifecycle');
 
 /** Returns the API key of a customer, and creates one if there is none. Callers that race get the same key. */
-export async function apiKeyOf(vault, customer) {
+async function apiKeyOf(vault, customer) {
   const kv = vault.withReads('leader').kv('secret');
   const path = `customers/${customer}`;
   try {
@@ -12,3 +12,5 @@ export async function apiKeyOf(vault, customer) {
   }
   return (await kv.get(path)).data.key;
 }
+
+module.exports = { apiKeyOf };

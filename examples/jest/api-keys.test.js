@@ -1,6 +1,6 @@
-import { appRole, openSession, VaultClient } from '@org/vault-lifecycle';
-import { createFakeVault } from '@org/vault-lifecycle/testing';
-import { apiKeyOf } from './api-keys.js';
+const { appRole, openSession, VaultClient } = require('@org/vault-lifecycle');
+const { createFakeVault } = require('@org/vault-lifecycle/testing');
+const { apiKeyOf } = require('./api-keys.js');
 
 let fake;
 let session;

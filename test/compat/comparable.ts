@@ -10,7 +10,7 @@ export interface ReleasedClass {
   readonly name: string;
 }
 
-export const importable = (file: string): string => JSON.stringify(file.replace(/\.d\.ts$/, '.js'));
+export const importable = (file: string): string => JSON.stringify(file.replace(/\.d\.(c?)ts$/, '.$1js'));
 
 export function comparable(text: string): string {
   return methodsAsProperties(

@@ -248,7 +248,7 @@ export async function valuesOf(subpaths: Subpaths, folder: string): Promise<Valu
 export function declarationsIn(folder: string): Files {
   const printer = ts.createPrinter({ removeComments: true });
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name =>
-    name.endsWith('.d.ts'),
+    /\.d\.c?ts$/.test(name),
   );
   return Object.fromEntries(
     names.sort().map(name => {

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
+import { type BuildOptions, build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { installedBoundBytes, measureSizes } from '../../bench/size.ts';
 import { pack } from './install/pack.ts';
@@ -76,11 +76,46 @@ describe('the packed package, installed into an empty project', () => {
       expect(manifest.scripts?.[hook]).toBeUndefined();
   });
 
-  it('has only the export conditions "types" and "default", plus "node" for ./raft/archive', () => {
-    for (const subpath of subpaths)
-      expect(Object.keys(manifest.exports[subpath] as object)).toEqual(
-        subpath === './raft/archive' ? ['types', 'node', 'default'] : ['types', 'default'],
-      );
+  it.each([
+    ['the ES module', [], true],
+    ['a CommonJS copy where it cannot load ES modules', ['--no-experimental-require-module'], false],
+  ])('gives require, for every subpath, %s', async (_, flags, shared) => {
+    const program = `
+      import { deepEqual } from 'node:assert/strict';
+      import { createRequire } from 'node:module';
+      for (const name of ${JSON.stringify(names)}) {
+        const [required, imported] = [createRequire(import.meta.url)(name), await import(name)];
+        deepEqual(Object.keys(required).sort(), Object.keys(imported));
+        console.log(required === imported);
+      }`;
+    const { stdout } = await run(process.execPath, [...flags, '--input-type=module', '-e', program], {
+      cwd: project,
+    });
+    expect(stdout).toBe(`${shared}\n`.repeat(names.length));
+  });
+
+  it.each<BuildOptions>([
+    { platform: 'node' },
+    { platform: 'node', conditions: ['bun'] },
+    { platform: 'node', conditions: ['custom'] },
+    { platform: 'browser', conditions: ['workerd'] },
+    { platform: 'neutral' },
+  ])('gives a bundler with %j the same files for require and import', async options => {
+    const filesOf = async (load: string): Promise<string[]> => {
+      const { metafile } = await build({
+        ...options,
+        stdin: { contents: names.map(name => `${load}('${name}');`).join(''), resolveDir: project },
+        bundle: true,
+        write: false,
+        metafile: true,
+        external: ['node:*'],
+        logLevel: 'silent',
+      });
+      return Object.keys(metafile.inputs)
+        .filter(file => !file.endsWith('.wrapper.cjs'))
+        .sort();
+    };
+    expect(await filesOf('require')).toEqual(await filesOf('import'));
   });
 
   it('has a ./raft/archive that a browser loads without a bundler or an import map', async () => {
@@ -180,9 +215,9 @@ describe('the packed package, installed into an empty project', () => {
       statSync(join(installed, file)).isFile(),
     );
     const expected =
-      /^(dist\/.+\.(js|d\.ts)|docs\/[\w-]+\.md|examples\/0[\w.-]+(\/[\w-]+)?\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
+      /^(dist\/.+\.(c?js|d\.c?ts)|docs\/(reference\/)?[\w-]+\.md|examples\/0[\w.-]+(\/[\w-]+)?\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
     expect(files.filter(file => !expected.test(file.replaceAll('\\', '/')))).toEqual([]);
-    const guides = files.filter(name => name.startsWith('docs')).map(name => join('docs', basename(name)));
+    const guides = files.filter(name => name.startsWith('docs'));
     expect(guides.length).toBeGreaterThan(3);
     for (const guide of ['README.md', ...guides]) {
       const links = readFileSync(join(installed, guide), 'utf8').matchAll(/\]\(([^):#]+\.(?:md|ts))/g);
@@ -191,7 +226,7 @@ describe('the packed package, installed into an empty project', () => {
       const ours = ['ARCHITECTURE.md', 'CONTRIBUTING.md'];
       expect(missing.map(({ 1: to = '' }) => to).filter(to => !ours.includes(to))).toEqual([]);
     }
-    for (const file of files.filter(name => name.endsWith('.js'))) {
+    for (const file of files.filter(name => /\.c?js$/.test(name))) {
       expect(readFileSync(join(installed, file), 'utf8'), file).not.toMatch(/sourceMappingURL|file:\/\/\//);
     }
   });

@@ -1,5 +1,7 @@
 import { bundlers } from './cases/bundlers.ts';
+import { jest } from './cases/jest.ts';
 import { launcher } from './cases/launcher.ts';
+import { nest } from './cases/nest.ts';
 import { packageManagers } from './cases/package-managers.ts';
 import { runtimes } from './cases/runtimes.ts';
 import { testRunners } from './cases/test-runners.ts';
@@ -13,6 +15,8 @@ export const matrix: Cases = {
   ...types,
   ...bundlers,
   ...testRunners,
+  ...jest,
+  ...nest,
 };
 
 /** The cases that run for every change. They break most easily, and need the smallest tools. */

@@ -26,6 +26,9 @@ export type Tool =
   | 'next'
   | 'vitest'
   | 'jest'
+  | 'jest-29'
+  | 'nestjs-11'
+  | 'nestjs-12'
   | 'mocha'
   | 'miniflare'
   | 'playwright';
@@ -59,6 +62,14 @@ export const packages: Readonly<Record<Tool, readonly string[]>> = {
     '@types/jest@30',
     'msw@2.15.0',
   ],
+  'jest-29': [
+    'jest@29.7.0',
+    '@babel/preset-env@7',
+    'jest-environment-jsdom@29.7.0',
+    'jest-fixed-jsdom@0.0.9',
+  ],
+  'nestjs-11': ['@nestjs/cli@11.0.24'],
+  'nestjs-12': ['@nestjs/cli@12.0.15'],
   mocha: ['mocha@12.0.3'],
   miniflare: ['miniflare@4.20260730.0'],
   playwright: ['playwright-core@1.65.2'],

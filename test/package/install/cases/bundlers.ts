@@ -23,6 +23,7 @@ export const bundlers: Cases = {
     await project.install('esbuild');
     await project.run('esbuild main.js --bundle --minify --platform=node --outfile=out/main.cjs');
     await project.run('esbuild page.js --bundle --minify --outdir=out');
+    await project.expect('esbuild one-copy.cjs --bundle --platform=node | node');
     await runBundles(project, 'out/main.cjs', 'out/page.js');
   },
 
@@ -43,6 +44,9 @@ export const bundlers: Cases = {
       `${webpack} ./main.js --target node --no-optimization-minimize --output-filename '[name].cjs'`,
     );
     await project.run(`${webpack} ./page.js --target web -o out`);
+    await project.expect(
+      `webpack --mode none ./one-copy.cjs --target node -o mixed --output-filename '[name].cjs' && node mixed/main.cjs`,
+    );
     await runBundles(project, 'dist/main.cjs', 'out/main.js');
   },
 

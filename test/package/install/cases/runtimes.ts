@@ -5,7 +5,7 @@ function onNode(major: 20 | 22 | 24 | 26): Cases[string] {
     await project.install();
     await project.use(`node-${major}`);
     await project.expect('node --version && node main.js', new RegExp(`^v${major}\\..*\nit works\n$`));
-    await project.expect(`node -p "require('@org/vault-lifecycle').VaultClient.name"`, /VaultClient$/m);
+    await project.expect('node one-copy.cjs');
   };
 }
 
@@ -18,11 +18,13 @@ export const runtimes: Cases = {
   async bun(project) {
     await project.install('bun');
     await project.expect('bun --no-install main.js');
+    await project.expect('bun --no-install one-copy.cjs');
   },
 
   async deno(project) {
     await project.install('deno');
     await project.expect('deno run -A main.js');
+    await project.expect('deno run -A one-copy.cjs');
     project.write({
       'net.js':
         "import { useClient } from './client.js'; console.log(await useClient(JSON.parse(Deno.args[0])));",

@@ -32,10 +32,27 @@ function compiled(imported: readonly string[], type: string, options: object): C
 
 export const types: Cases = {
   'types-commonjs': compiled(subpaths, 'commonjs', { module: 'commonjs' }),
+  'types-node16': compiled(subpaths, 'commonjs', { module: 'node16', lib: ['es2022'] }),
   'types-nodenext': compiled(subpaths, 'commonjs', { module: 'nodenext', lib: ['es2022'] }),
   'types-browser': compiled(
     subpaths.filter(subpath => !/^\.\/(?:node|testing)\b/.test(subpath)),
     'module',
     { module: 'esnext', moduleResolution: 'bundler', lib: ['es2022', 'dom'], types: [] },
   ),
+
+  /** A client is one type in both module systems, and a library of either can name the types that it infers. */
+  async 'types-mixed'(project) {
+    const library = `import { VaultClient } from '@org/vault-lifecycle';
+      export const secretsOf = (vault: VaultClient) => vault.kv('secret');`;
+    await project.install('typescript');
+    project.write({
+      'required.cts': library,
+      'imported.mts': `${library}
+        import * as required from './required.cjs';
+        export const same: typeof secretsOf = required.secretsOf;`,
+    });
+    await project.run('tsc imported.mts --module node16 --strict --declaration --skipLibCheck');
+    for (const file of ['required.d.cts', 'imported.d.mts'])
+      await project.expect(`cat ${file}`, /=> import\("@org\/vault-lifecycle"\)\./);
+  },
 };

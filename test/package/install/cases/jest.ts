@@ -1,0 +1,134 @@
+import { ok } from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../pack.ts';
+import type { Cases, Project } from '../project.ts';
+
+const command = 'jest --runInBand --testTimeout 300000 --cacheDirectory .cache';
+const babel = { presets: [['@babel/preset-env', { targets: { node: 'current' } }]] };
+
+/** What releases up to 0.6.0 needed, and projects therefore still have. */
+const earlierConfigs = {
+  babel: {
+    transform: { 'node_modules/.+\\.m?js$': ['babel-jest', babel], '\\.[jt]sx?$': 'babel-jest' },
+    transformIgnorePatterns: ['/node_modules/(?!.*(vault-lifecycle|rettime|until-async|deferred-promise))'],
+  },
+  tsJest: {
+    transform: {
+      'vault-lifecycle/dist/.+\\.js$': ['ts-jest', { tsconfig: { allowJs: true, target: 'es2022' } }],
+      '\\.tsx?$': 'ts-jest',
+    },
+    transformIgnorePatterns: ['/node_modules/(?!.*vault-lifecycle)'],
+  },
+};
+
+const test = `import { useEverything } from './everything.js';
+  it('works', async () => console.log(await useEverything()));`;
+
+const mockTest = `jest.mock('@org/vault-lifecycle');
+  it('mocks a module', () => {
+    const { openSession, VaultClient } = require('@org/vault-lifecycle');
+    expect([openSession, new VaultClient().kv].map(jest.isMockFunction)).toEqual([true, true]);
+  });
+  it('spies on an export', () => {
+    jest.spyOn(require('@org/vault-lifecycle/node'), 'fromEnv').mockReturnValue('replaced');
+    expect(require('@org/vault-lifecycle/node').fromEnv()).toBe('replaced');
+  });`;
+
+const mswTest = `import { createFakeVault } from '@org/vault-lifecycle/testing';
+  import { mswHandlers } from '@org/vault-lifecycle/testing/msw';
+  import { http } from 'msw';
+  import { setupServer } from 'msw/node';
+  it('works', async () => {
+    const server = setupServer(...mswHandlers(createFakeVault(), http, 'https://vault.invalid'));
+    server.listen({ onUnhandledRequest: 'error' });
+    const response = await fetch('https://vault.invalid/v1/sys/health').finally(() => server.close());
+    expect(await response.json()).toMatchObject({ sealed: false });
+    console.log('it works');
+  });`;
+
+/** Runs Jest in a CommonJS project. */
+async function runJest(project: Project, config?: object): Promise<void> {
+  project.write({ 'package.json': { private: true, jest: config } });
+  await project.expect(command, /it works/);
+  // Another run would take `raft.snap` for an obsolete snapshot of Jest's, and fail.
+  await project.run('rm -rf files-*');
+}
+
+function unconfigured(tool: 'jest' | 'jest-29'): Cases[string] {
+  return async project => {
+    await project.install(tool);
+    await project.use('esbuild');
+    project.write({ 'app.js': test, 'mock.test.js': mockTest });
+    // This only turns the imports of the fixtures into `require`.
+    await project.run('esbuild app.js --bundle --packages=external --platform=node --outfile=app.test.js');
+    await runJest(project);
+  };
+}
+
+export const jest: Cases = {
+  'jest-29': unconfigured('jest-29'),
+  'jest-30': unconfigured('jest'),
+
+  async 'jest-esm'(project) {
+    await project.install('jest');
+    project.write({ 'app.test.js': test });
+    await project.expect(`NODE_OPTIONS=--experimental-vm-modules ${command} --transform {}`, /it works/);
+  },
+
+  async 'jest-babelrc'(project) {
+    await project.install('jest');
+    project.write({ '.babelrc': babel, 'app.test.js': test, 'mock.test.js': mockTest });
+    await runJest(project, earlierConfigs.babel);
+  },
+
+  /** jsdom does not set the condition `node-addons`, so Jest gets the ES modules. */
+  async 'jest-jsdom'(project) {
+    await project.install('jest-29');
+    project.write({
+      'app.test.js': `const { VaultClient } = require('@org/vault-lifecycle');
+        it('works', async () => {
+          const vault = new VaultClient({ address: JSON.parse(process.env.SERVER).address });
+          expect(await vault.sys.sealStatus()).toMatchObject({ sealed: false });
+          console.log('it works');
+        });`,
+    });
+    await runJest(project, { ...earlierConfigs.babel, testEnvironment: 'jest-fixed-jsdom' });
+  },
+
+  async 'jest-msw'(project) {
+    const [config] =
+      /\/\/ jest\.config\.js\n[^`]+/.exec(readFileSync(join(root, 'docs/install.md'), 'utf8')) ?? [];
+    ok(config, 'docs/install.md has no jest.config.js');
+    await project.install('jest');
+    project.write({ '.babelrc': babel, 'app.test.js': mswTest, 'jest.config.js': config });
+    await runJest(project);
+  },
+
+  async 'jest-pnpm'(project) {
+    await project.use('pnpm');
+    await project.run('pnpm add "$TARBALL"');
+    await project.add('jest');
+    project.write({ 'babel.config.json': babel, 'app.test.js': test });
+    await runJest(project);
+    await runJest(project, earlierConfigs.babel);
+  },
+
+  async 'ts-jest'(project) {
+    await project.install('jest');
+    await project.run(
+      'for name in client everything; do (echo // @ts-nocheck; cat $name.js) >$name.ts; rm $name.js; done',
+    );
+    await project.run("sed -i.old 's/client.js/client/' everything.ts");
+    project.write({
+      'tsconfig.json': {
+        compilerOptions: { module: 'commonjs', target: 'es2022', strict: true, esModuleInterop: true },
+      },
+      'app.test.ts': `import { createFakeVault } from '@org/vault-lifecycle/testing';
+        it('has types', () => expect(createFakeVault().url.length).toBeGreaterThan(0));
+        ${test.replace('.js', '')}`,
+    });
+    await runJest(project, { preset: 'ts-jest' });
+    await runJest(project, earlierConfigs.tsJest);
+  },
+};
