@@ -18,7 +18,7 @@ export function problemsOf({ tag, repository, manifest, changelog, promised }: R
   const problems: string[] = [];
   if (url !== `git+https://github.com/${repository}.git`) {
     problems.push(
-      `package.json: the repository is ${url}, but this is ${repository}; correct "repository", "homepage", "bugs" and the addresses in docs/ and src/`,
+      `package.json: the repository is ${url}, but this is ${repository}; correct "repository", "homepage" and "bugs"`,
     );
   }
   if (!/^\d+\.\d+\.\d+$/.test(version)) {
