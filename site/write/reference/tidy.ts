@@ -43,11 +43,13 @@ function moveExamplesUp(comment: Comment): void {
   }
 }
 
-/** The compiler needs a special case, such as a dry run, first. The main overload has the full description. */
+/** The compiler needs a special case, such as a dry run, first. A reader wants the fullest of the others. */
 function mainOverloadFirst(a: SignatureReflection, b: SignatureReflection): number {
   const length = ({ comment }: SignatureReflection): number =>
     comment?.summary.map(({ text }) => text).join('').length ?? 0;
-  return length(b) - length(a);
+  const isDryRun = ({ parameters = [] }: SignatureReflection): boolean =>
+    parameters.some(({ type }) => /planOnly\??: true/.test(String(type)));
+  return Number(isDryRun(a)) - Number(isDryRun(b)) || length(b) - length(a);
 }
 
 /** A destructured parameter has no name. It gets the last word of its type: `report` for a `FolderReport`. */
