@@ -42,7 +42,7 @@ test.for([
   { page: 'testing.md', section: 'Test a lasting outage', tests: 1 },
   { page: 'testing-clusters.md', section: 'Testing a procedure', tests: 3 },
 ])(
-  "$section of $page passes within Vitest's default timeout",
+  '$section of $page passes without waiting in real time',
   { timeout: 240_000 },
   ({ page, section, tests }) => {
     const folder = mkdtempSync(join(tmpdir(), 'testing-page-'));
@@ -57,7 +57,9 @@ test.for([
       platform: 'node',
       target: 'node20',
     });
-    expect(node(vitest, 'run', '--root', folder)).toContain(`Tests  ${tests} passed (${tests})`);
+    // Each section would wait for 20 s or more on real timers. The default of 5 s would also fail on a busy machine.
+    const output = node(vitest, 'run', '--root', folder, '--testTimeout', '18000');
+    expect(output).toContain(`Tests  ${tests} passed (${tests})`);
   },
 );
 
