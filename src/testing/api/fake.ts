@@ -13,6 +13,7 @@ import type { Faults } from '../controls/faults.ts';
 import type { RequestLog } from '../controls/request-log.ts';
 import { markState, resetState, type StateMark } from '../dispatch/checkpoint.ts';
 import { Harness } from '../dispatch/harness.ts';
+import { lazyParts } from '../endpoint/lazy-module.ts';
 import type { Facts, FakeFlavor, Flavor } from '../wire/flavor.ts';
 import { type AuditTap, auditTap, warnOfIgnoredDevices } from './audit-tap.ts';
 import type { FakeOptions } from './fake-options.ts';
@@ -21,6 +22,9 @@ import { type SeedFixture, type SeedState, seedState } from './seed-state.ts';
 import { type DirectoryUsers, setDirectory } from './set-directory.ts';
 import { setJwks } from './set-jwks.ts';
 import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
+
+/** A promise, unless the argument is `any`, such as parsed JSON, which may or may not have `writes`. */
+type Seeding<Fixture> = unknown extends Fixture ? Fixture : Promise<void>;
 
 /**
  * The base class of `FakeVault` and `FakeCluster`.
@@ -185,7 +189,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
    *
    * @throws {@link InvalidInputError} naming the first bad entry. Earlier entries stay applied.
    */
-  seed(fixture: SeedFixture): Promise<void>;
+  seed<Fixture extends SeedFixture>(fixture: Fixture): Seeding<Fixture>;
   /**
    * Creates mounts, policies, secrets, roles and tokens, synchronously. The changes appear in neither the
    * request log nor the audit log. For anything else, add `writes`. See `docs/reference/fake.md#fixtures`.
@@ -254,6 +258,7 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   async listen(options: ListenOptions = {}): Promise<Listening> {
     this.world.life.check('listen');
     // Loaded lazily, because sockets and TLS take as long to load as the rest of the fake.
+    await lazyParts.loading;
     const { listen } = await import('../adapters/listen.ts');
     const listening = await listen(this.world, options, () => this.#listening.delete(listening));
     this.#listening.add(listening);

@@ -5,7 +5,7 @@ import type { FakeNode } from '../cluster/world.ts';
 import { anObject, checkArgument } from '../controls/check-argument.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import { serveMounted } from '../dispatch/serve-request.ts';
-import type { Endpoint } from '../endpoint/engine.ts';
+import type { RouteHit } from '../endpoint/route-index.ts';
 import type { Mount } from '../records/mount.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import type { WireResponse } from '../wire/message.ts';
@@ -16,7 +16,7 @@ type Body = Readonly<Record<string, unknown>>;
 
 interface Location {
   readonly mount: Mount | undefined;
-  readonly endpoint: Endpoint | undefined;
+  readonly route: RouteHit;
   /** The namespace and the mount, such as `team/secret/`. */
   readonly prefix: string;
   /** The rest of the path. */
@@ -78,16 +78,16 @@ export class SeedWriter {
     const end = namespace.path.length + (mount?.path.length ?? 0);
     return {
       mount,
-      endpoint: core.endpointAt(rest, 'update'),
+      route: core.routeAt(rest, 'update'),
       prefix: clean.slice(0, end),
       below: clean.slice(end),
     };
   }
 
   write(path: string, body: Body, { where = `seed: ${path}`, secrets }: ErrorContext = {}): void {
-    const { endpoint, prefix, below } = this.locate(path);
+    const { route, prefix, below } = this.locate(path);
     checkArgument(where, body, anObject);
-    checkFields(where, endpoint, body);
+    checkFields(where, route, body);
     try {
       const response = this.#post(prefix + below, body);
       if (response.status < 400) return;
@@ -114,12 +114,12 @@ export class SeedWriter {
 }
 
 /** Rejects unknown fields. A server would ignore a misspelt one and use the default, which hides the mistake. */
-function checkFields(where: string, endpoint: Endpoint | undefined, body: Body): void {
-  if (endpoint === undefined || endpoint.freeForm) return;
-  const known = Object.keys(endpoint.fields);
+function checkFields(where: string, route: RouteHit, body: Body): void {
+  if (route.kind !== 'hit' || route.endpoint.freeForm) return;
+  const known = Object.keys({ ...route.endpoint.fields, ...route.params });
   const unknown = Object.keys(body).find(name => body[name] !== undefined && !known.includes(name));
   if (unknown === undefined) return;
-  throw new InvalidInputError(where, `unknown field "${unknown}"; the fake supports: ${known.join(', ')}`);
+  throw new InvalidInputError(where, `unknown field "${unknown}"; fields are: ${known.join(', ')}`);
 }
 
 /** KV v2 explains a path without `data/` in a warning. */

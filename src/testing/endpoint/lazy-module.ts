@@ -40,10 +40,9 @@ export class LazyPart<T> {
 
   #begin(): void {
     this.#begun = true;
-    const ready = this.#load().then(part => {
+    // Parts load one at a time, because Jest's ES module loader on Node 20 fails if concurrent imports share a file.
+    const all: Promise<void> = (lazyParts.loading?.then(this.#load) ?? this.#load()).then(part => {
       this.#part = part;
-    });
-    const all: Promise<void> = Promise.all([lazyParts.loading, ready]).then(() => {
       if (lazyParts.loading === all) lazyParts.loading = undefined;
     });
     lazyParts.loading = all;

@@ -5,7 +5,7 @@ import type { Random } from '../controls/seeded-random.ts';
 import type { Core } from '../endpoint/core.ts';
 import type { Endpoint, Engine, Place } from '../endpoint/engine.ts';
 import type { LoginGrant } from '../endpoint/logical-response.ts';
-import { endpointOf, routeIndexOf } from '../endpoint/route-index.ts';
+import { endpointOf, type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
 import type { Operation } from '../policy/decision.ts';
 import type { PolicyAcl } from '../policy/index.ts';
 import type { Mount } from '../records/mount.ts';
@@ -185,10 +185,14 @@ export class ServerCore implements Core {
 
   /** The endpoint of a path, to read its properties. `undefined` if the engine's code is not loaded. */
   endpointAt(path: string, operation: Operation): Endpoint | undefined {
+    return endpointOf(this.routeAt(path, operation));
+  }
+
+  routeAt(path: string, operation: Operation): RouteHit {
     const mount = this.mounts.matching(path);
     const engine = mount && this.engineOf(mount, path);
-    if (mount === undefined || engine === undefined) return undefined;
-    return endpointOf(routeIndexOf(engine, this.facts.flavor).find(path.slice(mount.path.length), operation));
+    if (mount === undefined || engine === undefined) return { kind: 'no-path' };
+    return routeIndexOf(engine, this.facts.flavor).find(path.slice(mount.path.length), operation);
   }
 
   /** Revokes expired tokens and leases, and lets engines do their periodic work. */

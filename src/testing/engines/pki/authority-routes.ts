@@ -42,6 +42,7 @@ const authorityFields = {
   ...subjectFields,
   max_path_length: 'int',
   not_before_duration: 'duration',
+  signature_bits: 'int',
 } as const;
 const generateFields = {
   ...authorityFields,
@@ -50,6 +51,7 @@ const generateFields = {
   key_name: 'string',
 } as const;
 const rootFields = { ...generateFields, issuer_name: 'string' } as const;
+const intermediateFields = { ...generateFields, add_basic_constraints: 'bool' } as const;
 // Servers accept `issuer_name` when they sign, and do not use it.
 const signFields = {
   ...authorityFields,
@@ -87,10 +89,9 @@ function generateKey(call: Call<InputOf<typeof generateFields>, { readonly type:
   if (type !== 'internal' && type !== 'exported')
     throw errorResponse('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
   checkAuthorityRequest(call);
-  const { signature_bits = 0 } = unusedInput(call, { signature_bits: 'int' });
   if (!core.facts.openbao) unusedInput(call, { managed_key_id: 'string', managed_key_name: 'string' });
   checkKeyType(input.key_type, core.facts);
-  checkHashBits(input.key_type ?? 'rsa', signature_bits, core.facts);
+  checkHashBits(input.key_type ?? 'rsa', input.signature_bits ?? 0, core.facts);
   if (core.facts.flavor === 'openbao-2.7' && call.request.data['external_key_ref'])
     throw errorResponse(`cannot specify "external_key_ref" on "${type}"-typed generation requests`);
   checkNewName('key', input.key_name, storage.list('key-name/'));
@@ -202,11 +203,10 @@ const generateRoot: EndpointSpec<'{type}', typeof rootFields> = {
   },
 };
 
-const generateIntermediate: EndpointSpec<'{type}', typeof generateFields> = {
-  fields: generateFields,
+const generateIntermediate: EndpointSpec<'{type}', typeof intermediateFields> = {
+  fields: intermediateFields,
   run(call) {
     const { input, storage } = call;
-    unusedInput(call, { add_basic_constraints: 'bool' });
     const { keyId, signer, exported } = generateKey(call);
     const csr = writeSigningRequest(signer, alternativeNames(namesOf(call, input.common_name ?? '')));
     return {
@@ -223,7 +223,6 @@ function signIntermediate(
   const { input, storage } = call;
   checkAuthorityRequest(call);
   checkConstraints(call, false);
-  unusedInput(call, { signature_bits: 'int' });
   if (reference === '') throw errorResponse('missing issuer reference');
   const issuer = signingIssuer(storage, reference);
   const csr = readCsr(input.csr);

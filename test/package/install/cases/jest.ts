@@ -25,6 +25,14 @@ const earlierConfigs = {
 const test = `import { useEverything } from './everything.js';
   it('works', async () => console.log(await useEverything()));`;
 
+const enginesTest = `import { createFakeVault } from '@org/vault-lifecycle/testing';
+  it('loads several engines and the listener', async () => {
+    const fake = createFakeVault();
+    fake.seed({ mounts: { pki: 'pki', ssh: 'ssh', transit: 'transit' } });
+    await (await fake.listen()).close();
+    await fake.seed({ writes: [{ path: 'transit/keys/app' }] });
+  });`;
+
 const mockTest = `jest.mock('@org/vault-lifecycle');
   it('mocks a module', () => {
     const { openSession, VaultClient } = require('@org/vault-lifecycle');
@@ -72,7 +80,8 @@ export const jest: Cases = {
 
   async 'jest-esm'(project) {
     await project.install('jest');
-    project.write({ 'app.test.js': test });
+    await project.use('node-20');
+    project.write({ 'app.test.js': test, 'engines.test.js': enginesTest });
     await project.expect(`NODE_OPTIONS=--experimental-vm-modules ${command} --transform {}`, /it works/);
   },
 

@@ -5,6 +5,7 @@ import {
   createFakeVault,
   type FakeVault,
   type SeedFixture,
+  type SeedState,
 } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { send } from '../send.ts';
@@ -50,6 +51,21 @@ describe('fake.seed() with writes', () => {
       ],
     });
     expect((await send(fake, 'GET shop/own/app')).body.data).toEqual({ n: 1 });
+  });
+
+  it('accepts fields that servers know, but that the path replaces or the fake ignores', async () => {
+    const fake = start();
+    const ca = { common_name: 'CA', key_type: 'ec', signature_bits: 256 };
+    await fake.seed({
+      mounts: { pki: 'pki' },
+      auth: { userpass: 'userpass' },
+      writes: [
+        { path: 'auth/userpass/users/al', data: { username: 'al', password: 'secret' } },
+        { path: 'pki/root/generate/internal', data: ca },
+        { path: 'pki/intermediate/generate/internal', data: { ...ca, add_basic_constraints: true } },
+      ],
+    });
+    expect((await send(fake, 'GET auth/userpass/users/al')).status).toBe(200);
   });
 
   it.each<[unknown, string]>([
@@ -115,6 +131,12 @@ describe('fake.seed() without writes', () => {
     const fake = start();
     expect(fake.seed({ mounts: fixture.mounts, tokens: { app: {} } })).toBeUndefined();
     expect(fake.inspect.tokens()).toHaveLength(2);
+  });
+
+  it('keeps its type for parsed JSON, subclasses and test doubles', () => {
+    const seedText = (text: string): void => start().seed(JSON.parse(text));
+    expect(seedText('{}')).toBeUndefined();
+    expectTypeOf<{ seed(state: SeedState): void }>().toExtend<Pick<FakeVault, 'seed'>>();
   });
 
   it('does not mistake a mount named v1 for the API prefix', async () => {
