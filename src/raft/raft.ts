@@ -33,11 +33,17 @@ export class Raft {
    *
    * `joined: true` does not prove that the node is a member. With Shamir keys it becomes one only when it is
    * unsealed with the keys of the cluster. A node that is already initialized also returns `true`, whatever
-   * cluster it belongs to.
+   * cluster it belongs to. See `docs/core.md`.
    *
    * Wire: `POST /sys/storage/raft/join`. Token: none. Retried: only if nothing was sent.
    *
    * @throws {@link ServerError} for any failure. The reason is only in the log of the joining node.
+   *
+   * @example
+   * ```ts
+   * const node = new VaultClient({ address: 'https://vault-2.example:8200' });
+   * await node.raft.join({ leader_api_addr: 'https://vault-1.example:8200' });
+   * ```
    */
   async join(request: RaftJoinRequest, options?: CallOptions): Promise<boolean> {
     const address = request.leader_api_addr;

@@ -96,14 +96,13 @@ export class Sys {
    *
    * This does not check PGP keys. If the server finds one that it cannot encrypt with, it has already
    * initialized the cluster: nobody has the keys, and you must delete its data. `initCluster` of
-   * `@org/vault-lifecycle/lifecycle` checks them first.
+   * `@org/vault-lifecycle/lifecycle` checks them first. See `docs/core.md`.
    *
    * Wire: `PUT /sys/init`. Token: none. Retried: never; if the response is lost, so are the keys. It takes 1
    * to 10 s on raft, and times out after 5 minutes.
    *
    * @throws {@link InvalidInputError} if the number of shares or the threshold is invalid. Nothing was sent.
    * @throws {@link InvalidRequestError} `ALREADY_INITIALIZED`, or with the server's reason.
-   * @see https://openbao.org/api-docs/system/init/
    */
   async init(request: InitRequest, options?: CallOptions): Promise<InitResult> {
     checkOptions(options, { rejects: ['wrapTtl'] });
@@ -140,9 +139,15 @@ export class Sys {
    * Sending the same share twice has no effect. A wrong share is noticed only after the last one; the node
    * then discards all of them.
    *
+   * A joining node can still report `sealed: true` after the last share, so poll {@link sealStatus}. See
+   * `docs/core.md`.
+   *
    * Wire: `PUT /sys/unseal`. Token: none. Retried: only if nothing was sent.
    *
-   * @see https://openbao.org/api-docs/system/unseal/
+   * @example
+   * ```ts
+   * for (const key of shares) await vault.sys.unseal({ key });
+   * ```
    */
   async unseal(request: UnsealRequest, options?: CallOptions): Promise<SealStatus> {
     if (request.reset !== true && (typeof request.key !== 'string' || request.key.trim() === '')) {

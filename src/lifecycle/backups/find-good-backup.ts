@@ -35,8 +35,8 @@ type PassedOver = FoundBackup['passedOver'][number];
  * passes. To undo damage, choose from {@link listBackups} instead, because the newest backup may contain it.
  *
  * Backups that a wrong clock dated in the future are tried last. If the result has `nextSteps`, review them
- * before you restore it. They name each other source of the cluster that is not a predecessor, as
- * {@link chooseBackups} defines it.
+ * before you restore it. They name any copy of the cluster that may still be running. See
+ * `docs/reference/backup.md#sources`.
  *
  * A newer snapshot that is damaged, unreadable, missing or without a valid manifest is listed in
  * `passedOver`. The backup of an upgrade is never returned. To restore any such file, pass `() =>

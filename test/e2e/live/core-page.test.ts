@@ -23,7 +23,7 @@ async function runOn(cluster: ServerCluster, code: string) {
   const readKeys = () => readFileSync(file, 'utf8');
   const vault = new VaultClient({
     address: first.address,
-    tls: { ca: cluster.caPem },
+    tls: { ca },
     token: JSON.parse(readKeys()).root_token,
   });
   expect((await vault.raft.configuration()).servers.map(({ voter }) => voter)).toEqual([true, true, true]);
@@ -49,7 +49,7 @@ describeOnServers('the first programs of the manual', flavor => {
   });
 
   it('the README bootstraps a cluster, and can run again', async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, tls: true });
     const addresses = JSON.stringify(cluster.nodes.map(({ address }) => address));
     const code = programOf('../README.md', 'bootstrapCluster(').replace(/`https:.*`/, `${addresses}[n - 1]`);
     const { run } = await runOn(cluster, code);
