@@ -14,6 +14,7 @@ export function seededRandom(seed: number | string): SeededRandom {
   let at = 0;
   const seek = (position: number): void => {
     at = position % poolSize;
+    if (pool.length > 0 && poolStart === position - at) return;
     poolStart = position - at;
     const counter = Buffer.alloc(blockSize);
     counter.writeBigUInt64BE(BigInt(poolStart / blockSize), 8);
