@@ -38,7 +38,9 @@ it.each<Shape>([
   const before = await old.states();
   const mark = fake.mark();
   const restartsAtKill = new Set<number>();
-  for (let count = 1; await killAfter(old, count); count += every) {
+  // A single node gets so few requests after its restart that a sample can miss them all.
+  const step = ids.length === 1 ? 1 : every;
+  for (let count = 1; await killAfter(old, count); count += step) {
     const at = `killed after request ${count}`;
     restartsAtKill.add(restarted.length);
     const { backup } = await old.upgrade(accepted).catch((error: Error) => {
