@@ -39,12 +39,13 @@ test('03-test-with-the-fake passes under node:test', { timeout: 240_000 }, () =>
 });
 
 test.for([
-  { page: 'testing.md', section: 'Test a lasting outage', tests: 1 },
-  { page: 'testing-clusters.md', section: 'Testing a procedure', tests: 3 },
+  { page: 'testing.md', section: 'Test a lasting outage', tests: 1, timeoutMs: 5000 },
+  // The restore needs a second of CPU time, which a busy machine stretches. On real timers it takes 20 s.
+  { page: 'testing-clusters.md', section: 'Testing a procedure', tests: 3, timeoutMs: 18_000 },
 ])(
   '$section of $page passes without waiting in real time',
   { timeout: 240_000 },
-  ({ page, section, tests }) => {
+  ({ page, section, tests, timeoutMs }) => {
     const folder = mkdtempSync(join(tmpdir(), 'testing-page-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const { code } = blockOf(page, `## ${section}`);
@@ -57,8 +58,7 @@ test.for([
       platform: 'node',
       target: 'node20',
     });
-    // Each section would wait for 20 s or more on real timers. The default of 5 s would also fail on a busy machine.
-    const output = node(vitest, 'run', '--root', folder, '--testTimeout', '18000');
+    const output = node(vitest, 'run', '--root', folder, '--testTimeout', String(timeoutMs));
     expect(output).toContain(`Tests  ${tests} passed (${tests})`);
   },
 );

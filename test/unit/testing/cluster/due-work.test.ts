@@ -277,6 +277,18 @@ describe('after fake timers have moved the clock', () => {
     expect(changes).toEqual(['revoke', 'rotate']);
   });
 
+  test('a disposed fake calls no listener', async () => {
+    vi.useFakeTimers();
+    const { fake, vault } = single();
+    fake.clock.unfreeze();
+    await addDatabase(vault);
+    const changes = changesOf(fake);
+    await fake[Symbol.asyncDispose]();
+    vi.advanceTimersByTime(hourMs);
+    fake.trace();
+    expect(changes).toEqual([]);
+  });
+
   test('trace() has the election that was due', () => {
     vi.useFakeTimers();
     const { fake } = cluster();
