@@ -13,13 +13,14 @@ export const manifest = JSON.parse(textOf('package.json')) as {
   readonly name: string;
   readonly version: string;
   readonly description: string;
-  readonly homepage: string;
   readonly repository: { readonly url: string };
   readonly exports: Readonly<Record<string, { readonly types?: string }>>;
 };
 
-export const address = new URL(manifest.homepage);
 export const repository = manifest.repository.url.replaceAll(/^git\+|\.git$/g, '');
+const [, owner, name] = new URL(repository).pathname.split('/');
+/** Where GitHub Pages serves the site. */
+export const address = new URL(`https://${owner}.github.io/${name}/`);
 
 /** What users can import, each with its source file. */
 export const subpaths = Object.entries(manifest.exports).flatMap(([subpath, { types }]) =>

@@ -17,9 +17,7 @@ export function problemsOf({ tag, repository, manifest, changelog, promised }: R
   } = manifest;
   const problems: string[] = [];
   if (url !== `git+https://github.com/${repository}.git`) {
-    problems.push(
-      `package.json: the repository is ${url}, but this is ${repository}; correct "repository", "homepage" and "bugs"`,
-    );
+    problems.push(`package.json: the repository is ${url}, but this is ${repository}; correct "repository"`);
   }
   if (!/^\d+\.\d+\.\d+$/.test(version)) {
     problems.push(`package.json: ${version} is not three numbers; for a preview, use the branch dist`);

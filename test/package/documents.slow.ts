@@ -161,6 +161,12 @@ describe('the documents', () => {
     expect(textOf(page)).not.toMatch(unpublished);
   });
 
+  it('include no link to the unpublished site in package.json', () => {
+    // npm needs `repository` to publish with provenance, and derives `homepage` and `bugs` from it.
+    const manifest = { ...JSON.parse(textOf('package.json')), repository: undefined };
+    expect(JSON.stringify(manifest)).not.toMatch(unpublished);
+  });
+
   it('are all linked: guides from the README, and reference pages from a guide', () => {
     const pagesIn = (folder: string) => pages.filter(page => dirname(page) === normalize(folder));
     const unlinked = (folder: string, from: string[]) => {
