@@ -48,7 +48,7 @@ const SHORT = 64;
  *
  * const secret = crypto.getRandomValues(new Uint8Array(32));
  * const shares = split(secret, { shares: 5, threshold: 3 });
- * const restored = combine(shares.slice(0, 3));
+ * const restored = combine(shares.slice(0, 3), { threshold: 3 });
  * ```
  */
 export function split(secret: Uint8Array, scheme: Scheme, options: SplitOptions = {}): Uint8Array[] {
