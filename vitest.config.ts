@@ -172,15 +172,18 @@ function liveProject(id: FlavorId): TestProjectInlineConfiguration {
   };
 }
 
-/** It must keep up a rate of requests, with certificates that expire after seconds, so it needs the CPU for itself. */
-const loadTest = 'test/e2e/long/tls-service.test.ts';
+/**
+ * These need the CPU for themselves. One must keep up a rate of requests, with certificates that expire after seconds.
+ * The other injects slowness, and its deadlines have no room for that of a busy machine.
+ */
+const loadTests = ['test/e2e/long/tls-service.test.ts', 'test/e2e/long/failover-load.test.ts'];
 
 function loadProject(id: FlavorId): TestProjectInlineConfiguration {
   return {
     test: {
       ...longProject(id).test,
       name: `load:${id}`,
-      include: [loadTest],
+      include: loadTests,
       exclude: [],
       maxWorkers: 1,
       sequence: { groupOrder: 2 },
@@ -194,7 +197,7 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
     test: {
       name: `long:${id}`,
       include: ['test/e2e/long/**/*.test.ts'],
-      exclude: [loadTest],
+      exclude: loadTests,
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },
