@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { VaultClient } from '../src/client.ts';
-import { restoreSnapshot } from '../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../src/lifecycle/restore/restore-snapshot.ts';
 import { unsealKeyOf } from '../src/lifecycle/snapshots/unseal-key.ts';
 import {
   addVersion,

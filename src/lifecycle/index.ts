@@ -132,12 +132,8 @@ export type { MembershipOptions, MembershipResult } from './members/membership-o
 export type { MembershipChange, MembershipPlan, QuorumView } from './members/quorum.ts';
 export { QuorumAtRiskError } from './members/quorum-at-risk-error.ts';
 export { replaceNode } from './members/replace-node.ts';
-export { recoverSecrets } from './secret-recovery/recover-secrets.ts';
-export type { RecoverSecretsOptions, RecoverSecretsReport } from './secret-recovery/recovery-types.ts';
-export { type OpenSnapshotOptions, openSnapshot } from './snapshot-reader/open-snapshot.ts';
-export type { OpenedSnapshot, SnapshotProof } from './snapshot-reader/snapshot-types.ts';
-export { DrillFailedError } from './snapshots/drill-failed-error.ts';
-export { restoreDrill } from './snapshots/restore-drill.ts';
+export { DrillFailedError } from './restore/drill-failed-error.ts';
+export { restoreDrill } from './restore/restore-drill.ts';
 export type {
   DrillNode,
   DrillServers,
@@ -145,10 +141,14 @@ export type {
   RestoreDrillOptions,
   RestoreDrillPlan,
   RestoreDrillReport,
-} from './snapshots/restore-drill-plan.ts';
-export type { RestoreProgress, RestoreSnapshotOptions } from './snapshots/restore-options.ts';
-export type { RestoredNode, RestoreReport } from './snapshots/restore-report.ts';
-export { restoreSnapshot } from './snapshots/restore-snapshot.ts';
+} from './restore/restore-drill-plan.ts';
+export type { RestoreProgress, RestoreSnapshotOptions } from './restore/restore-options.ts';
+export type { RestoredNode, RestoreReport } from './restore/restore-report.ts';
+export { restoreSnapshot } from './restore/restore-snapshot.ts';
+export { recoverSecrets } from './secret-recovery/recover-secrets.ts';
+export type { RecoverSecretsOptions, RecoverSecretsReport } from './secret-recovery/recovery-types.ts';
+export { type OpenSnapshotOptions, openSnapshot } from './snapshot-reader/open-snapshot.ts';
+export type { OpenedSnapshot, SnapshotProof } from './snapshot-reader/snapshot-types.ts';
 export {
   type SavedSnapshot,
   type SaveProgress,

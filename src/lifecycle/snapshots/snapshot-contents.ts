@@ -6,7 +6,16 @@ import {
   keyGenerationOfRecords,
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
-import { credentialFolderOf } from './external-state.ts';
+
+/**
+ * Recognizes a static role or a lease of credentials by the name of its record, which is not encrypted. Returns the part
+ * of that name that identifies the engine.
+ */
+export function credentialFolderOf(key: string): string | undefined {
+  return /^(?:namespaces\/[^/]+\/)?(?:logical\/[^/]+\/static-roles?|sys\/expire\/id\/(?!auth\/).+\/creds)\//.exec(
+    key,
+  )?.[0];
+}
 
 /**
  * Collects the information that can be read from a snapshot without a key, while a verifier reads it. It

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { findLeader } from '../../../src/cluster/find-leader.ts';
-import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
 import { spool } from '../../../src/node/files/spool.ts';

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { backupName, formatManifest } from '../../../src/lifecycle/backups/backup-manifest.ts';
 import { findGoodBackup } from '../../../src/lifecycle/backups/find-good-backup.ts';
-import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { failure, failureOf } from '../../support/failure.ts';
 import { MemoryStore } from './memory-store.ts';

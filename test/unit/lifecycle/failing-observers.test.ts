@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
-import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { SnapshotSink } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { takeBackup } from '../../../src/lifecycle/backups/take-backup.ts';
-import { restoreSnapshot } from '../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { SnapshotFacts, SnapshotWriting } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';

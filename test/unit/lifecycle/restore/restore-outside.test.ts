@@ -7,7 +7,8 @@ import {
   restoreDrill,
   restoreSnapshot,
 } from '../../../../src/lifecycle/index.ts';
-import { credentialFolderOf, findExternalState } from '../../../../src/lifecycle/snapshots/external-state.ts';
+import { findExternalState } from '../../../../src/lifecycle/restore/external-state.ts';
+import { credentialFolderOf } from '../../../../src/lifecycle/snapshots/snapshot-contents.ts';
 import type { DeclaredAudit, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyCluster, unsealedCluster } from '../../../support/fake-cluster.ts';

@@ -22,16 +22,6 @@ const engineTypes: readonly (readonly [ExternalState['kind'], RegExp])[] = [
   ['certificates', /(?:^|-)pki$/],
 ];
 
-/**
- * Recognizes a static role or a lease of credentials by the name of its record, which is not encrypted. Returns the part
- * of that name that identifies the engine.
- */
-export function credentialFolderOf(key: string): string | undefined {
-  return /^(?:namespaces\/[^/]+\/)?(?:logical\/[^/]+\/static-roles?|sys\/expire\/id\/(?!auth\/).+\/creds)\//.exec(
-    key,
-  )?.[0];
-}
-
 interface Evidence {
   readonly snapshot: readonly Engine[] | undefined;
   readonly cluster: readonly Engine[] | undefined;

@@ -14,6 +14,8 @@ import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/ke
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
+import { SnapshotContents } from '../snapshots/snapshot-contents.ts';
+import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import { otherProductWarning } from './check-version.ts';
 import { auditAdvice } from './describe-steps.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
@@ -26,8 +28,6 @@ import type {
   RestoreDrillReport,
 } from './restore-drill-plan.ts';
 import { restoreSnapshot } from './restore-snapshot.ts';
-import { SnapshotContents } from './snapshot-contents.ts';
-import { unsealKeyOf } from './unseal-key.ts';
 import { untilProbed } from './until-probed.ts';
 import { verifySource } from './verify-source.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { VaultClient, VaultClientOptions } from '../../../../src/client.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
 import { rekeyCluster, restoreSnapshot, rotateKeyring, unsealNode } from '../../../../src/lifecycle/index.ts';
-import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
+import type { RestoreReport } from '../../../../src/lifecycle/restore/restore-report.ts';
 import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';

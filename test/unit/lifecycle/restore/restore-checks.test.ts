@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { checkKeyChange } from '../../../../src/lifecycle/snapshots/key-change.ts';
-import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { checkKeyChange } from '../../../../src/lifecycle/restore/key-change.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 import { failure } from '../../../support/failure.ts';
 import type { ScriptedCluster } from '../scripted-cluster.ts';
-import { clusterWith, type Records, skippingClock, smallSnapshot, takenAtMs } from './small-snapshots.ts';
+import {
+  clusterWith,
+  type Records,
+  skippingClock,
+  smallSnapshot,
+  takenAtMs,
+} from '../snapshots/small-snapshots.ts';
 
 const plain = await smallSnapshot();
 

@@ -14,12 +14,12 @@ import { withoutSession } from '../../seal/watch/poll-node.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import { type QuorumView, quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
+import type { SnapshotContents } from '../snapshots/snapshot-contents.ts';
 import { changesSeal, type RestoredShares } from './key-change.ts';
 import { isRejectedLogin } from './rejected-login.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 import { addressesOf } from './restore-steps.ts';
-import type { SnapshotContents } from './snapshot-contents.ts';
 
 const where = 'restoreSnapshot';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { demoteNode, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
-import { findRoleChanges } from '../../../../src/lifecycle/snapshots/role-changes.ts';
+import { findRoleChanges } from '../../../../src/lifecycle/restore/role-changes.ts';
 import { snapshotEntries, writeSnapshot } from '../../../../src/raft/archive/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
-import { clusterWith, skippingClock, smallSnapshot } from './small-snapshots.ts';
+import { clusterWith, skippingClock, smallSnapshot } from '../snapshots/small-snapshots.ts';
 
 const record = 'autopilot/non-voters';
 const demotes = (ids: string) =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { restoreDrill } from '../../../../src/lifecycle/snapshots/restore-drill.ts';
-import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreDrill } from '../../../../src/lifecycle/restore/restore-drill.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { rehearseShares } from '../../../../src/seal/shares/rehearse-shares.ts';
 import { emptyCluster } from '../../../support/fake-cluster.ts';

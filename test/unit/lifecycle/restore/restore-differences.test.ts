@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { optionalRequest, undefinedIfRejected } from '../../../../src/cluster/optional-request.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
-import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';

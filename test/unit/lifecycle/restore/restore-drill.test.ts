@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { restoreDrill } from '../../../../src/lifecycle/snapshots/restore-drill.ts';
+import { restoreDrill } from '../../../../src/lifecycle/restore/restore-drill.ts';
 import type {
   RestoreDrillOptions,
   RestoreDrillPlan,
-} from '../../../../src/lifecycle/snapshots/restore-drill-plan.ts';
+} from '../../../../src/lifecycle/restore/restore-drill-plan.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import {
   createFakeCluster,

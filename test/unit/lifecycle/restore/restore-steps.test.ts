@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { describeSteps } from '../../../../src/lifecycle/snapshots/describe-steps.ts';
-import type { RestoredShares } from '../../../../src/lifecycle/snapshots/key-change.ts';
-import type { RestoredNode } from '../../../../src/lifecycle/snapshots/restore-report.ts';
+import { describeSteps } from '../../../../src/lifecycle/restore/describe-steps.ts';
+import type { RestoredShares } from '../../../../src/lifecycle/restore/key-change.ts';
+import type { RestoredNode } from '../../../../src/lifecycle/restore/restore-report.ts';
 import {
   needsRestart,
   planRestoreSteps,
   type RestoreResult,
   type RestoreStep,
-} from '../../../../src/lifecycle/snapshots/restore-steps.ts';
+} from '../../../../src/lifecycle/restore/restore-steps.ts';
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 
 const shamir: KeyMark = { seal: 'shamir', shares: 3, threshold: 2, generation: 'aaaa0-0000' };

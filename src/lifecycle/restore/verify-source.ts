@@ -3,7 +3,7 @@ import { chunksOf } from '../../raft/archive/byte-source.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { readThrough } from '../../raft/archive/verify-snapshot.ts';
-import type { SnapshotContents } from './snapshot-contents.ts';
+import type { SnapshotContents } from '../snapshots/snapshot-contents.ts';
 import type { SnapshotTime } from './snapshot-time.ts';
 
 /**

@@ -3,12 +3,12 @@ import { systemClock } from '../../../../src/core/clock.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
-import type { RestoreSnapshotOptions } from '../../../../src/lifecycle/snapshots/restore-options.ts';
-import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
-import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import type { RestoreSnapshotOptions } from '../../../../src/lifecycle/restore/restore-options.ts';
+import type { RestoreReport } from '../../../../src/lifecycle/restore/restore-report.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { failure } from '../../../support/failure.ts';
 import type { ScriptedCluster, ScriptedNode } from '../scripted-cluster.ts';
-import { clusterWith, skippingClock, smallSnapshot } from './small-snapshots.ts';
+import { clusterWith, skippingClock, smallSnapshot } from '../snapshots/small-snapshots.ts';
 
 const snapshot = await smallSnapshot();
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, it } from 'vitest';
 import { findLeader } from '../../../../src/cluster/find-leader.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
-import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { archive, ScriptedCluster } from '../scripted-cluster.ts';
 
 const three = () => new ScriptedCluster('leader', 'standby', 'standby');

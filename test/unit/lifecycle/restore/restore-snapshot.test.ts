@@ -1,15 +1,15 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { auditAdvice } from '../../../../src/lifecycle/snapshots/describe-steps.ts';
+import { auditAdvice } from '../../../../src/lifecycle/restore/describe-steps.ts';
 import type {
   RestoreProgress,
   RestoreSnapshotOptions,
-} from '../../../../src/lifecycle/snapshots/restore-options.ts';
-import type { RestoreReport } from '../../../../src/lifecycle/snapshots/restore-report.ts';
-import { restoreSnapshot } from '../../../../src/lifecycle/snapshots/restore-snapshot.ts';
-import { upload } from '../../../../src/lifecycle/snapshots/upload-snapshot.ts';
-import { verifySource } from '../../../../src/lifecycle/snapshots/verify-source.ts';
+} from '../../../../src/lifecycle/restore/restore-options.ts';
+import type { RestoreReport } from '../../../../src/lifecycle/restore/restore-report.ts';
+import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
+import { upload } from '../../../../src/lifecycle/restore/upload-snapshot.ts';
+import { verifySource } from '../../../../src/lifecycle/restore/verify-source.ts';
 import { openerOf } from '../../../../src/raft/archive/snapshot-source.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
