@@ -24,6 +24,11 @@ export function warn(message: string): void {
   printWarning(message);
 }
 
+/** Other runtimes have no standard way to restore an async context, so work runs in that of its caller. */
+export function captureContext(): <Result>(work: () => Result) => Result {
+  return work => work();
+}
+
 /** Outside Node there are no native checksum functions, so the TypeScript implementations are used. */
 export const nativeChecksums: { readonly hasher: undefined; readonly crc32: undefined } = {
   hasher: undefined,

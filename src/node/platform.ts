@@ -40,6 +40,11 @@ export function warn(message: string): void {
   process.emitWarning(message);
 }
 
+/** Returns a function that runs work in the current async context, from wherever it is called. */
+export function captureContext(): <Result>(work: () => Result) => Result {
+  return process.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot?.() ?? (work => work());
+}
+
 /**
  * Node's native checksums, which are several times faster than the TypeScript ones. Older versions of Deno
  * and Bun also load this file. They have no `getBuiltinModule`, and must still be able to read snapshots.

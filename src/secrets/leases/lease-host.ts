@@ -33,7 +33,7 @@ export interface LeaseHost {
   remove(lease: HostedLease): void;
   /** Revokes a lease in the background. A closing set aborts that when its time is up. */
   revoke(leaseId: string): Promise<void>;
-  /** Runs `work` as soon as the concurrency limit allows. */
+  /** Runs `work` in the caller's async context, as soon as the concurrency limit allows. */
   run(work: () => Promise<void>): void;
   /** Like `run`, but closing the set waits for `work`. */
   runRevocation(work: () => Promise<void>): void;

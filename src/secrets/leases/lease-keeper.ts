@@ -1,4 +1,4 @@
-import { publish } from '#platform';
+import { captureContext, publish } from '#platform';
 import { inForeground } from '../../core/background.ts';
 import { clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
@@ -199,7 +199,8 @@ export class LeaseKeeper implements LeaseHost {
   }
 
   run(work: () => Promise<void>): void {
-    this.#waiting.push(work);
+    const inContext = captureContext();
+    this.#waiting.push(() => inContext(work));
     this.#pump();
   }
 

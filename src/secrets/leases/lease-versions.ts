@@ -1,3 +1,4 @@
+import { captureContext } from '#platform';
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
@@ -30,6 +31,8 @@ interface LeaseVersionsOptions<Data> {
 /** The newest credentials of a lease, the replaced ones that are still in use, and who uses them. */
 export class LeaseVersions<Data> {
   newest: LeaseVersion<Data>;
+  /** A failed listener is retried from a timer, and a custom clock may run that in any context. */
+  readonly #inContext = captureContext();
   readonly #options: LeaseVersionsOptions<Data>;
   /** Maps each replaced version to the function that cancels its revocation, once that is scheduled. */
   readonly #replaced = new Map<LeaseVersion<Data>, (() => void) | undefined>();
@@ -80,8 +83,8 @@ export class LeaseVersions<Data> {
     const warn = (): void =>
       printWarning(`${name}: a listener failed and will be called again; see lease.problem`);
     const options = { clock, onError: onError ?? warn, onSettled: () => this.#dropUnused() };
-    const handover =
-      this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, ({ data }) => listener(data), options);
+    const call = ({ data }: LeaseVersion<Data>): unknown => this.#inContext(() => listener(data));
+    const handover = this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, call, options);
     this.#listeners.set(listener, handover);
     this.#handovers.add(handover);
     return () => {

@@ -1,3 +1,4 @@
+import { captureContext } from '#platform';
 import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
@@ -37,6 +38,8 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   readonly #host: LeaseHost;
   readonly #name: string;
   readonly #issue: LeaseIssue<Data>;
+  /** The context of the `issue` call. The set's timer, its session and other callers each have another. */
+  readonly #inContext = captureContext();
   readonly #waiting: ReadyWaiters;
   readonly #reissues = new ReissueLimit();
   readonly #replacementWait = new ReplacementWait();
@@ -102,7 +105,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }: Parameters<RenewingLease['ready']>[0] = {}): Promise<Data> {
     const { clock } = this.#host.vault;
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
-    if (verify && !this.#stopped) this.#verifying ??= this.#verify();
+    if (verify && !this.#stopped) this.#verifying ??= this.#inContext(() => this.#verify());
     for (;;) {
       this.#host.catchUp();
       const { newest } = this.#versions;
@@ -147,7 +150,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
 
   /** Revokes the versions that remain after `stop`. */
   async revokeLeft(): Promise<void> {
-    for (const { leaseId } of this.#left) await this.#revoke(leaseId);
+    for (const { leaseId } of this.#left) await this.#inContext(() => this.#revoke(leaseId));
   }
 
   /** After `stop`, releases the holds on the tokens that created the credentials. */
@@ -213,7 +216,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     const newest = state.lastSerial === this.#state.lastSerial ? this.#issued?.newest : arrived;
     if (newest !== undefined) newest.expiresMs = state.token?.expiresMs ?? -never;
     this.#state = state;
-    for (const effect of effects) this.#applyEffect(effect, arrived);
+    for (const effect of effects) this.#inContext(() => this.#applyEffect(effect, arrived));
     if (this.#issued === undefined || this.#stopped) return;
     host.plan(this, Math.min(this.#state.wakeMs, this.#tokenExpiresMs));
     this.wakeWaiting();
@@ -265,7 +268,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       name: this.#name,
       clock: host.vault.clock,
       revokeAfterMs: host.revokeAfterMs,
-      onUnused: version => host.runRevocation(() => this.#discard(version)),
+      onUnused: version => this.#inContext(() => host.runRevocation(() => this.#discard(version))),
     });
     host.emit('issued', this.#name, this.#expiresMs);
     // If the process was frozen, the credentials may be invalid by the time they arrive.

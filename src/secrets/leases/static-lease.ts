@@ -1,3 +1,4 @@
+import { captureContext } from '#platform';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
@@ -47,6 +48,8 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
   readonly #name: string;
   readonly #issue: LeaseIssue<Data>;
   readonly #versions: LeaseVersions<Data>;
+  /** The context of the `issue` call. The set's timer, its session and other callers each have another. */
+  readonly #inContext = captureContext();
   readonly #waiting: ReadyWaiters;
   #schedule = new StaticSchedule();
   #reading: Reading | undefined;
@@ -148,7 +151,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     if (readMs > nowMs) return;
     const reading = { controller: priorityController('renewal'), sinceMs: nowMs, isCheck };
     this.#reading = reading;
-    this.#host.run(() => this.#read(reading));
+    this.#inContext(() => this.#host.run(() => this.#read(reading)));
   }
 
   wakeWaiting(): void {
@@ -234,7 +237,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   #emit(type: LeaseEvent['type'], failure?: LeaseFailure): void {
-    this.#host.emit(type, this.#name, this.#schedule.dueMs, failure);
+    this.#inContext(() => this.#host.emit(type, this.#name, this.#schedule.dueMs, failure));
   }
 }
 
