@@ -2,8 +2,10 @@
  * Work that keeps credentials valid, or revokes them, must not queue behind the caller's requests. Its signal
  * says so, because the signal also reaches the requests of a caller's function, such as the `issue` of a lease.
  */
+
 import { backgroundController, isBackground } from './background.ts';
 import { globalState } from './global-state.ts';
+import { watchOf, withWatch } from './request-watch.ts';
 
 /**
  * Each class has its own queue, because a program can have thousands of leases, and loses all of them if its
@@ -28,7 +30,7 @@ export function priorityController(priority: PriorityClass): AbortController {
 export function controllerLike(signal: AbortSignal | undefined): AbortController {
   const priority = priorityOf(signal);
   if (priority !== undefined) return priorityController(priority);
-  return isBackground(signal) ? backgroundController() : new AbortController();
+  return withWatch(isBackground(signal) ? backgroundController() : new AbortController(), watchOf(signal));
 }
 
 export function priorityOf(signal: AbortSignal | undefined): PriorityClass | undefined {

@@ -1,6 +1,7 @@
 import { inForeground, isBackground, keepProcessAlive } from './background.ts';
 import { type Clock, systemClock } from './clock.ts';
 import { abortedError, onAbort } from './on-abort.ts';
+import { watchOf, withWatch } from './request-watch.ts';
 
 export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
@@ -87,7 +88,7 @@ export function runAtMost<Value>(
   options: WaitOptions = {},
 ): Promise<{ readonly value: Value } | undefined> {
   return abortable(options, (resolve, reject) => {
-    const controller = new AbortController();
+    const controller = withWatch(new AbortController(), watchOf(options.signal));
     let running = true;
     work(controller.signal).then(
       value => {

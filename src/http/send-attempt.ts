@@ -1,4 +1,5 @@
 import { isVaultError, type VaultError } from '../core/errors.ts';
+import { watchOf } from '../core/request-watch.ts';
 import { type Context, emit } from './context.ts';
 import type { Exchange } from './errors/describe-request.ts';
 import { electionError, explainFormerLeader } from './errors/election.ts';
@@ -18,6 +19,7 @@ import type { Choice } from './routing/choose-route.ts';
 import { followRedirect, isRedirect, RedirectRefusedError } from './routing/redirects.ts';
 import { noForwarding, type Target } from './routing/target.ts';
 import type { Failover } from './routing/watch-stall.ts';
+import type { RequestWatch } from './transport.ts';
 
 /** One attempt that is about to be made. */
 export interface NextAttempt extends Choice {
@@ -91,7 +93,8 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
     const sent = transportRequest(request, target, headers, watch?.onStall, onUnsentAbort);
     inTransport = true;
-    const response = await options.transport(sent);
+    const response = await (watchOf<RequestWatch>(signal)?.send(options.transport, sent) ??
+      options.transport(sent));
     ({ status } = response);
     const isSuccess = status >= 200 && status < 300;
     const text = isSuccess && call.expect === 'stream' ? undefined : await response.text();

@@ -73,6 +73,11 @@ export interface TransportResponse {
  */
 export type Transport = (request: TransportRequest) => Promise<TransportResponse>;
 
+/** Passes the requests of one procedure on to the transport, and observes them. */
+export interface RequestWatch {
+  send(transport: Transport, request: TransportRequest): Promise<TransportResponse>;
+}
+
 /**
  * Certificates and keys as PEM strings, not paths. The text may be indented, on one line, or have `\n` in place
  * of line breaks. An expired client certificate is only an error if the server rejects it.

@@ -1,6 +1,7 @@
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import { describeNode } from '../cluster/node-state.ts';
 import { graceMs, type NodeWaits, needsShares, pollNodes } from '../cluster/poll-nodes.ts';
+import { expectSilence } from '../cluster/report-silence.ts';
 import { sealTypeOf } from '../cluster/seal-type.ts';
 import type { Clock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
@@ -77,7 +78,8 @@ export async function restartNode(
   // The first poll opens the connection that the restart will close.
   await watcher.poll(signal);
   if (await seenDuring(watcher, isNewProcess, () => callRestart(waits, member, options))) return true;
-  if (options.maySkip) return isNewProcess(await watcher.poll(signal));
+  const poll = (): Promise<Observation> => expectSilence(signal, address, () => watcher.poll(signal));
+  if (options.maySkip) return isNewProcess(await poll());
 
   // With auto-unseal and the same version, the new process looks like the old one.
   const isRestartDetectable = options.changesVersion || !before.recovery_seal;
@@ -88,7 +90,6 @@ export async function restartNode(
     wasSealedWhileRunning ||= isSealed && seen.continuity === 'same-connection' && member.isAtApiAddress;
     return isNewProcess(seen) || (isSealed && !wasSealedWhileRunning);
   };
-  const poll = (): Promise<Observation> => watcher.poll(signal);
   const last = await pollNodes(waits, poll, isDecided, isRestartDetectable ? undefined : graceMs);
   if (isNewProcess(last)) return true;
   if (wasSealedWhileRunning)
@@ -111,7 +112,9 @@ export async function unsealRestarted(
   { shares = [], isExpectedVersion = () => true, check, unseal }: UnsealAfterRestart,
 ): Promise<NodeSeal> {
   const node = waits.vault.withNode(address);
-  const started = await untilStarted(waits, address, isExpectedVersion);
+  const started = await expectSilence(waits.call.signal, address, () =>
+    untilStarted(waits, address, isExpectedVersion),
+  );
   const { seal: status } = started;
   if (status === undefined)
     throw restartError(waits, `${id} did not come back: ${describeNode(started)}`, started.error);
@@ -188,7 +191,8 @@ async function callRestart(
       throw rethrows ? cause : restartError(waits, `"restart" failed for ${id} (${messageOf(cause)})`, cause);
     }
   };
-  if ((await runAtMost(timeoutMs, work, call)) !== undefined) return;
+  if ((await expectSilence(call.signal, address, () => runAtMost(timeoutMs, work, call))) !== undefined)
+    return;
   throw restartError(
     waits,
     `"restart" did not return for ${id} within ${timeoutMs} ms; it must not wait until the node is unsealed`,

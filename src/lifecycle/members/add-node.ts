@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { graceMs } from '../../cluster/poll-nodes.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup.ts';
 import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
@@ -12,7 +13,7 @@ import { previewVersion } from './check-version.ts';
 import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
 import { memberIdOf } from './member-id.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
-import { addSteps, stepReporter } from './membership-progress.ts';
+import { addSteps, planning, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -67,10 +68,13 @@ export async function addNode(
 ): Promise<unknown> {
   const all = withNewNode(clientOf(vault), node);
   checkMisplacedOptions(node, join, options);
-  if (options.planOnly) return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, options));
-  for (const warning of warningsOf(node, await addMember(all, node, join, options)))
-    printWarning(`addNode: ${warning}`);
-  return undefined;
+  return await reportSilence(options, planning(addSteps, node.id), async watched => {
+    if (options.planOnly)
+      return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, watched));
+    for (const warning of warningsOf(node, await addMember(all, node, join, watched)))
+      printWarning(`addNode: ${warning}`);
+    return undefined;
+  });
 }
 
 interface Added {

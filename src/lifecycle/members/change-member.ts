@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { confirmCommit, uncheckedStep } from '../../cluster/spare-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
@@ -9,7 +10,7 @@ import type { CallOptions } from '../../routes.ts';
 import { olderMemberSteps } from './check-version.ts';
 import { expectAllNodes, leaderRefusal, leaderRefusals } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
-import { changeSteps, stepReporter } from './membership-progress.ts';
+import { changeSteps, planning, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipChange, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { pollLeader, raftLeader, stepDownAndWait } from './raft-leader.ts';
@@ -46,7 +47,7 @@ export async function removeNode(
   id: string,
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
-  return await change(vault, { kind: 'remove', id }, options, removal(id, options));
+  return await change(vault, { kind: 'remove', id }, options, removal(id));
 }
 
 /** Finishes the removal of a member that someone else has removed already, and reports it as `removeNode` does. */
@@ -58,13 +59,13 @@ export async function confirmRemoval(
   const leader = await raftLeader(vault, 'removeNode', options);
   const removed = { id, voter, leader: false, healthy: false };
   const plan = await settledPlan(leader, { kind: 'remove', id }, options, [removed]);
-  const nextSteps = await untilCommitted(vault, leader, plan, options, removal(id, options));
+  const nextSteps = await untilCommitted(vault, leader, plan, options, removal(id));
   return { plan, table: describePlan(plan), changed: true, nextSteps };
 }
 
-function removal(id: string, { signal }: MembershipOptions): ChangeHandlers {
+function removal(id: string): ChangeHandlers {
   return {
-    apply: leader => leader.raft.removePeer(id, { signal }),
+    apply: (leader, call) => leader.raft.removePeer(id, call),
     done: configuration => configuration.servers.every(server => server.node_id !== id),
     nextSteps: () => [
       `stop the server ${id} and wipe its data directory. Vault from 1.19 seals a removed node; a removed node of OpenBao does not notice, serves reads from stale data and says that it has joined`,
@@ -90,7 +91,7 @@ export async function promoteNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   return await change(vault, { kind: 'promote', id }, options, {
-    apply: leader => leader.raft.promote(id, { signal: options.signal }),
+    apply: (leader, call) => leader.raft.promote(id, call),
     done: configuration => configuration.servers.some(server => server.node_id === id && server.voter),
     nextSteps: state => olderMemberSteps(id, state),
   });
@@ -114,14 +115,14 @@ export async function demoteNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   return await change(vault, { kind: 'demote', id }, options, {
-    apply: leader => leader.raft.demote(id, { signal: options.signal }),
+    apply: (leader, call) => leader.raft.demote(id, call),
     done: configuration => configuration.servers.some(server => server.node_id === id && !server.voter),
     nextSteps: () => [],
   });
 }
 
 interface ChangeHandlers {
-  readonly apply: (leader: VaultClient) => Promise<void>;
+  readonly apply: (leader: VaultClient, call: CallOptions) => Promise<void>;
   readonly done: (configuration: RaftConfiguration) => boolean;
   readonly nextSteps: (state: AutopilotState | undefined) => readonly string[];
 }
@@ -133,7 +134,9 @@ async function change(
   handlers: ChangeHandlers,
 ): Promise<MembershipResult> {
   return await resumable(`${requested.kind} ${requested.id}`, () =>
-    applyChange(clientOf(vault), requested, options, handlers),
+    reportSilence(options, planning(changeSteps, requested.id), watched =>
+      applyChange(clientOf(vault), requested, watched, handlers),
+    ),
   );
 }
 
@@ -169,7 +172,7 @@ async function applyChange(
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
-  await handlers.apply(leader);
+  await handlers.apply(leader, { signal: options.signal });
   const nextSteps = await untilCommitted(vault, leader, plan, options, handlers);
   return { plan, table, changed: true, nextSteps: [...new Set([...unverified, ...nextSteps])] };
 }

@@ -3,6 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
+import { watchSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -49,8 +50,10 @@ export async function joinNode(
   plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
-  const { server, nextSteps } = await joinMember(node, plan, options, ({ message: problem }) =>
-    notify(options.onProgress, { node: addressOf(node), progress: 0, threshold: 0, sealed: true, problem }),
+  const report = (problem: string): void =>
+    notify(options.onProgress, { node: addressOf(node), progress: 0, threshold: 0, sealed: true, problem });
+  const { server, nextSteps } = await watchSilence(options.signal, options.onProgress && report, signal =>
+    joinMember(node, plan, { ...options, signal }, ({ message }) => report(message)),
   );
   for (const step of nextSteps) printWarning(`joinNode: ${step}`);
   return server;

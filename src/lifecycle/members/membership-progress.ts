@@ -14,13 +14,18 @@ interface MembershipProgress {
   readonly done: number;
   readonly total: number;
   /**
-   * The failure that this step is waiting out. It is reported when it begins and when it changes. With `finished`, it
-   * has the warnings of `addNode`, one on each line.
+   * The failure that this step is waiting out. It is reported when it begins and when it changes, and every 10 s for a
+   * node that does not respond. With `finished`, it has the warnings of `addNode`, one on each line.
    */
   readonly problem?: string;
 }
 
 export type OnMembershipProgress = ((progress: MembershipProgress) => void) | undefined;
+
+/** Returns the first event of a change that has these steps. */
+export function planning(steps: readonly Step[], id: string): MembershipProgress {
+  return { step: 'plan', id, done: 0, total: steps.length };
+}
 
 /** Returns a function that reports which of these steps is running. */
 export function stepReporter<Own extends Step>(

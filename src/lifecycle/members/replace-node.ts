@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { describeFailedSetup } from '../../cluster/standby-setup.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
@@ -15,7 +16,7 @@ import type { JoinPlan } from './join-node.ts';
 import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import { memberIdOf } from './member-id.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
-import { addSteps, partOfReplacement, stepReporter } from './membership-progress.ts';
+import { addSteps, changeSteps, partOfReplacement, planning, stepReporter } from './membership-progress.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -54,6 +55,15 @@ export async function replaceNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   const client = clientOf(vault);
+  const initial = planning([...addSteps, ...changeSteps], change.node.id);
+  return await reportSilence(options, initial, watched => replace(client, change, watched));
+}
+
+async function replace(
+  client: VaultClient,
+  change: Parameters<typeof replaceNode>[1],
+  options: MembershipOptions,
+): Promise<MembershipResult> {
   const { oldId, node, join } = change;
   const { onProgress, signal, stepDown = change.stepDown } = options;
   checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });

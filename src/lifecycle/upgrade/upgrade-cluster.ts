@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -55,6 +56,15 @@ export async function upgradeCluster(
   options: UpgradeOptions = {},
 ): Promise<UpgradeReport> {
   const client = clientOf(vault).withNamespace('');
+  const initial = { step: 'check', done: 0, total: client.nodes.length } as const;
+  return await reportSilence(options, initial, watched => upgrade(client, plan, watched));
+}
+
+async function upgrade(
+  client: VaultClient,
+  plan: UpgradePlan,
+  options: UpgradeOptions,
+): Promise<UpgradeReport> {
   const checked = checkUpgradePlan(plan);
   const { signal, timeoutMs, pauseMs, onProgress, planOnly, takeOver } = checkUpgradeOptions(options);
   return await withReusableShares(plan.shares, async shares => {

@@ -49,7 +49,7 @@ export interface UpgradePlan {
 
 export interface UpgradeOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Called when a step begins, and at the end. */
+  /** Called when a step begins or is held up, and at the end. */
   readonly onProgress?: ((progress: UpgradeProgress) => void) | undefined;
   /**
    * Performs a dry run, which runs the checks and takes the backup, but does not restart or unseal any node.
@@ -78,7 +78,7 @@ export interface UpgradeProgress {
   /** How many nodes are finished. */
   readonly done: number;
   readonly total: number;
-  /** A failure that this step is waiting out, and that a restart does not explain. */
+  /** A failure or a silent node that this step is waiting out, and that a restart does not explain. */
   readonly problem?: string;
 }
 

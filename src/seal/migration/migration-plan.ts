@@ -45,7 +45,10 @@ export interface SealMigrationProgress {
   readonly node: string;
   /** How many steps were reported so far. The total depends on the state of the nodes. */
   readonly done?: number;
-  /** A failure that holds up the next step, and that a restart does not explain. The other fields are repeated. */
+  /**
+   * A failure or a silent node that holds up the next step, and that a restart does not explain. The other fields are
+   * repeated. Before the first step, a silent node is a console warning instead.
+   */
   readonly problem?: string;
 }
 

@@ -2,6 +2,7 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import type { NodeWaits } from '../../cluster/poll-nodes.ts';
+import { watchSilence } from '../../cluster/report-silence.ts';
 import { checkSpareIfAllowed, uncheckedStep } from '../../cluster/spare-node.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
 import { type ReplicationWait, untilApplied } from '../../cluster/until-applied.ts';
@@ -12,6 +13,7 @@ import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
+import { printWarning } from '../../core/warn.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { type NodeSeal, readSeal, sealFromError } from '../node-seal.ts';
 import { restartNode, unsealRestarted } from '../restart-node.ts';
@@ -67,7 +69,7 @@ export class MigrationRun {
   readonly #nodes: readonly ClusterNode[];
   readonly #plan: SealMigrationPlan<AddressedNode>;
   readonly #options: RunOptions;
-  readonly #call: NodeWaits['call'];
+  #call: NodeWaits['call'];
   readonly #restarted = new Set<ClusterNode>();
   /** The nodes whose last restart went unseen. */
   readonly #unproven = new Set<ClusterNode>();
@@ -100,8 +102,22 @@ export class MigrationRun {
   }
 
   async run(): Promise<SealMigrationReport> {
+    const { onProgress } = this.#options;
+    // Every step says that something is done, and a new kind would break exhaustive switches.
+    const report = (problem: string): void =>
+      this.#progress
+        ? notify(onProgress, { ...this.#progress, problem })
+        : printWarning(`${where}: ${problem}`);
+    return await watchSilence(this.#call.signal, onProgress && report, signal => {
+      this.#call = { ...this.#call, signal };
+      return this.#migrate();
+    });
+  }
+
+  async #migrate(): Promise<SealMigrationReport> {
     const { to, shares } = this.#plan;
-    const { signal, timeoutMs, takeOver } = this.#options;
+    const { signal, timeoutMs } = this.#call;
+    const { takeOver } = this.#options;
     await this.#unsealRestarted();
     const active = await this.#until('an active node', leaderAmong);
     const voters = await checkMembers(active.node, this.#nodes, {
@@ -149,7 +165,7 @@ export class MigrationRun {
 
   /** Unseals the nodes that an earlier run restarted and left waiting for shares. */
   async #unsealRestarted(): Promise<void> {
-    const states = await this.#readStates(this.#options.signal);
+    const states = await this.#readStates(this.#call.signal);
     checkSeals(states, this.#plan);
     this.#hasBegun = states.some(({ seal }) => seal?.migration);
     if (states.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
@@ -163,7 +179,7 @@ export class MigrationRun {
   /** The first rolling restart, after which every node has the new seal. */
   async #configureNewSeal(voters: readonly ClusterNode[]): Promise<void> {
     const { from, to } = this.#plan;
-    const { signal } = this.#options;
+    const { signal } = this.#call;
     const restarted: ClusterNode[] = [];
     let states: NodeStates = [];
     let stored: string | undefined;
@@ -204,7 +220,7 @@ export class MigrationRun {
     await rollingRestart({
       ...this.#round(voters),
       candidates: async () => {
-        const states = await this.#readStates(this.#options.signal);
+        const states = await this.#readStates(this.#call.signal);
         const next = nextToRestart(states.filter(({ node }) => !this.#verified.has(node)));
         return next === undefined ? [] : [next.node];
       },
@@ -238,7 +254,7 @@ export class MigrationRun {
     const { from, to } = this.#plan;
     const { signal, restartTimeoutMs } = this.#options;
     const { keepPreviousSeal } = how;
-    const { seal: before } = await readSeal(node.vault, signal);
+    const { seal: before } = await readSeal(node.vault, this.#call.signal);
     this.#report('restarting', node);
     if (signal?.aborted) throw abortedError(signal, where);
     this.#hasBegun = true;
@@ -295,7 +311,7 @@ export class MigrationRun {
   /** Returns the seal that the node has started with. */
   async #unseal(node: ClusterNode, how: NodeRestart, onStart?: () => void): Promise<NodeSeal> {
     const { from, to, shares } = this.#plan;
-    const { signal, timeoutMs } = this.#options;
+    const { signal, timeoutMs } = this.#call;
     // OpenBao does not unseal itself while a disabled seal is configured, even after the migration.
     const hasDisabledSeal = how.keepPreviousSeal && from !== 'shamir';
     const started = await unsealRestarted(
