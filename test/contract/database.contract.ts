@@ -183,16 +183,30 @@ describe('the database engine', () => {
     expect([await users.canLogIn(last), user.usable]).toEqual([true, false]);
   });
 
-  it.each(['creds', 'static-creds'])(
-    'watchSecret rejects %s without reading it, and names LeaseSet',
-    async kind => {
-      // A read of this role would fail with another error.
-      await expect(watchSecret(subject.root, mount, `${kind}/unknown`, () => {})).rejects.toMatchObject({
-        code: 'INVALID_INPUT',
-        message: expect.stringMatching(/type database.*LeaseSet/),
-      });
-    },
-  );
+  it('watchSecret rejects a dynamic role without reading it, and names LeaseSet', async () => {
+    // A read of this role would fail with another error.
+    await expect(watchSecret(subject.root, mount, 'creds/unknown', () => {})).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      message: expect.stringMatching(/type database.*LeaseSet/),
+    });
+  });
+
+  it('watchSecret reports the rotation of a static role, and not its countdown', async () => {
+    await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '1h' });
+    onTestFinished(() => db.deleteStaticRole('legacy'));
+    const logins: unknown[] = [];
+    await using watch = await watchSecret<DatabaseCredentials>(
+      subject.connect({ token: subject.rootToken, clock: systemClock }),
+      mount,
+      'static-creds/legacy',
+      async secret => logins.push(secret && (await users.canLogIn(secret.data))),
+    );
+    await subject.passTime(1500);
+    await watch.check();
+    await db.rotateStaticRole('legacy');
+    await watch.check();
+    expect(logins).toEqual([true]);
+  });
 
   it('stores no static role for a user that the database lacks', async () => {
     await responseError(

@@ -9,6 +9,8 @@ export type KvVersion = 1 | 2;
 /** What is known about one mount. */
 export interface KnownMount {
   version?: KvVersion | undefined;
+  /** The type of the engine. Every engine other than KV has version 1. */
+  type?: string | undefined;
   /** When the version lookup last timed out. */
   timedOutMs?: number;
   /**

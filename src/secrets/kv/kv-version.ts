@@ -89,12 +89,12 @@ export async function lookUpVersion(
   try {
     const reply = await client.send({ ...call, route, params: { mount } });
     const { data } = (reply.body ?? {}) as {
-      data?: { type?: unknown; options?: { version?: unknown } | null } | null;
+      data?: { type?: string; options?: { version?: unknown } | null } | null;
     };
     // A mock may respond to every path with a secret.
     if (data?.type === undefined && data?.options === undefined) return 'denied';
     const version = data.options?.version === '2' ? 2 : 1;
-    knownMount(client, mount).version = version;
+    Object.assign(knownMount(client, mount), { version, type: data.type });
     return version;
   } catch (error) {
     if (isBlocked(error)) return 'denied';

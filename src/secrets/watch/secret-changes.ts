@@ -8,7 +8,8 @@ import { Kv2 } from '../kv/kv2.ts';
 import { longestLagMs } from '../leader-reader.ts';
 import { unlessMissing } from '../unless-missing.ts';
 import { findReadSource } from './read-source.ts';
-import { keyOf, SecretHistory, type SecretState, stampOf, type Version } from './secret-history.ts';
+import { SecretHistory, type SecretState, stampOf, type Version } from './secret-history.ts';
+import type { SecretReader } from './secret-reader.ts';
 
 interface Watched {
   readonly vault: Requester;
@@ -18,6 +19,8 @@ interface Watched {
   readonly call: CallOptions;
   /** Skips the metadata, which is only worth reading for repeated polls. */
   readonly dataOnly?: boolean;
+  /** For a mount that may not be KV. */
+  readonly reader?: SecretReader;
 }
 
 /** What the metadata says about the versions. */
@@ -43,7 +46,7 @@ const maxBlindVersions = 100;
 export class SecretChanges {
   readonly #watched: Watched;
   readonly #kv2: Kv2;
-  readonly #history = new SecretHistory();
+  readonly #history: SecretHistory;
   /** A state that may be stale, and since when every poll has returned it. */
   #unconfirmed: { readonly key: string; readonly sinceMs: number } | undefined;
   #created: string | undefined;
@@ -55,6 +58,11 @@ export class SecretChanges {
   constructor(watched: Watched) {
     this.#watched = watched;
     this.#kv2 = new Kv2(watched.vault, watched.mount);
+    this.#history = new SecretHistory(watched.reader?.isStaticRole);
+  }
+
+  get last(): SecretState {
+    return this.#history.last;
   }
 
   /** Returns the present state, from memory if the metadata shows no change. */
@@ -94,7 +102,7 @@ export class SecretChanges {
   }
 
   async #poll(): Promise<Poll> {
-    const { vault, mount, path, call } = this.#watched;
+    const { vault, mount, path, call, reader } = this.#watched;
     const history = this.#history;
     const skipsMetadata = this.#metadataDenied;
     let versions = skipsMetadata ? undefined : await this.#readVersions();
@@ -103,7 +111,7 @@ export class SecretChanges {
     if (typeof versions === 'object' && versions.isLive && versions.current) {
       if (stampOf(versions.current) === history.stamp) return { state: history.last, versions };
     }
-    const state = await unlessMissing(new AnyKv(vault, mount).get(path, call));
+    const state = await unlessMissing(reader?.read() ?? new AnyKv(vault, mount).get(path, call));
     // A denial may have been temporary, so the metadata is tried again after each change.
     if (skipsMetadata && history.orderOf(state) !== 'same') versions = await this.#readVersions();
     // This is set only after the data was read, so that a token that is denied everything for a while does
@@ -119,7 +127,7 @@ export class SecretChanges {
   async #confirm(poll: Poll): Promise<Poll | undefined> {
     const { vault, clock, call } = this.#watched;
     const order = this.#history.orderOf(poll.state);
-    const key = keyOf(poll.state);
+    const key = this.#history.keyOf(poll.state);
     const nowMs = clock.monotonicMs();
     const sinceMs = this.#unconfirmed?.key === key ? this.#unconfirmed.sinceMs : nowMs;
     this.#unconfirmed = undefined;

@@ -26,17 +26,22 @@ export class SecretHistory {
   #version: Version | undefined;
   /** Identifies the states that were reported, without keeping replaced secrets in memory. */
   #keys: readonly string[] = [];
+  readonly #ignoresTtl: () => boolean;
+
+  constructor(ignoresTtl: () => boolean = () => false) {
+    this.#ignoresTtl = ignoresTtl;
+  }
 
   /** An upgrade of the engine to KV v2 is not a change. */
   orderOf(state: SecretState): Order {
-    const json = jsonOf(state);
+    const json = this.#jsonOf(state);
     const stamp = state?.metadata && stampOf(state.metadata);
     if (json === this.#json && (this.stamp === undefined || stamp === this.stamp)) return 'same';
     if (state === undefined) return 'unordered';
     const version = this.#version;
     if (state.metadata && version && isOlder(state.metadata, version)) return 'older';
     const wasDeleted = this.last === undefined && version !== undefined && stamp === stampOf(version);
-    return wasDeleted || this.#keys.includes(keyOf(state)) ? 'unordered' : 'newer';
+    return wasDeleted || this.#keys.includes(this.keyOf(state)) ? 'unordered' : 'newer';
   }
 
   /**
@@ -46,13 +51,22 @@ export class SecretHistory {
    */
   record(state: SecretState, deleted?: Version): boolean {
     const isChange = this.orderOf(state) !== 'same';
-    if (isChange && state !== undefined) this.#keys = [keyOf(state), ...this.#keys].slice(0, maxKeys);
+    if (isChange && state !== undefined) this.#keys = [this.keyOf(state), ...this.#keys].slice(0, maxKeys);
     if (state !== undefined) this.#version = state.metadata;
     else if (deleted && !(this.#version && isOlder(deleted, this.#version))) this.#version = deleted;
     this.last = state;
-    this.#json = jsonOf(state);
+    this.#json = this.#jsonOf(state);
     this.stamp = state?.metadata && stampOf(state.metadata);
     return isChange;
+  }
+
+  /** Returns a text that differs for different states. */
+  keyOf(state: SecretState): string {
+    return state?.metadata ? stampOf(state.metadata) : `${checksumOf(this.#jsonOf(state) ?? '')}`;
+  }
+
+  #jsonOf(state: SecretState): string | undefined {
+    return state && stringifyJson(this.#ignoresTtl() ? { ...state.data, ttl: 0 } : state.data);
   }
 }
 
@@ -64,23 +78,13 @@ export function stampOf({ version, created_time }: Version): string {
   return `${version} ${created_time}`;
 }
 
-/** Returns a text that differs for different states. */
-export function keyOf(state: SecretState): string {
-  return state === undefined ? '' : state.metadata ? stampOf(state.metadata) : `${checksumOf(state)}`;
-}
-
 /** The creation time decides, because version numbers start again when a secret is removed. */
 function isOlder(one: Version, other: Version): boolean {
   return (Date.parse(one.created_time) - Date.parse(other.created_time) || one.version - other.version) < 0;
 }
 
-function jsonOf(state: SecretState): string | undefined {
-  return state && stringifyJson(state.data);
-}
-
 /** FNV-1a. A collision only causes a value to be confirmed before it is reported. */
-function checksumOf({ data }: AnyKvSecret): number {
-  const json = stringifyJson(data);
+function checksumOf(json: string): number {
   let hash = 0x811c_9dc5;
   for (let at = 0; at < json.length; at++) hash = Math.imul(hash ^ json.charCodeAt(at), 0x0100_0193);
   return hash;

@@ -3,9 +3,9 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { asFolder } from '../kv/walk-folders.ts';
 import type { SecretData } from '../routes.ts';
-import { mountCheck } from './mount-check.ts';
 import { Poller } from './poller.ts';
 import { SecretChanges } from './secret-changes.ts';
+import { secretReader } from './secret-reader.ts';
 import type { PollOptions, WatchHandle, WatchSource } from './watch-types.ts';
 
 export interface WatchSecretOptions extends PollOptions {
@@ -49,7 +49,7 @@ interface WatchedSecret<Data> {
  *
  * @param source - A session or a client.
  * @throws {@link VaultError} if the first read fails. A secret that does not exist yet is not an error.
- *   `INVALID_INPUT` for the credentials of another engine, which need a `LeaseSet`.
+ *   `INVALID_INPUT` if each read would create a lease, as for a dynamic role, which needs a `LeaseSet`.
  * @example
  * ```ts
  * const watch = await watchSecret(session, {
@@ -92,18 +92,11 @@ async function watch(
   if (asFolder('path', path) === '') throw new InvalidInputError('path', 'must not be empty');
   if (typeof onChange !== 'function') throw new InvalidInputError('onChange', 'must be a function');
   const { vault, call, report } = poller;
-  const changes = new SecretChanges({ vault, clock: poller.client.clock, mount, path, call });
-  const checkMount = mountCheck(vault, mount, path, call);
-  let current = await poller.open(async () => {
-    await checkMount();
-    const first = await changes.newest();
-    // The lookup may have failed in an outage that the read has outlasted.
-    await checkMount();
-    return first;
-  });
+  const reader = secretReader(vault, mount, path, call);
+  const changes = new SecretChanges({ vault, clock: poller.client.clock, mount, path, call, reader });
+  let current = await poller.open(() => changes.newest());
 
   async function check(): Promise<void> {
-    await checkMount();
     for await (const secret of changes.next(latestOnly)) {
       if (poller.closed) return;
       current = secret;
@@ -115,6 +108,8 @@ async function watch(
         report.listenerFailed(error);
       }
     }
+    // The countdown is no change, but it stays up to date.
+    if (reader.isStaticRole() && !poller.closed) current = changes.last;
   }
 
   void inForeground(poller.poll(check));

@@ -145,16 +145,19 @@ it.each<[string, () => never | Response]>([
 /** A mount of any type, which counts its reads. `lookupStatus` decides the status of each mount lookup. */
 function mountOfType(type: string, lookupStatus: (lookup: number) => number = () => 200) {
   const counts = { lookups: 0, reads: 0 };
+  const response = { lease_id: '', data: { n: 1 } as object };
   const transport = fetchTransport(async url => {
     if (String(url).includes('/sys/internal/ui/mounts/')) {
       const status = lookupStatus(++counts.lookups);
       const errors = ['Vault is sealed'];
       return Response.json(status === 200 ? { data: { type } } : { errors }, { status });
     }
+    if (String(url).includes('/team/data/')) return Response.json({ errors: [] }, { status: 404 });
     if (String(url).includes('/team/')) counts.reads++;
-    return Response.json({ data: { n: 1 } });
+    return Response.json(response);
   });
-  return { counts, vault: new VaultClient({ address: 'https://vault.test', token: 'token', transport }) };
+  const vault = new VaultClient({ address: 'https://vault.test', token: 'token', transport });
+  return { counts, response, vault };
 }
 
 it.each([
@@ -162,10 +165,10 @@ it.each([
   ['aws', 'sts/app'],
   ['database', '/creds/app'],
   ['rabbitmq', 'creds/app'],
-  ['totp', 'code/app'],
-  ['ldap', 'static-cred/app'],
+  ['ldap', 'creds/app'],
   ['gcp', 'static-account/app/key'],
-  ['identity', 'oidc/token/app'],
+  ['gcp', 'roleset/app/key'],
+  ['gcp', 'key/app'],
 ])('watchSecret rejects a mount of type %s before it reads %s', async (type, path) => {
   const { vault, counts } = mountOfType(type);
   await expect(watchSecret(vault, 'team', path, () => {})).rejects.toThrow('LeaseSet');
@@ -173,17 +176,58 @@ it.each([
 });
 
 it.each([
-  ['generic', 'creds/app', 2],
-  ['ns_cubbyhole', 'token', 2],
-  ['vault-plugin-secrets-kv', 'creds/app', 2],
-  ['aws', 'static-creds/app', 2],
-  ['pki', 'cert/ca', 1],
-  ['transit', 'keys/app', 1],
-])('watchSecret follows what a mount of type %s has stored at %s', async (type, path, lookups) => {
+  ['generic', 'creds/app'],
+  ['ns_cubbyhole', 'token'],
+  ['vault-plugin-secrets-kv', 'creds/app'],
+  ['aws', 'static-creds/app'],
+  ['pki', 'cert/ca'],
+  ['pki', 'key/default'],
+  ['transit', 'keys/app'],
+  ['database', 'static-creds/creds'],
+  ['ldap', 'static-cred/creds/app'],
+  ['ad', 'creds/app'],
+  ['terraform', 'creds/team'],
+  ['totp', 'code/app'],
+  ['identity', 'oidc/token/app'],
+  ['gcp', 'token/key'],
+  ['gcp', 'roleset/key/token'],
+  ['gcp', 'static-account/app/token'],
+  ['gcp', 'impersonated-account/app/token'],
+])('watchSecret follows what a mount of type %s returns without a lease at %s', async (type, path) => {
   const { vault, counts } = mountOfType(type);
   await using watch = await watchSecret(vault, 'team', path, () => {});
   await watch.check();
-  expect([watch.current?.data, counts]).toEqual([{ n: 1 }, { lookups, reads: 2 }]);
+  expect([watch.current?.data, counts]).toEqual([{ n: 1 }, { lookups: 1, reads: 2 }]);
+});
+
+it.each([
+  ['terraform', 'creds/user'],
+  ['some-plugin', 'token/app'],
+])('watchSecret stops reading a mount of type %s once %s has returned a lease', async (type, path) => {
+  const { vault, counts, response } = mountOfType(type);
+  await using watch = await watchSecret(vault, 'team', path, () => {});
+  response.lease_id = `team/${path}/1`;
+  for (const _ of [1, 2]) await expect(watch.check()).rejects.toThrow('LeaseSet');
+  expect(counts.reads).toBe(2);
+  await expect(watchSecret(vault, 'team', path, () => {})).rejects.toThrow('LeaseSet');
+});
+
+it.each([
+  ['database', 'static-creds/app', ['new']],
+  ['ldap', 'static-cred/app', ['new']],
+  ['kv', 'static-creds/app', ['old', 'new', 'new']],
+  ['pki', 'roles/app', ['old', 'new', 'new']],
+])('watchSecret ignores ttl only as the countdown of a static role: %s, %s', async (type, path, changes) => {
+  const { vault, response } = mountOfType(type);
+  response.data = { password: 'old', ttl: 60 };
+  const seen: unknown[] = [];
+  await using watch = await watchSecret(vault, 'team', path, secret => seen.push(secret?.data.password));
+  for (const [ttl, password] of ['old', 'new', 'new'].entries()) {
+    response.data = { password, ttl };
+    await watch.check();
+    expect(watch.current?.data).toEqual({ password, ttl });
+  }
+  expect(seen).toEqual(changes);
 });
 
 it('watchSecret rejects a dynamic role whose path begins in the mount', async () => {
@@ -191,13 +235,10 @@ it('watchSecret rejects a dynamic role whose path begins in the mount', async ()
   await expect(watchSecret(vault, 'team/creds', 'app', () => {})).rejects.toThrow('LeaseSet');
 });
 
-it('watchSecret stops reading a dynamic role as soon as a failing mount lookup succeeds', async () => {
-  let isFailing = true;
-  const { vault, counts } = mountOfType('database', lookup => (lookup > 1 && isFailing ? 503 : 200));
-  await using watch = await watchSecret(vault, 'team', 'creds/app', () => {}, { onError() {} });
-  isFailing = false;
-  await expect(watch.check()).rejects.toThrow('LeaseSet');
-  expect(counts.reads).toBe(1);
+it.each([1, 2, 3])('watchSecret rejects a dynamic role after %i failed mount lookups', async failures => {
+  const { vault, counts } = mountOfType('database', lookup => (lookup > failures ? 200 : 503));
+  await expect(watchSecret(vault, 'team', 'creds/app', () => {})).rejects.toThrow('LeaseSet');
+  expect(counts.reads).toBeLessThanOrEqual(1);
 });
 
 it('watchSecret follows a secret that is named like a dynamic role if the mount lookup is denied', async () => {
