@@ -277,6 +277,21 @@ describe('an AppRole login', () => {
     expect(renewed.lease_duration).toBeGreaterThan(3500);
   });
 
+  it.each(['token_period', 'token_ttl'])(
+    'applies a changed %s at the next renewal, without a warning',
+    async field => {
+      const name = unique('changed');
+      await approle.writeRole(name, { [field]: 1200 });
+      const { secret_id } = await approle.createSecretId(name);
+      const { client_token } = await anonymous.login({ role_id: await approle.readRoleId(name), secret_id });
+      const renew = () => subject.vault.withToken(client_token).write('auth/token/renew-self', {});
+      for (const seconds of [600, 2400]) {
+        await approle.writeRole(name, { [field]: seconds });
+        expect(await renew()).toMatchObject({ auth: { lease_duration: seconds }, warnings: null });
+      }
+    },
+  );
+
   it('is locked out after five failed logins, even with the correct secret ID', async () => {
     const locked = unique('role');
     await approle.writeRole(locked, { token_policies: ['app'] });

@@ -16,7 +16,14 @@ import { failure, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
 
-type Users = Pick<Postgres, 'connection' | 'canLogIn' | 'stop'>;
+type Users = Pick<Postgres, 'connection' | 'canLogIn' | 'stop'> & {
+  rename(from: string, to: string): Promise<unknown>;
+};
+
+async function realUsers(): Promise<Users> {
+  const postgres = await startPostgres();
+  return { ...postgres, rename: (from, to) => postgres.sql(`ALTER ROLE ${from} RENAME TO ${to}`) };
+}
 
 /** The users of a new PostgreSQL, kept by the fake's callback. */
 function usersOf(fake: Fake<FakeFlavor>): Users {
@@ -30,6 +37,7 @@ function usersOf(fake: Fake<FakeFlavor>): Users {
   return {
     connection,
     canLogIn: async ({ username, password }) => passwords.get(username) === password,
+    rename: async (from, to) => passwords.set(to, passwords.get(from) ?? '').delete(from),
     stop: async () => stop(),
   };
 }
@@ -49,7 +57,7 @@ describe('the database engine', () => {
       const plugin = flavor && (await postgresPlugin(flavor));
       subject = await (plugin ? startReady({ storage: 'inmem', extra: plugin.extra }) : sharedNode());
       await plugin?.register((await subject.active()).address, subject.rootToken);
-      users = subject.fake ? usersOf(subject.fake) : await startPostgres();
+      users = subject.fake ? usersOf(subject.fake) : await realUsers();
       await subject.root.sys.mounts.enable(mount, { type: 'database' });
       db = database(subject.root, mount);
       await db.writeConnection('pg', { ...users.connection, allowed_roles: ['app*', 'legacy'] });
@@ -72,6 +80,22 @@ describe('the database engine', () => {
     });
     await subject.root.sys.leases.revoke(lease_id);
     expect(await users.canLogIn(data)).toBe(false);
+  });
+
+  it('applies changed TTLs of a role at the next renewal, and warns only at max_ttl', async () => {
+    await db.writeRole('app-changed', role);
+    const { lease_id } = await db.credentials('app-changed');
+    const renewAfter = async (change: { default_ttl?: number; max_ttl?: number }) => {
+      await db.writeRole('app-changed', change);
+      const renewed = await subject.root.write('sys/leases/renew', { lease_id });
+      return [Math.ceil(Number(renewed?.lease_duration) / 100) * 100, renewed?.warnings ?? []];
+    };
+    expect(await renewAfter({ default_ttl: 600 })).toEqual([600, []]);
+    expect(await renewAfter({ max_ttl: 300 })).toEqual([
+      300,
+      [expect.stringContaining('TTL value is capped')],
+    ]);
+    expect(await renewAfter({ default_ttl: 9000, max_ttl: 10_000 })).toEqual([9000, []]);
   });
 
   it('drops the users of a LeaseSet when it closes', async () => {
@@ -181,6 +205,74 @@ describe('the database engine', () => {
     const last = await user.ready({ verify: true });
     await leases.close();
     expect([await users.canLogIn(last), user.usable]).toEqual([true, false]);
+  });
+
+  describe('rotation_schedule', () => {
+    const isVault = target().line === 'vault-1.21';
+    const daily = { rotation_schedule: '0 0 * * *' };
+    const write = (settings: object) =>
+      db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', ...settings });
+
+    it.runIf(!isVault)('is rejected by OpenBao, and ignored beside a period', async () => {
+      await expect(write(daily)).rejects.toThrow('400 rotation_period is required');
+      await write({ ...daily, rotation_period: '1h' });
+      onTestFinished(() => db.deleteStaticRole('legacy'));
+      expect(await db.readStaticRole('legacy')).not.toHaveProperty('rotation_schedule');
+    });
+
+    it.runIf(isVault).each([
+      [{ rotation_window: '1h' }, 'one of rotation_schedule or rotation_period must be provided'],
+      [{ ...daily, rotation_period: '1h' }, 'mutually exclusive fields'],
+      [{ rotation_period: '1h', rotation_window: '1h' }, 'invalid with use of rotation_period'],
+      [{ ...daily, rotation_window: '59m' }, 'rotation_window must be 3600 seconds or more'],
+      [{ rotation_schedule: '' }, 'empty spec string'],
+      [{ rotation_schedule: '@daily' }, 'parser does not accept descriptors: @daily'],
+      [{ rotation_schedule: '* * * * * *' }, 'expected exactly 5 fields, found 6'],
+      [{ rotation_schedule: '* * * * 7' }, 'end of range (7) above maximum (6)'],
+      [{ rotation_schedule: '* * 0 * *' }, 'beginning of range (0) below minimum (1)'],
+      [{ rotation_schedule: '5-1 * * * *' }, 'beyond end of range (1)'],
+      [{ rotation_schedule: '*/0 * * * *' }, 'step of range should be a positive number'],
+      [{ rotation_schedule: 'a * * * *' }, 'failed to parse int from a'],
+    ])('is validated by Vault: %o', async (settings, reason) => {
+      expect((await responseError('INVALID_REQUEST', write(settings))).errors.join()).toContain(reason);
+    });
+
+    it.runIf(isVault)('replaces a period, and keeps its window until a period replaces it', async () => {
+      onTestFinished(() => db.deleteStaticRole('legacy'));
+      const windowed = { ...daily, rotation_window: 3600 };
+      for (const [change, settings] of [
+        [windowed, windowed],
+        [{ rotation_window: 7200 }, windowed],
+        [daily, windowed],
+        [{ rotation_period: 600 }, { rotation_period: 600 }],
+        [daily, daily],
+      ] as const) {
+        await write(change);
+        for (const shown of [await db.readStaticRole('legacy'), await db.staticCredentials('legacy')]) {
+          const { rotation_period, rotation_schedule, rotation_window } = shown;
+          expect({ rotation_period, rotation_schedule, rotation_window }).toEqual(settings);
+        }
+      }
+    });
+
+    it.runIf(isVault)(
+      'counts down to the next time while a rotation is overdue, and then rotates',
+      async () => {
+        await write({ rotation_schedule: '* * * * *' });
+        onTestFinished(() => db.deleteStaticRole('legacy'));
+        // The usual delay can be too short to observe, so the rotation fails until the user is back.
+        await users.rename('legacy', 'absent');
+        const first = await db.staticCredentials('legacy');
+        await subject.passTime((first.ttl + 6) * 1000);
+        const overdue = await db.staticCredentials('legacy');
+        await users.rename('absent', 'legacy');
+        expect([overdue.password === first.password, overdue.ttl > 0]).toEqual([true, true]);
+        await subject.eventually('a new password works', async () => {
+          const next = await db.staticCredentials('legacy');
+          return next.password !== first.password && (await users.canLogIn(next));
+        });
+      },
+    );
   });
 
   it('watchSecret rejects a dynamic role without reading it, and names LeaseSet', async () => {

@@ -99,8 +99,6 @@ const groups: readonly Group[] = [
       ['*static-roles/app', { db_name: 'db', username: 'app', rotation_period: '1h' }],
     ],
     options: {
-      rotation_schedule: '0 * * * *',
-      rotation_window: '1h',
       self_managed_password: 'a',
       credential_type: 'rsa_private_key',
     },

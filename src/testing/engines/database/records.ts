@@ -28,13 +28,22 @@ export type Role = AnyRole & {
   readonly max_ttl: number;
 };
 
-export type StaticRole = AnyRole & {
-  readonly username: string;
-  readonly rotation_period: number;
-  readonly rotation_statements: readonly string[];
-  readonly password: string;
-  readonly rotatedMs: number;
+/** A static role has either a period or a schedule. */
+export type RotationSettings = {
+  readonly rotation_period?: number;
+  readonly rotation_schedule?: string;
+  readonly rotation_window?: number;
 };
+
+export type StaticRole = AnyRole &
+  RotationSettings & {
+    readonly username: string;
+    readonly rotation_statements: readonly string[];
+    readonly password: string;
+    readonly rotatedMs: number;
+    /** With a schedule, the time of the next attempt to rotate. */
+    readonly attemptMs?: number;
+  };
 
 /** An error of the engine or the database. The lease routes wrap its `reason` in their own message. */
 export class Failure extends ErrorResponse {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { database } from '../../../../src/engines/database/index.ts';
-import type { DatabaseUserChange } from '../../../../src/testing/index.ts';
+import { createFakeVault, type DatabaseUserChange } from '../../../../src/testing/index.ts';
 import { postgresConnection } from '../../../servers/start-postgres.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
@@ -86,4 +87,64 @@ it('the fake database engine rejects async onDatabaseUser listeners, "if" in a u
   await expect(db.credentials('app')).rejects.toThrow('"if" in a username_template');
   await db.writeRole('app', { credential_type: 'rsa_private_key' });
   await expect(db.credentials('app')).rejects.toThrow('of type rsa_private_key: the fake does not support');
+});
+
+/** A role with a schedule, created on Tuesday, 1 January 2030, at midnight. */
+async function scheduled(rotation_schedule: string, more: { rotation_window?: string } = {}) {
+  const fake = createFakeVault({ flavor: 'vault-2.0', now: () => Date.UTC(2030, 0, 1) });
+  const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+  await root.sys.mounts.enable('database', { type: 'database' });
+  const db = database(root);
+  await db.writeConnection('pg', { ...postgresConnection('127.0.0.1:0'), allowed_roles: ['*'] });
+  await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_schedule, ...more });
+  const after = async (time: string): Promise<unknown> => {
+    fake.clock.advance(time);
+    const { last_vault_rotation, ttl } = await db.staticCredentials('legacy');
+    return [last_vault_rotation.slice(5, 19), ttl];
+  };
+  return { fake, after };
+}
+
+it('a rotation_schedule rotates 5 s after its ttl has jumped, and once in a jump of months', async () => {
+  const { fake, after } = await scheduled('* * * * *');
+  let rotations = 0;
+  fake.onDatabaseUser(() => rotations++);
+  expect(await after('59s')).toEqual(['01-01T00:00:00', 1]);
+  expect(await after('1s')).toEqual(['01-01T00:00:00', 60]);
+  expect(await after('5s')).toEqual(['01-01T00:01:05', 55]);
+  expect(await after(`${181 * 24}h57s`)).toEqual(['07-01T00:01:05', 58]);
+  expect(await after('3s')).toEqual(['07-01T00:02:05', 55]);
+  expect(rotations).toBe(3);
+});
+
+it.each([
+  ['within its window', '1h', '30m', '01-01T02:30:10'],
+  ['without a window', undefined, '2h', '01-01T04:00:10'],
+  ['only at the next time after its window', '1h', '2h', '01-01T00:00:00'],
+])('a scheduled rotation that fails is retried %s', async (_, rotation_window, outage, rotated) => {
+  const { fake, after } = await scheduled('0 2 * * *', rotation_window ? { rotation_window } : {});
+  const recover = fake.onDatabaseUser(() => {
+    throw new Error('connection refused');
+  });
+  await after('2h');
+  await after(outage);
+  recover();
+  expect(await after('3h')).toContain(rotated);
+  expect(await after('24h')).toContain('01-02T02:00:05');
+});
+
+it.each([
+  ['*/15 * * * *', '2030-01-01T00:15'],
+  ['10/20 3-5,22 * * *', '2030-01-01T03:10'],
+  ['0 0 ? feb SAT', '2030-02-02T00:00'],
+  ['0 0 15 * 1', '2030-01-07T00:00'],
+  ['0 0 */2 * 1', '2030-01-03T00:00'],
+  ['59 23 29 2 *', '2032-02-29T23:59'],
+])('the ttl of the rotation_schedule %s counts down to %s', async (schedule, time) => {
+  const { fake, after } = await scheduled(schedule);
+  expect(await after('0s')).toContain((Date.parse(`${time}Z`) - fake.clock.now()) / 1000);
+});
+
+it.each(['TZ=UTC 0 0 * * *', '0 0 30 2 *'])('the fake says that it lacks the schedule %s', async schedule => {
+  await expect(scheduled(schedule)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
 });
