@@ -32,7 +32,8 @@ export function reportSilence<Options extends Observed<never>, Result>(
   return watchSilence(
     options.signal,
     problem => notify(listener, { ...last, problem }),
-    signal => work({ ...options, signal, onProgress }),
+    // A spread alone would drop an inherited `planOnly`.
+    signal => work({ __proto__: options, ...options, signal, onProgress }),
   );
 }
 

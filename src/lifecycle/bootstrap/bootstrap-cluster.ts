@@ -1,6 +1,7 @@
 import { addressOf, type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { storesInRaft } from '../../cluster/expect-raft.ts';
 import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
@@ -11,7 +12,7 @@ import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
 import { type BootstrapReport, describeCluster } from './bootstrap-report.ts';
-import { type BootstrapOptions, BootstrapRun, checkBootstrapOptions } from './bootstrap-run.ts';
+import { type BootstrapOptions, BootstrapRun, checkBootstrapOptions, notStarted } from './bootstrap-run.ts';
 import { applyAutopilot } from './changes/autopilot.ts';
 import { findLockout } from './changes/lockout.ts';
 import { compareMembers } from './changes/members.ts';
@@ -107,6 +108,14 @@ export async function bootstrapCluster(
   checkNodes(nodes);
   checkPlan(plan);
   checkBootstrapOptions(plan, options);
+  return await reportSilence(options, notStarted(), watched => bootstrap(nodes, plan, watched));
+}
+
+async function bootstrap(
+  nodes: readonly ClusterNode[],
+  plan: BootstrapPlan,
+  options: BootstrapOptions,
+): Promise<BootstrapReport> {
   const run = new BootstrapRun(nodes, plan, options);
   const statuses = await reachNodes(run);
   checkStorage(run, statuses);

@@ -44,6 +44,17 @@ export interface BootstrapEvent {
   readonly detail?: string;
 }
 
+interface BootstrapProgress {
+  readonly done: number;
+  readonly total: number;
+  /** Names a node that does not respond. The other fields are repeated. */
+  readonly problem?: string;
+}
+
+export function notStarted(): BootstrapProgress {
+  return { done: 0, total: steps.length };
+}
+
 export interface BootstrapOptions {
   /**
    * Does a dry run, which changes nothing and reports what a run would do. It sends only reads, apart from
@@ -53,7 +64,7 @@ export interface BootstrapOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: BootstrapEvent) => void) | undefined;
   /** Reports how many steps are complete. Steps that the plan does not need count as complete. */
-  readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
+  readonly onProgress?: ((progress: BootstrapProgress) => void) | undefined;
   /** The time limit for each wait. Default 180,000. */
   readonly timeoutMs?: number | undefined;
   /**

@@ -1,3 +1,4 @@
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -59,14 +60,25 @@ export async function recoverSecrets(
   plan: RecoverSecretsOptions,
   options?: RunOptions,
 ): Promise<RecoverSecretsReport> {
-  const leader = clientOf(vault).withReads('leader');
+  const client = clientOf(vault);
   const access = accessOf(backup);
   const paths = checkPlan(plan);
   rejectMisplacedOptions(options);
-  const request = withOptions(plan, options);
-  const concurrency = concurrencyOf(request);
+  return await reportSilence(withOptions(plan, options), { done: 0, total: 0 }, watched =>
+    recover(client, access, paths, watched),
+  );
+}
+
+async function recover(
+  vault: LeaderReader,
+  access: ReturnType<typeof accessOf>,
+  paths: Paths,
+  plan: RecoverSecretsOptions,
+): Promise<RecoverSecretsReport> {
+  const leader = vault.withReads('leader');
+  const concurrency = concurrencyOf(plan);
   const planOnly = plan.planOnly === true;
-  return await access(request, async (reader, namespace) => {
+  return await access(plan, async (reader, namespace) => {
     const source = await openKv(reader, namespace, plan.mount);
     const config = await source.config();
     const selection = await selectSecrets(source, paths.from, plan);
@@ -74,9 +86,9 @@ export async function recoverSecrets(
     const original = source.mount.info;
     const location = {
       vault: leader,
-      clock: clientOf(vault).clock,
+      clock: vault.clock,
       mount: paths.toMount,
-      call: { signal: reader.signal, timeoutMs: request.timeoutMs },
+      call: { signal: reader.signal, timeoutMs: plan.timeoutMs },
     };
     const found = await findEngine(location, original, plan.to?.mount !== undefined);
     const isOriginal = found.uuid === original.uuid;
@@ -85,7 +97,10 @@ export async function recoverSecrets(
     const missing = found.uuid === undefined;
     const target = missing && !planOnly ? await enableEngine(location, original, config) : found;
 
-    const outcome = await recoverAll({ reader, source, target, paths, request, concurrency }, selection);
+    const outcome = await recoverAll(
+      { reader, source, target, paths, request: plan, concurrency },
+      selection,
+    );
     const other = !isOriginal && target.config ? differingSettings(config, target.config) : [];
     if (other.length > 0)
       outcome.advice.push(`${target.mount}config differs from the snapshot in ${other.join(', ')}; check it`);

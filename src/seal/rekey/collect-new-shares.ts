@@ -40,11 +40,10 @@ export async function collectAndVerify(intake: ShareIntake, verifying: Verifying
     checkAllSupplied(intake.taken, plan, state);
     await beforeVerifying?.();
     stopIfAborted(call);
-    const outcome = await verifyNewShares(
-      api,
-      intake.taken.slice(0, plan.secret_threshold),
-      verifying.onFailure,
-    );
+    const outcome = await verifyNewShares(api, intake.taken.slice(0, plan.secret_threshold), {
+      signal: call.signal,
+      onFailure: verifying.onFailure,
+    });
     if (outcome !== 'refused') return outcome;
     if (!(await intake.retype(intake.taken, oneIsWrong).catch(sayWhichAreValid))) return outcome;
   }

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
+import { withoutAbort } from '../../cluster/report-silence.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
@@ -66,7 +67,10 @@ export class RekeyAttempt {
       try {
         for (const { bytes } of shares) {
           sent++;
-          const update = await api.update({ key: formatShare(bytes, 'hex'), nonce });
+          const update = await api.update(
+            { key: formatShare(bytes, 'hex'), nonce },
+            { signal: withoutAbort(this.#call.signal) },
+          );
           if (update.complete !== true) continue;
           this.result = update;
           return 'accepted';
@@ -192,12 +196,15 @@ export class RekeyAttempt {
     const { secret_shares, secret_threshold, pgp_keys } = this.#scheme;
     this.#startUnconfirmed = true;
     try {
-      const started = await api.start({
-        secret_shares,
-        secret_threshold,
-        pgp_keys,
-        require_verification: true,
-      });
+      const started = await api.start(
+        {
+          secret_shares,
+          secret_threshold,
+          pgp_keys,
+          require_verification: true,
+        },
+        { signal: withoutAbort(this.#call.signal) },
+      );
       this.#startUnconfirmed = false;
       return started;
     } catch (error) {
@@ -227,7 +234,12 @@ export class RekeyAttempt {
     if (!isServerVerdict(error)) return false;
     const { api, nonce } = this.#pending as PendingRekey;
     try {
-      const { started, progress = 0, verification_nonce, ...status } = await api.status();
+      const {
+        started,
+        progress = 0,
+        verification_nonce,
+        ...status
+      } = await api.status({ signal: withoutAbort(this.#call.signal) });
       return started && status.nonce === nonce && progress === 0 && !verification_nonce;
     } catch {
       return false;

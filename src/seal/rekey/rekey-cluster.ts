@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -39,6 +40,7 @@ export interface RekeyOptions {
 }
 
 const where = 'rekeyCluster';
+const started: RekeyProgress = { step: 'started', done: 0, total: 2 };
 
 /**
  * Replaces the key shares of a cluster, or its recovery keys, without downtime, and reports which set is
@@ -74,7 +76,11 @@ export async function rekeyCluster(
 ): Promise<RekeyReport> {
   const vault = clientOf(source);
   checkRekeyPlan(plan, options);
-  let progress: RekeyProgress = { step: 'started', done: 0, total: 2 };
+  return await reportSilence(options, started, watched => rekey(vault, plan, watched));
+}
+
+async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions): Promise<RekeyReport> {
+  let progress = started;
   const onFailure = ({ message: problem }: Error): void =>
     notify(options.onProgress, { ...progress, problem });
   const call = { ...ceremonyCall(vault, where, options), onFailure };

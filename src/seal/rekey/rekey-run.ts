@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { withoutAbort } from '../../cluster/report-silence.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { RekeyResult, RekeyStatus } from '../../sys/key-routes.ts';
@@ -28,7 +29,7 @@ export interface RekeyProgress {
   readonly total: number;
   /** With `compromised`: how much longer the wait after the rotation of the keyring should take. */
   readonly remainingMs?: number;
-  /** The failure that holds up the search for the leader. The other fields are repeated. */
+  /** A silent node, or the failure that holds up the search for the leader. The other fields are repeated. */
   readonly problem?: string;
 }
 
@@ -180,7 +181,7 @@ async function activateShares(
     // Old shares that were entered as new ones would pass this test too.
     const areOld = set.every(share => belongsTo(oldSet, share));
     // The new shares may be valid by now: it is too late to abort.
-    if (!areOld && (await areSharesValid(vault, set, { ...call, signal: undefined })))
+    if (!areOld && (await areSharesValid(vault, set, { ...call, signal: withoutAbort(call.signal) })))
       return newSharesAreValid(call, done);
     return {
       valid: 'old',

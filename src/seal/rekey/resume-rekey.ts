@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
+import { withoutAbort } from '../../cluster/report-silence.ts';
 import { VaultError } from '../../core/errors.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
@@ -70,7 +71,7 @@ export async function resumeRekey(
       );
     const mayBeValid = pending?.outcome === 'unknown';
     // The new shares may just have become valid: it is too late to abort.
-    const lateCall = mayBeValid ? { ...call, signal: undefined } : call;
+    const lateCall = mayBeValid ? { ...call, signal: withoutAbort(call.signal) } : call;
     // Holders are not prompted for shares that could not be shown to be the new ones.
     const canTest =
       canRecognizeShares(store) ||

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
+import { withoutAbort } from '../../cluster/report-silence.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
-import type { OnFailure } from '../../core/poll.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { isDenied } from '../ceremony.ts';
@@ -24,20 +24,21 @@ export function stopIfAborted({ signal, where }: RekeyCall): void {
 export async function verifyNewShares(
   api: RekeyApi,
   shares: readonly TakenShare[],
-  onFailure?: OnFailure,
+  { signal, onFailure }: Pick<RekeyCall, 'signal' | 'onFailure'>,
 ): Promise<Verification> {
+  const call = { signal: withoutAbort(signal) };
   let mayBeValid = false;
   for (let round = 1; round <= 3; round++) {
     let sent = 0;
     try {
-      let { started, nonce, progress } = await api.verifyStatus();
+      let { started, nonce, progress } = await api.verifyStatus(call);
       if (!started) return 'unknown';
       // Discard the shares of an earlier round, because OpenBao would count one of them twice.
-      if (progress > 0) ({ started, nonce, progress } = await api.restartVerification());
+      if (progress > 0) ({ started, nonce, progress } = await api.restartVerification(call));
       for (const { bytes } of shares) {
         sent++;
         // These requests are never aborted, because the last of them decides which shares are valid.
-        const update = await api.verify({ key: formatShare(bytes, 'hex'), nonce });
+        const update = await api.verify({ key: formatShare(bytes, 'hex'), nonce }, call);
         if (update.complete === true) return 'valid';
       }
       return 'refused';

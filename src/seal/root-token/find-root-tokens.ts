@@ -1,6 +1,7 @@
 import { lookupListedToken } from '../../auth/lookup-listed-token.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 
@@ -25,6 +26,8 @@ export interface FindRootTokensOptions {
         readonly tokens: number;
         readonly done?: number;
         readonly total?: number;
+        /** Names a node that does not respond. The other fields are repeated. */
+        readonly problem?: string;
       }) => void)
     | undefined;
 }
@@ -50,6 +53,13 @@ export async function findRootTokens(
   options: FindRootTokensOptions = {},
 ): Promise<readonly RootTokenInfo[]> {
   const client = clientOf(source);
+  return await reportSilence(options, { looked: 0, tokens: 0, done: 0 }, watched => search(client, watched));
+}
+
+async function search(
+  client: VaultClient,
+  options: FindRootTokensOptions,
+): Promise<readonly RootTokenInfo[]> {
   const { signal, onProgress } = options;
   // An OpenBao standby may not have replicated a newly created token yet, and would reject its lookup.
   const vault = client.withReads('leader');

@@ -1,0 +1,251 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { VaultClient } from '../../../src/client.ts';
+import { watchSilence } from '../../../src/cluster/report-silence.ts';
+import { systemClock } from '../../../src/core/clock.ts';
+import { sleep } from '../../../src/core/wait.ts';
+import { pulledStream } from '../../../src/http/pulled-stream.ts';
+import type { Transport } from '../../../src/http/transport.ts';
+import * as lifecycle from '../../../src/lifecycle/index.ts';
+import { type UnsealedCluster, unsealedCluster } from '../../support/fake-cluster.ts';
+import { memoryStore } from '../seal/memory-store.ts';
+import { snapshotOf } from './snapshot-reader/random-tree.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+});
+afterEach(() => {
+  vi.setTimerTickMode('manual');
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+interface Observer {
+  readonly signal?: AbortSignal;
+  onProgress(progress: { readonly problem?: string | undefined }): void;
+}
+
+function observer(): { readonly problems: string[]; readonly options: Observer } {
+  const problems: string[] = [];
+  return { problems, options: { onProgress: ({ problem }) => void (problem && problems.push(problem)) } };
+}
+
+const leader = 'http://127.0.0.1:8200';
+const silent = (seconds: number): string => `${leader} has not responded for ${seconds} s`;
+const init = { secret_shares: 5, secret_threshold: 3 };
+const members = 'sys/storage/raft/configuration';
+
+type Run = (cluster: UnsealedCluster, options: Observer) => Promise<unknown>;
+
+const migrate: Run = ({ fake, allNodes, token, shares }, options) =>
+  lifecycle.migrateSeal(
+    allNodes({ token }),
+    {
+      from: 'shamir',
+      to: 'transit',
+      shares,
+      restart: ({ id }) => fake.restart(id, { seal: { type: 'transit' } }),
+    },
+    options,
+  );
+const rekey: Run = ({ vault, shares }, options) =>
+  lifecycle.rekeyCluster(vault, { ...init, shares, keyStore: memoryStore() }, options);
+
+const procedures: readonly (readonly [name: string, slowPath: string, run: Run])[] = [
+  [
+    'removeNode',
+    'sys/storage/raft/remove-peer',
+    ({ vault }, options) => lifecycle.removeNode(vault, 'node3', options),
+  ],
+  ['demoteNode', members, ({ vault }, options) => lifecycle.demoteNode(vault, 'node3', options)],
+  [
+    'addNode',
+    members,
+    ({ fake, vault, nodeOf, shares }, options) =>
+      lifecycle.addNode(vault, nodeOf(fake.add().id), { shares }, options),
+  ],
+  [
+    'joinNode',
+    members,
+    ({ fake, vault, nodeOf, shares }, options) =>
+      lifecycle.joinNode(nodeOf(fake.add().id), { member: vault, shares }, options),
+  ],
+  [
+    'replaceNode',
+    members,
+    ({ fake, vault, nodeOf, shares }, options) =>
+      lifecycle.replaceNode(
+        vault,
+        { oldId: 'node3', node: nodeOf(fake.add().id), join: { shares } },
+        options,
+      ),
+  ],
+  [
+    'upgradeCluster',
+    members,
+    ({ fake, vault, shares }, options) =>
+      lifecycle.upgradeCluster(vault, { shares, restart: ({ id }) => fake.restart(id) }, options),
+  ],
+  ['migrateSeal', 'sys/step-down', migrate],
+  ['rekeyCluster', 'sys/rotate/root/update', rekey],
+  ['rekeyCluster', 'sys/rotate/root/verify', rekey],
+  [
+    'findRootTokens',
+    'auth/token/lookup-self',
+    ({ vault }, options) => lifecycle.findRootTokens(vault, options),
+  ],
+  [
+    'bootstrapCluster',
+    members,
+    ({ allNodes, token }, options) =>
+      lifecycle.bootstrapCluster(allNodes(), { init, onKeys() {} }, { token, ...options }),
+  ],
+  [
+    'recoverSecrets',
+    'old/copy',
+    async ({ vault, shares }, options) => {
+      await vault.sys.mounts.enable('old', { type: 'kv' });
+      await vault.kv1('old').write('app', { a: 1 });
+      await using backup = await lifecycle.openSnapshot(await snapshotOf(vault), { shares });
+      await lifecycle.recoverSecrets(
+        vault,
+        backup,
+        { mount: 'old', path: 'app', to: { path: 'copy' } },
+        options,
+      );
+    },
+  ],
+];
+
+/** Delays the first request for a path, on the system clock. The clients' own clock advances with each timer. */
+function slowCluster(path: string, delayMs: number): UnsealedCluster {
+  const cluster = unsealedCluster();
+  let count = 0;
+  const transport: Transport = async request => {
+    if (request.path === `/v1/${path}` && count++ === 0) await vi.advanceTimersByTimeAsync(delayMs);
+    return await cluster.fake.transport(request);
+  };
+  return {
+    ...cluster,
+    vault: cluster.connect({ transport }),
+    allNodes: options => cluster.allNodes({ ...options, transport }),
+  };
+}
+
+describe('a node that keeps a procedure waiting', () => {
+  it.each(procedures)('is reported by %s at %s, which still succeeds', async (_, path, run) => {
+    const { problems, options } = observer();
+    await run(slowCluster(path, 4000), options);
+    expect(problems.filter(problem => problem.includes('not responded'))).toEqual([silent(3)]);
+  });
+
+  it.each([
+    [2900, []],
+    [25_000, [3, 13, 23]],
+  ])('for %i ms is reported at the seconds %j, with the last step', async (delayMs, seconds) => {
+    const onProgress = vi.fn();
+    await lifecycle.removeNode(slowCluster('sys/storage/raft/remove-peer', delayMs).vault, 'node3', {
+      onProgress,
+    });
+    expect(onProgress.mock.calls.flat().filter(({ problem }) => problem)).toEqual(
+      seconds.map(at => ({ step: 'change', id: 'node3', done: 2, total: 3, problem: silent(at) })),
+    );
+  });
+
+  it('is a console warning before the first step of migrateSeal', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    await migrate(slowCluster(members, 4000), observer().options);
+    expect(warn.mock.calls).toEqual([[`migrateSeal: ${silent(3)}`]]);
+  });
+
+  it('does not prevent an abort', async () => {
+    const controller = new AbortController();
+    const search = lifecycle.findRootTokens(slowCluster('auth/token/lookup-self', 50_000).vault, {
+      signal: controller.signal,
+      onProgress: () => controller.abort('enough'),
+    });
+    await expect(search).rejects.toMatchObject({ code: 'ABORTED', cause: 'enough' });
+  });
+
+  it('is not reported while the procedure restarts it', async () => {
+    const { fake, connect, shares } = unsealedCluster();
+    vi.setTimerTickMode('nextTimerAsync');
+    const booting = new Map<string, Promise<void>>();
+    const vault = connect({
+      async transport(request) {
+        await booting.get(request.origin);
+        return await fake.transport(request);
+      },
+    });
+    const { problems, options } = observer();
+    const restart: lifecycle.UpgradePlan['restart'] = ({ id, address }) => {
+      fake.restart(id);
+      booting.set(address, sleep(systemClock, 20_000));
+    };
+    await lifecycle.upgradeCluster(vault, { shares, restart }, options);
+    expect(problems).toEqual([]);
+  });
+});
+
+it('a procedure with onProgress obeys a planOnly that its options inherit', async () => {
+  const options = Object.assign(Object.create({ planOnly: true }), observer().options);
+  expect((await lifecycle.removeNode(unsealedCluster().vault, 'node3', options)).changed).toBe(false);
+});
+
+describe('watchSilence', () => {
+  async function problemsOf(work: (signal: AbortSignal | undefined) => Promise<unknown>): Promise<string[]> {
+    vi.setTimerTickMode('nextTimerAsync');
+    const problems: string[] = [];
+    await watchSilence(undefined, problem => problems.push(problem), work);
+    return problems;
+  }
+
+  it('ignores the requests of others who share the client', async () => {
+    const { vault } = slowCluster(members, 4000);
+    expect(await problemsOf(() => vault.raft.configuration())).toEqual([]);
+  });
+
+  it('adds up polls that each time out before the first report', async () => {
+    const { fake, vault } = unsealedCluster();
+    fake.faults.on({ path: 'sys/leader' }).hang().times(3);
+    const limits = { timeoutMs: 60_000, nodeTimeoutMs: 1200 };
+    expect(
+      await problemsOf(signal => lifecycle.findLeader(vault.withNode(leader), { ...limits, signal })),
+    ).toEqual([silent(3)]);
+  });
+
+  it.each([
+    ['nothing for a long transfer that makes progress', 2000, 0, 0],
+    ['nothing for a slow source or sink', 0, 4000, 0],
+    ['each chunk at which a transfer stalls', 4000, 0, 6],
+  ])('reports %s', async (_, nodeMs, callerMs, reports) => {
+    async function* chunks(delayMs: number): AsyncGenerator<Uint8Array> {
+      for (let count = 0; count < 3; count++)
+        yield await sleep(systemClock, delayMs).then(() => Uint8Array.of(1));
+    }
+    const transport: Transport = async ({ body }) => {
+      for await (const _ of body as AsyncIterable<Uint8Array>) await sleep(systemClock, nodeMs);
+      const download = chunks(nodeMs);
+      return {
+        status: 200,
+        header: name => ({ 'cache-control': 'no-store', 'content-type': 'application/gzip' })[name],
+        text: async () => '',
+        stream: () =>
+          pulledStream(
+            () => download.next(),
+            () => {},
+          ),
+      };
+    };
+    const vault = new VaultClient({ address: leader, transport });
+    const problems = await problemsOf(async signal => {
+      const { stream } = await vault.send({
+        route: 'POST /a',
+        rawBody: () => chunks(callerMs),
+        expect: 'stream',
+        signal,
+      });
+      for await (const _ of stream ?? []) await sleep(systemClock, callerMs);
+    });
+    expect(problems).toEqual(Array(reports).fill(silent(3)));
+  });
+});
