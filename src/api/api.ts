@@ -95,9 +95,8 @@ export function api<Name extends EngineName>(
   const on =
     (verb: Verb) =>
     async (path: string, fields: object = {}, options?: OperationOptions): Promise<unknown> => {
-      checkOperationLimits(engine, path, fields, options);
       const params: Record<string, unknown> = { [type]: mount };
-      const rest: Record<string, unknown> = { ...fields };
+      const rest: Record<string, unknown> = { ...checkOperationLimits(engine, path, fields, options) };
       for (const [, name = ''] of path.matchAll(/\{\+?(\w+)\}/g)) {
         params[name] =
           verb !== 'list' && /name$|^role$/.test(name) ? recordName(rest[name], name) : rest[name];

@@ -6,6 +6,7 @@ import {
   secretIdLimits,
   sshLimits,
   tokenLimits,
+  withRoleLimits,
 } from '../http/request/check-limits.ts';
 
 /** The operations that create a credential and take limits for it, as the engine and the path template. */
@@ -20,9 +21,11 @@ const operations: readonly (readonly [operation: RegExp, limits: Limits])[] = [
   [/^(?:aws|kubernetes) (?:creds|sts)\//, [{ field: 'ttl', mistakenAs: ['max_ttl', 'token_ttl'] }]],
 ];
 
-/** Rejects a limit that an operation would ignore when it creates a credential. */
-export function checkOperationLimits(engine: string, path: string, fields: object, options: unknown): void {
+/** Rejects a limit that an operation would ignore when it creates a credential. Returns the fields to send. */
+export function checkOperationLimits(engine: string, path: string, fields: object, options: unknown): object {
   const [, limits = []] = operations.find(([operation]) => operation.test(`${engine} ${path}`)) ?? [];
+  if (limits !== tokenLimits || path.startsWith('create/')) return withRoleLimits(limits, fields, options);
   checkLimits(limits, fields, options);
-  if (limits === tokenLimits && !path.startsWith('create/')) rejectBoundCidrs(fields);
+  rejectBoundCidrs(fields);
+  return fields;
 }

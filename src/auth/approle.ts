@@ -4,7 +4,7 @@ import { credentialText, Secret } from '../core/secret.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
 import type { ResponseErrorFields } from '../http/errors/error-from-response.ts';
 import type { Call } from '../http/request/call.ts';
-import { checkLimits, secretIdLimits } from '../http/request/check-limits.ts';
+import { secretIdLimits, withRoleLimits } from '../http/request/check-limits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
@@ -172,15 +172,15 @@ export class AppRoleApi {
    *
    * Wire: `POST /auth/{approle}/role/{role}/secret-id`. Token: update. Retried: only when nothing was sent.
    *
-   * @throws {@link InvalidInputError} for a limit under a name that the server ignores, such as `secret_id_ttl`.
+   * @throws {@link InvalidInputError} for a limit under a name that the server ignores, such as `numUses`.
    */
   async createSecretId(
     role: string,
     request: SecretIdRequest = {},
     options?: CallOptions,
   ): Promise<SecretId> {
-    checkLimits(secretIdLimits, request, options);
-    const call = { ...this.#callFor(role, options), needs: ['data.secret_id'], body: request };
+    const body = withRoleLimits(secretIdLimits, request, options);
+    const call = { ...this.#callFor(role, options), needs: ['data.secret_id'], body };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call)).data;
   }
 
@@ -195,8 +195,8 @@ export class AppRoleApi {
     request: SecretIdRequest,
     options: CallOptions & { readonly ttl: string },
   ): Promise<WrapInfo> {
-    const call = { ...this.#callFor(role, wrapping(options)), body: request };
-    checkLimits(secretIdLimits, request, call);
+    const wrapped = this.#callFor(role, wrapping(options));
+    const call = { ...wrapped, body: withRoleLimits(secretIdLimits, request, wrapped) };
     return wrapInfo(await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call));
   }
 
@@ -211,8 +211,8 @@ export class AppRoleApi {
     request: SecretIdRequest & { readonly secret_id: string },
     options?: CallOptions,
   ): Promise<SecretId> {
-    checkLimits(secretIdLimits, request, options);
-    const call = { ...this.#callFor(role, options), needs: ['data'], body: request };
+    const body = withRoleLimits(secretIdLimits, request, options);
+    const call = { ...this.#callFor(role, options), needs: ['data'], body };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/custom-secret-id', call)).data;
   }
 

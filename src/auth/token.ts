@@ -2,7 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { reveal, type Secret } from '../core/secret.ts';
-import { checkLimits, rejectBoundCidrs, tokenLimits } from '../http/request/check-limits.ts';
+import { checkLimits, rejectBoundCidrs, tokenLimits, withRoleLimits } from '../http/request/check-limits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { RequestOptions } from '../http/request/route.ts';
 import { uncached } from '../http/request/uncached.ts';
@@ -182,9 +182,12 @@ export class TokenApi {
     return await listKeys(this.#requester.request('LIST /auth/token/accessors', options));
   }
 
-  #create(body: TokenCreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
-    if (options.role === undefined) rejectRoleFields(body);
-    checkLimits(tokenLimits, body, options);
+  #create(request: TokenCreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
+    if (options.role === undefined) {
+      rejectRoleFields(request);
+      checkLimits(tokenLimits, request, options);
+    }
+    const body = options.role === undefined ? request : withRoleLimits(tokenLimits, request, options);
     rejectMisplacedFields(body, options);
     const { role, orphan = false, ...rest } = options;
     const call = uncached({ ...rest, body });

@@ -12,6 +12,7 @@ import { hasHeader, mergeHeaders } from './request/headers.ts';
 import { alwaysRedirects } from './request/node-routes.ts';
 import { exchangeOf, headersOf, type PreparedRequest, transportRequest } from './request/prepare.ts';
 import { warnOfIgnoredParameters } from './response/ignored-parameters.ts';
+import { warnOfInheritedRoot } from './response/inherited-root.ts';
 import { readResponse } from './response/read-response.ts';
 import { receive } from './response/receive.ts';
 import { type Attempt, classifyAttempt } from './retry/attempt.ts';
@@ -129,6 +130,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
     );
     if (isSuccess) router.succeeded(request, target, response, body);
     if (isSuccess && warnings.length > 0) warnOfIgnoredParameters(call, body);
+    if (isSuccess) warnOfInheritedRoot(call, body);
     if (isObserved) {
       const durationMs = options.clock.monotonicMs() - startedMs;
       emit(options, { type: 'response', route, node, attempt: count, durationMs, status, warnings });

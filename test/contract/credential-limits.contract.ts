@@ -5,7 +5,7 @@ import { rotateSecretId } from '../../src/lifecycle/index.ts';
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
-import { sharedNode } from './shared.ts';
+import { sharedNode, unique } from './shared.ts';
 
 const access = { token_policies: ['app'], token_ttl: '1h', display_name: 'ci' };
 let root: VaultClient;
@@ -35,19 +35,78 @@ it.for<[string, object, string[], number]>([
   ['the right names beside the wrong ones', { ...access, policies: ['a'], ttl: '1m' }, ['a', 'default'], 60],
   ['no policies, to inherit them', { ttl: '1m' }, ['root'], 60],
   ['"lease", the former name of "ttl"', { lease: '1m', token_ttl: '1h' }, ['root'], 60],
+  ['a max_ttl that a non-renewable ttl keeps', { ttl: '1m', max_ttl: 60, renewable: false }, ['root'], 60],
+  ['a token_ttl that explicit_max_ttl keeps', { token_ttl: '1m', explicit_max_ttl: '1m' }, ['root'], 60],
   ['a field of a newer server', { ttl: '1m', idle_ttl: '1s' }, ['root'], 60],
 ])('token.create accepts %s', async ([, request, policies, ttl]) => {
   const auth = await createToken(request);
   expect([auth.policies, auth.lease_duration]).toEqual([policies, ttl]);
 });
 
-it('createSecretId rejects the names of its own result, unless the right ones are beside them', async () => {
-  captureWarnings();
-  const roles = root.auth.approle(await mountLogin(root, 'approle', { 'role/app': { token_ttl: '1h' } }));
-  const limits: object = { secret_id_num_uses: 1, secret_id_ttl: 600 };
-  expect(await failure(roles.createSecretId('app', limits))).toMatchObject({ code: 'INVALID_INPUT' });
-  expect(await roles.listSecretIdAccessors('app')).toEqual([]);
-  expect(await roles.createSecretId('app', { ...limits, num_uses: 1, ttl: 600 })).toMatchObject(limits);
+it.for(['the same limits', 'no limits'])(
+  "a secret ID gets limits under a role's names, if the role has %s",
+  async kind => {
+    const limits: object = { secret_id_num_uses: 1, secret_id_ttl: 600 };
+    const cidr_list = ['10.0.0.0/8', '127.0.0.1/32'];
+    const request: object = { ...limits, secret_id_bound_cidrs: cidr_list };
+    const mount = await mountLogin(root, 'approle', {
+      'role/app': { token_ttl: '1h', ...(kind !== 'no limits' && request) },
+    });
+    const roles = root.auth.approle(mount);
+    const warnings = captureWarnings();
+    await roles.createSecretId('app', request);
+    await roles.createWrappedSecretId('app', request, { ttl: '1m' });
+    await roles.createCustomSecretId('app', { ...request, secret_id: unique('custom') });
+    await api(root, 'auth/approle', mount).write('role/{role_name}/secret-id', {
+      ...request,
+      role_name: 'app',
+    });
+    await rotateSecretId(root, { mount, role: 'app', request, store() {} });
+    const accessors = await roles.listSecretIdAccessors('app');
+    const created = await Promise.all(accessors.map(each => roles.lookupSecretIdAccessor('app', each)));
+    expect([created, warnings]).toMatchObject([Array(5).fill({ ...limits, cidr_list }), []]);
+    expect(await roles.createSecretId('app', { ...request, ttl: 60 })).toMatchObject({ secret_id_ttl: 60 });
+  },
+);
+
+it.for(['the same limits', 'no limits'])(
+  "a token gets limits under its role's names, if the role has %s",
+  async kind => {
+    const { token } = root.auth;
+    const role = unique('job');
+    const limits: object = {
+      allowed_policies: ['a'],
+      token_explicit_max_ttl: 600,
+      token_num_uses: 3,
+      token_no_default_policy: true,
+    };
+    await token.roles.write(role, kind === 'no limits' ? {} : limits);
+    expect(await token.create(limits, { role })).toMatchObject({
+      policies: ['a'],
+      lease_duration: 600,
+      num_uses: 3,
+    });
+  },
+);
+
+it('"policies: []" causes a warning if the token inherits root, or is wrapped', async () => {
+  const policy = unique('creator');
+  await root.sys.policies.write(policy, 'path "auth/token/create" { capabilities = ["update"] }');
+  const { client_token } = await root.auth.token.create({ policies: ['root'], ttl: '5m' });
+  const { token } = root.withToken(client_token).auth;
+  const warnings = captureWarnings();
+  await token.create({ ttl: '1m' });
+  const creator = root.withToken((await token.create({ policies: [policy] })).client_token);
+  const request = { policies: [], ttl: '1m' };
+  await creator.auth.token.create(request);
+  expect(warnings).toEqual([]);
+  await token.create(request);
+  await token.createWrapped(request, { ttl: '1m' });
+  await token.revokeSelf();
+  expect(warnings).toEqual([
+    expect.stringContaining('is a root token'),
+    expect.stringContaining('may be a root token'),
+  ]);
 });
 
 it('rotateSecretId rejects a limit beside "request"', async () => {

@@ -12,6 +12,7 @@ import {
   startPostgres,
 } from '../servers/start-postgres.ts';
 import { notRun } from '../support/needs-program.ts';
+import { captureWarnings } from '../support/process-warnings.ts';
 import { failure, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
@@ -96,6 +97,28 @@ describe('the database engine', () => {
       [expect.stringContaining('TTL value is capped')],
     ]);
     expect(await renewAfter({ default_ttl: 9000, max_ttl: 10_000 })).toEqual([9000, []]);
+  });
+
+  it('warns once of a ttl in credentials(), which only the role can set', async () => {
+    const warnings = captureWarnings();
+    await db.credentials('app', { timeoutMs: 60_000 });
+    expect(warnings).toEqual([]);
+    for (const ttl of ['5m', 60])
+      expect((await db.credentials('app', { ttl } as object)).lease_duration).toBe(3600);
+    expect(warnings).toEqual([expect.stringMatching(/"ttl" has no effect.*default_ttl/)]);
+  });
+
+  it("does not warn of the plugin's fields of a connection, which OpenBao stores but calls ignored", async () => {
+    const { connection_url: template, username, password } = users.connection;
+    const warnings = captureWarnings();
+    onTestFinished(() => db.deleteConnection('plain'));
+    for (const connection_url of [template, template.replace(/\{.*\}/, `${username}:${password}`)]) {
+      await db.writeConnection('plain', { ...users.connection, connection_url });
+      await subject.root.write(`${mount}/config/plain`, { connection_url });
+      await db.writeConnection('plain', { max_open_connections: 2 });
+    }
+    expect((await db.readConnection('plain')).connection_details).toMatchObject({ max_open_connections: 2 });
+    expect(warnings).toEqual([]);
   });
 
   it('drops the users of a LeaseSet when it closes', async () => {

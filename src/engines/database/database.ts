@@ -3,8 +3,10 @@ import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { linkSession, sessionOf } from '../../core/session-link.ts';
+import { findLimit } from '../../http/request/check-limits.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import type { ListOptions } from '../../http/response/list-keys.ts';
+import { warnOnce } from '../../http/response/warn-once.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from '../../secrets/leases/lease.ts';
 import { Endpoints } from '../endpoints.ts';
@@ -56,6 +58,11 @@ export class Database {
     role: string,
     options?: CallOptions,
   ): Promise<Envelope<Data>> {
+    const dropped = findLimit(options, ['ttl', 'default_ttl', 'max_ttl']);
+    if (dropped !== undefined) {
+      const message = `database.credentials: "${dropped}" has no effect; set "default_ttl" and "max_ttl" on the role`;
+      warnOnce(message, message);
+    }
     const { status: _, ...envelope } = await this.#endpoints.send('GET /{+database}/creds/{name}', {
       ...uncached(options ?? {}),
       params: { name: role },

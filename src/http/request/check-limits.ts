@@ -1,3 +1,4 @@
+import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
 /** A field that restricts a new credential. */
@@ -7,6 +8,10 @@ interface Limit {
   readonly mistakenAs?: readonly string[];
   /** Other fields that set the same limit. */
   readonly alternatives?: readonly string[];
+  /** The fields of a role that mean the same. */
+  readonly inRole?: readonly string[];
+  /** Whether the rest of the request keeps the credential within this value. */
+  readonly isImplied?: (request: Fields, key: string, value: unknown) => boolean;
 }
 
 export type Limits = readonly Limit[];
@@ -14,22 +19,40 @@ export type Limits = readonly Limit[];
 type Fields = Readonly<Record<string, unknown>>;
 
 export const tokenLimits: Limits = [
-  { field: 'policies', mistakenAs: ['token_policies', 'allowed_policies', 'policy'] },
+  {
+    field: 'policies',
+    mistakenAs: ['token_policies', 'allowed_policies', 'policy'],
+    inRole: ['allowed_policies'],
+  },
   {
     field: 'ttl',
     mistakenAs: ['token_ttl', 'lease_duration', 'creation_ttl'],
     alternatives: ['lease', 'period'],
+    isImplied: expiresWithin,
   },
-  { field: 'explicit_max_ttl', mistakenAs: ['token_explicit_max_ttl', 'token_max_ttl', 'max_ttl'] },
+  {
+    field: 'explicit_max_ttl',
+    mistakenAs: ['token_explicit_max_ttl', 'token_max_ttl', 'max_ttl'],
+    inRole: ['token_explicit_max_ttl'],
+    isImplied: expiresWithin,
+  },
   { field: 'period', mistakenAs: ['token_period'], alternatives: ['ttl'] },
-  { field: 'num_uses', mistakenAs: ['token_num_uses', 'use_limit'] },
-  { field: 'no_default_policy', mistakenAs: ['token_no_default_policy'] },
+  { field: 'num_uses', mistakenAs: ['token_num_uses', 'use_limit'], inRole: ['token_num_uses'] },
+  {
+    field: 'no_default_policy',
+    mistakenAs: ['token_no_default_policy'],
+    inRole: ['token_no_default_policy'],
+  },
 ];
 
 export const secretIdLimits: Limits = [
-  { field: 'ttl', mistakenAs: ['secret_id_ttl', 'max_ttl', 'explicit_max_ttl'] },
-  { field: 'num_uses', mistakenAs: ['secret_id_num_uses', 'use_limit'] },
-  { field: 'cidr_list', mistakenAs: ['secret_id_bound_cidrs', 'bound_cidr_list', 'bound_cidrs'] },
+  { field: 'ttl', mistakenAs: ['secret_id_ttl', 'max_ttl', 'explicit_max_ttl'], inRole: ['secret_id_ttl'] },
+  { field: 'num_uses', mistakenAs: ['secret_id_num_uses', 'use_limit'], inRole: ['secret_id_num_uses'] },
+  {
+    field: 'cidr_list',
+    mistakenAs: ['secret_id_bound_cidrs', 'bound_cidr_list', 'bound_cidrs'],
+    inRole: ['secret_id_bound_cidrs', 'bound_cidr_list'],
+  },
   { field: 'token_bound_cidrs' },
 ];
 
@@ -47,25 +70,42 @@ export const sshLimits: Limits = [
 ];
 
 /**
- * Rejects a limit that has the wrong name or is in the wrong argument, unless the request also has the right
- * field. It would be ignored, and the credential would get more permissions or a longer TTL than requested.
+ * Rejects a limit that has the wrong name or is in the wrong argument, unless the request also sets it in another
+ * way. It would be ignored, and the credential would get more permissions or a longer TTL than requested.
  * Other unknown fields pass, because a newer server may support them.
  */
 export function checkLimits(limits: Limits, request: unknown, options?: unknown): void {
   const fields: Fields = Object(request);
-  for (const { field, mistakenAs = [], alternatives = [] } of limits) {
+  for (const { field, mistakenAs = [], alternatives = [], isImplied } of limits) {
     if ([field, ...alternatives].some(name => isSet(fields[name]))) continue;
     const names = [field, ...mistakenAs];
-    const misnamed = findLimit(request, names);
+    const isKept = (key: string, value: unknown): boolean => isImplied?.(fields, key, value) === true;
+    const misnamed = findLimit(request, names, isKept);
     if (misnamed !== undefined)
       throw new InvalidInputError(`request.${misnamed}`, `has no effect here; use the field "${field}"`);
-    const misplaced = findLimit(options, names);
+    const misplaced = findLimit(options, names, isKept);
     if (misplaced !== undefined)
       throw new InvalidInputError(
         `options.${misplaced}`,
         `has no effect here; pass "${field}" in the request`,
       );
   }
+}
+
+/**
+ * Checks a request to a role, and returns it with the role's names for limits replaced by those of the request.
+ * They may be that role's own limits, which only the server knows.
+ */
+export function withRoleLimits<Request>(limits: Limits, request: Request, options?: unknown): Request {
+  let renamed = request;
+  for (const { field, inRole = [] } of limits) {
+    for (const name of inRole) {
+      const { [name]: value, ...rest } = Object(renamed);
+      if (restricts(name, value) && !isSet(rest[field])) renamed = { ...rest, [field]: value };
+    }
+  }
+  checkLimits(limits, renamed, options);
+  return renamed;
 }
 
 /** Rejects CIDR blocks for a token without a role, because only a role can bind a token to addresses. */
@@ -77,10 +117,32 @@ export function rejectBoundCidrs(request: unknown, argument = 'request'): void {
 }
 
 /** Returns the key under which one of these names restricts something. */
-function findLimit(given: unknown, names: readonly string[]): string | undefined {
+export function findLimit(
+  given: unknown,
+  names: readonly string[],
+  isKept?: (key: string, value: unknown) => boolean,
+): string | undefined {
   const wanted = names.map(normalize);
   const entries = Object.entries(Object(given) as Fields);
-  return entries.find(([key, value]) => wanted.includes(normalize(key)) && restricts(key, value))?.[0];
+  return entries.find(
+    ([key, value]) => wanted.includes(normalize(key)) && restricts(key, value) && !isKept?.(key, value),
+  )?.[0];
+}
+
+/** Whether a token cannot outlive this duration, however often it is renewed. */
+function expiresWithin(request: Fields, key: string, value: unknown): boolean {
+  const { explicit_max_ttl, period, ttl, lease, renewable, type } = request;
+  const isFinal = renewable === false || type === 'batch';
+  const lifetime = explicit_max_ttl || (isFinal && (period || ttl || lease));
+  try {
+    const lifetimeMs = durationMs(lifetime as Duration);
+    return (
+      lifetimeMs >= 1000 && lifetimeMs <= (/ms$/i.test(key) ? Number(value) : durationMs(value as Duration))
+    );
+  } catch {
+    // A missing or invalid duration proves no limit.
+    return false;
+  }
 }
 
 function normalize(name: string): string {

@@ -19,7 +19,7 @@ export function warnOfIgnoredParameters(
   parameters: object = callerParameters(call),
 ): void {
   const { warnings } = Object(response) as { readonly warnings?: unknown };
-  if (!Array.isArray(warnings)) return;
+  if (!Array.isArray(warnings) || isDatabaseConnection(call, parameters)) return;
   const texts = warnings.filter(text => typeof text === 'string');
   const ignored = new Set(texts.flatMap(text => ignoredWarning.exec(text)?.[1]?.split(' ') ?? []));
   for (const [name, value] of Object.entries(parameters)) {
@@ -32,6 +32,15 @@ export function warnOfIgnoredParameters(
       `${describeRequest(call)}: the server ignored ${what}; ${advice}`,
     );
   }
+}
+
+/** A connection passes all unknown fields to its plugin, although OpenBao reports them as ignored. */
+function isDatabaseConnection(call: Call, parameters: object): boolean {
+  if (/database\}?\/config\//.test(call.route)) return true;
+  return (
+    ('plugin_name' in parameters || 'connection_url' in parameters) &&
+    describeRequest(call).includes('/config/')
+  );
 }
 
 /** The client adds `limit` and `after` to lists, and applies them itself if the server does not. */

@@ -7,7 +7,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
-import { checkLimits, secretIdLimits } from '../../http/request/check-limits.ts';
+import { secretIdLimits, withRoleLimits } from '../../http/request/check-limits.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import type { CallOptions } from '../../routes.ts';
@@ -80,8 +80,8 @@ export async function rotateSecretId(
 ): Promise<RotatedSecretId> {
   const vault = clientOf(source);
   for (const each of [plan, more]) checkOptions(each, { rejects: ['planOnly', 'wrapTtl'] });
-  const { role, mount = 'approle', old, request, store, signal, timeoutMs } = withOptions(plan, more);
-  checkLimits(secretIdLimits, request, { ...plan, ...more });
+  const { role, mount = 'approle', old, request: given, store, signal, timeoutMs } = withOptions(plan, more);
+  const request = withRoleLimits(secretIdLimits, given, { ...plan, ...more });
   if (typeof store !== 'function')
     throw new InvalidInputError('store', 'must be a function that stores the new secret_id');
   if (old !== undefined && (typeof old !== 'object' || old === null))

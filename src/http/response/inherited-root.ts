@@ -1,0 +1,13 @@
+import { describeRequest } from '../errors/describe-request.ts';
+import type { Call } from '../request/call.ts';
+import { warnOnce } from './warn-once.ts';
+
+/** Warns if `policies: []` has created a root token, or a wrapped token, whose policies cannot be seen. */
+export function warnOfInheritedRoot(call: Call, response: unknown): void {
+  if ((call.body as { readonly policies?: readonly string[] } | undefined)?.policies?.length !== 0) return;
+  const { auth, wrap_info } = Object(response);
+  const isRoot = auth?.policies?.includes?.('root');
+  if (!isRoot && !/auth\/token\/create(?:-orphan)?$/.test(wrap_info?.creation_path)) return;
+  const problem = `the new token ${isRoot ? 'is' : 'may be'} a root token, because "policies: []" inherits all of yours`;
+  warnOnce(problem, `${describeRequest(call)}: ${problem}; for the fewest permissions, pass ["default"]`);
+}
