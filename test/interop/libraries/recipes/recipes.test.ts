@@ -1,6 +1,7 @@
 /** Runs the blocks of docs/database-libraries.md against OpenBao, PostgreSQL and MariaDB. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import mariadb from 'mariadb';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -149,6 +150,31 @@ it('onQueryError replaces a missing MariaDB user whatever the error code, and ig
     'ER_ACCESS_DENIED_ERROR: 1',
     'ER_ACCESS_DENIED_NO_PASSWORD_ERROR: 1',
     'ER_PARSE_ERROR: 0',
+  ]);
+});
+
+it("onQueryError replaces a user that the mariadb connector's pool cannot use, and ignores its other errors", async () => {
+  await using mariaDb = await startMariaDb();
+  const { password } = mariaDb.connection;
+  await mariaDb.sql(`CREATE USER app IDENTIFIED BY '${password}'`);
+  const outcomeOf = async (user: string, sql: string, port = mariaDb.port) => {
+    const reissue = vi.fn();
+    const onQueryError = new Function('user', `return ${block('onQueryError')}`)({ reissue, leaseId: 'a' });
+    const pool = mariadb.createPool({ host: '127.0.0.1', port, user, password, acquireTimeout: 3000 });
+    const error = await pool.query(sql).catch(error => error);
+    await pool.end();
+    return [error.code, onQueryError(error), reissue.mock.calls.length];
+  };
+  expect([
+    await outcomeOf('v-dropped', 'SELECT 1'),
+    await outcomeOf('app', 'SELECT * FROM mysql.db'),
+    await outcomeOf('app', 'not SQL'),
+    await outcomeOf('app', 'SELECT 1', await freePort()),
+  ]).toEqual([
+    ['ER_GET_CONNECTION_TIMEOUT', true, 1],
+    ['ER_TABLEACCESS_DENIED_ERROR', false, 1],
+    ['ER_PARSE_ERROR', false, 0],
+    ['ER_GET_CONNECTION_TIMEOUT', false, 0],
   ]);
 });
 
