@@ -15,15 +15,22 @@ const rejectionCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
 export function classifyLogin(error: unknown): Failure {
   if (!isVaultError(error)) return { kind: 'transient', code: 'LOGIN_FAILED' };
   const { code } = error;
+  const { withheldMs } = error as Pick<Failure, 'withheldMs'>;
   // `CredentialsError` and `MfaRequiredError` state in `remedy` whether another attempt can help.
-  if ('remedy' in error) return { kind: error.remedy === 'none' ? 'hopeless' : 'unchanged', code };
-  if (code === 'CREDENTIALS_REJECTED') return { kind: 'rejected', code };
+  if ('remedy' in error)
+    return { kind: error.remedy === 'none' ? 'hopeless' : 'unchanged', code, withheldMs };
+  if (code === 'CREDENTIALS_REJECTED') return { kind: 'rejected', code, withheldMs };
   if (code === 'INVALID_INPUT') return { kind: 'unchanged', code };
   // Each attempt would create another request that people have to approve.
   if (code === 'APPROVAL_PENDING') return { kind: 'hopeless', code };
   if (code === 'LOGIN_FAILED' || rejectionCodes.has(code))
     return { kind: 'denied', code, ...('noLockout' in error && { noLockout: true }) };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
+}
+
+/** Marks the error of a login with the time for which its method withholds the rejected credentials. */
+export function withheldFor(withheldMs: number | undefined, error: VaultError): VaultError {
+  return Object.defineProperty(error, 'withheldMs', { value: withheldMs, configurable: true });
 }
 
 /** Classifies a failed renewal as permanent (the token cannot be renewed) or transient. */
@@ -43,7 +50,10 @@ export function classifyTokenRenewal(error: unknown): Failure {
   const failure = classifyRenewal(error);
   if (failure.kind !== 'refused') return failure;
   const { code, message } = error as VaultError;
-  // The server sends the stored password at each renewal, so retries would lock the account in the directory.
+  // The server sends the stored password at each renewal, so frequent retries would lock the account in the
+  // directory. With Okta, an outage does not look like a wrong password, so there is no retry at all.
+  if (wrongPassword.ldap.test(message) || wrongPassword.radius.test(message))
+    return { ...failure, wrongPassword: true };
   if (Object.values(wrongPassword).some(pattern => pattern.test(message))) return failure;
   const isFromAuthMethod =
     code === 'INVALID_REQUEST' ? !/not renewable/.test(message) : /failed to renew entry/.test(message);

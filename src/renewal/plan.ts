@@ -2,6 +2,7 @@ import { InvalidInputError } from '../core/errors.ts';
 import type { RenewalConfig } from './config.ts';
 import type { Context } from './event.ts';
 import {
+  type Failure,
   type HeldToken,
   type LoginReason,
   loginsSuspended,
@@ -11,6 +12,7 @@ import {
   type RenewalState,
   usable,
 } from './state.ts';
+import { lockoutResetMs } from './wrong-password.ts';
 
 const defaultFraction = 2 / 3;
 
@@ -38,7 +40,7 @@ export function loginDeadlineMs({ sentMs, ttlMs }: HeldToken): number {
   return sentMs + ttlMs * 0.85;
 }
 
-function dueMs({ config }: Context, token: HeldToken, earliestMs: number): number {
+export function dueMs({ config }: Context, token: HeldToken, earliestMs = 0): number {
   const after = (mean?: number): number => token.sentMs + token.ttlMs * renewalFraction(config.phase, mean);
   return Math.max(
     after(config.renewalFraction),
@@ -48,7 +50,15 @@ function dueMs({ config }: Context, token: HeldToken, earliestMs: number): numbe
 }
 
 function mayRenew({ renewalNeedsApproval }: RenewalState, token: HeldToken): boolean {
-  return token.renewable && mayLookUp(token) && !token.capped && !renewalNeedsApproval;
+  return token.renewable && mayLookUp(token) && !renewalNeedsApproval;
+}
+
+/**
+ * Returns when a renewal finds out whether a shortened TTL is the maximum. That is before the token would have to be
+ * replaced, and over a second after the last renewal, because servers count in seconds.
+ */
+function confirmationMs({ shortened, sentMs, ttlMs }: HeldToken): number {
+  return shortened ? sentMs + Math.max(ttlMs * 0.4, 1100) : never;
 }
 
 /** Plans the next renewal of a token, or the login that replaces it if it cannot be renewed. */
@@ -58,8 +68,10 @@ export function planNext(context: Context, token: HeldToken, earliestMs = 0): vo
   draft.plan = noPlan;
   draft.renewAtMs = never;
   if (token.expiresMs === never) return;
-  if (mayRenew(draft, token)) draft.plan = { ...plan, action: 'renew' };
-  else if (token.replaceable) planLogin(context, plan.atMs, plan.reason);
+  if (mayRenew(draft, token) && token.retryLeftMs === undefined) {
+    const atMs = Math.max(Math.min(plan.atMs, confirmationMs(token)), earliestMs);
+    draft.plan = { ...plan, atMs, action: 'renew' };
+  } else if (token.replaceable) planLogin(context, plan.atMs, plan.reason);
 }
 
 /** Schedules a login for `atMs`, unless one is already running. */
@@ -75,7 +87,22 @@ export function planInterimRenewal(context: Context): void {
   const { token, plan, work, renewAtMs } = draft;
   if (work !== undefined || plan.action === 'renew' || renewAtMs < never) return;
   if (!usable(token, nowMs) || token.expiresMs === never || !mayRenew(draft, token)) return;
-  draft.renewAtMs = dueMs(context, token, nowMs + interimRenewalDelayMs(context));
+  if (token.retryLeftMs === undefined) {
+    draft.renewAtMs = dueMs(context, token, nowMs + interimRenewalDelayMs(context));
+  } else if (draft.loginsRejected || !token.replaceable) {
+    const retryMs = token.expiresMs - token.retryLeftMs;
+    draft.renewAtMs = retryMs > nowMs ? retryMs : nowMs + interimRenewalDelayMs(context);
+  }
+}
+
+/** Returns how long before the expiry, which is `leftMs` away, to retry a rejected renewal. 0 means never. */
+export function retryLeftMsAfter({ code, declined, wrongPassword }: Failure, leftMs: number): number {
+  if (wrongPassword) {
+    // The server does not count these failures, but the directory may. Only the last ones decide about the token.
+    const lastChanceMs = [60_000, 1500].find(ms => ms * 1.5 < leftMs) ?? 0;
+    return Math.max(leftMs - lockoutResetMs, lastChanceMs);
+  }
+  return (code === 'PERMISSION_DENIED' || declined) && leftMs / 2 >= shortestHalfMs ? leftMs / 2 : 0;
 }
 
 const shortestDelayMs = 25;
@@ -105,13 +132,13 @@ export function nextDelayMs(context: Context): number {
 export const shortestHalfMs = 500;
 
 /**
- * Returns the delay before an interim renewal. It ignores a lockout, which affects only logins, and then takes
+ * Returns the delay before an interim renewal. It ignores a lockout, which affects only logins, and takes
  * at most half of the token's remaining time, because the next login may come too late.
  */
 export function interimRenewalDelayMs(context: Context): number {
   const { draft, config, event, nowMs } = context;
   const { lastFailure, token, failures } = draft;
-  if (lastFailure?.kind !== 'denied' && !lastFailure?.declined) return nextDelayMs(context);
+  if (lastFailure?.retryAfterMs !== undefined) return nextDelayMs(context);
   const halfMs = Math.max(((token?.expiresMs ?? never) - nowMs) / 2, shortestHalfMs);
   return Math.min(halfMs, backoffMs(failures, config.baseDelayMs, config.maxDelayMs, event.jitter));
 }

@@ -10,6 +10,8 @@ export interface Grant {
   /** 0 for a token that does not expire. */
   readonly ttlMs: number;
   readonly renewable: boolean;
+  /** Whether the server warned that the maximum TTL has cut this one short. A gateway may drop that warning. */
+  readonly warnsOfMaximum?: boolean;
   /** The number of remaining uses, or `undefined` if there is no limit. */
   readonly uses: number | undefined;
   /** Batch tokens are never renewed, looked up or revoked. */
@@ -39,15 +41,29 @@ export function lifetimeOf(
   return { sentMs, ttlMs: seconds * 1000, renewable: renewable === true };
 }
 
+/** Servers use other words when they cap a period, which sets no limit on renewals. */
+export function warnsOfMaximum({ warnings }: { readonly warnings?: unknown }): boolean {
+  return Array.isArray(warnings) && warnings.some(text => /TTL value is capped/.test(text));
+}
+
 /** The times and use count of the current token. The state machine never sees the token itself. */
 export interface HeldToken extends Grant {
   readonly serial: number;
   readonly obtainedMs: number;
-  /** The initial TTL. A renewal that grants less shows that the token is approaching its maximum TTL. */
+  /** The initial TTL. */
   readonly fullTtlMs: number;
   readonly expiresMs: number;
-  /** Whether the last renewal granted less than requested, because the maximum TTL is near. */
+  /** Whether the last renewal granted less than before: the maximum TTL is near, or the role has changed. */
+  readonly shortened?: boolean;
+  /** Whether the token is known to expire at its maximum TTL. */
   readonly capped: boolean;
+  /**
+   * Set while a renewal is unlikely to help. If no login can replace the token, a renewal is still attempted this
+   * long before the expiry, because a limit may be raised, a policy corrected or a directory back by then.
+   */
+  readonly retryLeftMs?: number | undefined;
+  /** Whether the directory has rejected the token's password since the last successful renewal. */
+  readonly wrongPassword?: boolean | undefined;
   /** A low `renewalFraction` cannot bring the next renewal or replacement forward beyond this time. */
   readonly earlyLimitMs: number;
   /**
@@ -72,6 +88,10 @@ export interface Failure {
    * also be an outage of a service that the server queries, so the renewal is retried while logins fail.
    */
   readonly declined?: boolean;
+  /** An LDAP or RADIUS renewal failed as for a wrong password, which an outage of the directory also causes. */
+  readonly wrongPassword?: boolean;
+  /** How long the login method withholds the rejected credentials: `never` if only new ones can help. */
+  readonly withheldMs?: number | undefined;
   readonly kind: /** Sealed, no leader, rate limit, network: the same request may work later. */
     | 'transient'
     /** The server rejected the renewal. That is final, unless `declined` is set. */
@@ -130,6 +150,8 @@ export interface RenewalState {
   readonly notBeforeMs: number;
   /** The earliest time for the next login while requests wait for a token. */
   readonly wantedAtMs: number;
+  /** Until this time, a login only checks whether the rejected credentials have changed. */
+  readonly withheldUntilMs: number | undefined;
   readonly failures: number;
   readonly denials: number;
   /** How many tokens in a row became invalid soon after their login. */
@@ -161,6 +183,7 @@ export const initialRenewal: RenewalState = {
   renewAtMs: never,
   notBeforeMs: 0,
   wantedAtMs: 0,
+  withheldUntilMs: undefined,
   failures: 0,
   denials: 0,
   earlyLosses: 0,
@@ -183,6 +206,17 @@ export function usable(token: HeldToken | undefined, nowMs: number): token is He
 /** Whether logins are suspended until there are new credentials or `login()` is called. */
 export function loginsSuspended({ loginsRejected, lastFailure }: RenewalState): boolean {
   return loginsRejected && lastFailure?.kind === 'hopeless';
+}
+
+/** Returns when the next login is sent, unless the credentials change before that. */
+export function nextLoginMs({ plan, notBeforeMs, loginsRejected, withheldUntilMs }: RenewalState): number {
+  if (plan.action !== 'login') return never;
+  return Math.max(plan.atMs, notBeforeMs, (loginsRejected && withheldUntilMs) || 0);
+}
+
+/** Returns when the next login or renewal is sent. */
+export function nextRequestMs(state: RenewalState): number {
+  return Math.min(state.plan.action === 'renew' ? state.plan.atMs : nextLoginMs(state), state.renewAtMs);
 }
 
 /**

@@ -1,12 +1,14 @@
 import type { Context, EventOf } from './event.ts';
 import {
   backoffMs,
+  dueMs,
   earlyLimitMs,
   interimRenewalDelayMs,
   loginDeadlineMs,
   nextDelayMs,
   planLogin,
   planNext,
+  retryLeftMsAfter,
   shortestHalfMs,
 } from './plan.ts';
 import {
@@ -16,7 +18,6 @@ import {
   loginsSuspended,
   mayLookUp,
   never,
-  noPlan,
   usable,
 } from './state.ts';
 
@@ -83,6 +84,7 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
   draft.work = undefined;
   draft.renewAtMs = never;
   recordFailure(context, failure);
+  draft.withheldUntilMs = failure.withheldMs === undefined ? undefined : nowMs + failure.withheldMs;
   draft.loginsRejected = failure.kind !== 'transient' && failure.kind !== 'refused';
   if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
   // `asked` makes a method send rejected credentials, so retries with that reason would cause a lockout.
@@ -98,11 +100,13 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
       break;
     }
     case 'rejected':
-    case 'unchanged':
+    case 'unchanged': {
       // The retry reads the source of the credentials. The method decides whether there is anything to send.
       draft.wantedAtMs = nowMs + sourceRereadMs;
-      planLogin(context, nowMs + backoffMs(draft.failures, baseDelayMs, maxDelayMs, event.jitter), reason);
+      const delayMs = backoffMs(draft.failures, baseDelayMs, maxDelayMs, event.jitter);
+      planLogin(context, nowMs + Math.min(delayMs, failure.withheldMs || never), reason);
       break;
+    }
     default:
       planLogin(context, nowMs + nextDelayMs(context), reason);
   }
@@ -112,29 +116,40 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
 }
 
 export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
-  const { draft, config } = context;
+  const { draft, config, nowMs } = context;
   const { token, work } = draft;
   if (token === undefined || work?.id !== event.work || work.kind !== 'renew') return;
   const grant = adjustForSuspend(event.grant, work.sleptMs);
   draft.work = undefined;
   draft.earlyLosses = 0;
-  const expectedMs = Math.min(token.fullTtlMs, config.incrementMs ?? never);
   // A TTL of 0 means "never expires" after a login, but "the maximum TTL is reached" after a renewal.
-  const capped = grant.ttlMs < expectedMs;
+  const expiresMs = grant.sentMs + Math.max(grant.ttlMs, 1);
+  const isLastSecond = grant.ttlMs <= 1000;
+  const shortened = grant.ttlMs < Math.min(token.fullTtlMs, token.ttlMs, config.incrementMs ?? never);
+  // An administrator can shorten the TTL too, and by chance so that the expiry stays the same once.
+  const isConfirmed =
+    token.shortened === true && Math.abs(expiresMs - token.expiresMs) < roundingMs + nowMs - grant.sentMs;
+  const capped = shortened && (grant.warnsOfMaximum === true || isConfirmed || isLastSecond);
   draft.token = {
     ...token,
     sentMs: grant.sentMs,
     ttlMs: grant.ttlMs,
-    renewable: grant.renewable,
-    expiresMs: grant.sentMs + Math.max(grant.ttlMs, 1),
+    renewable: grant.renewable && !(capped && isLastSecond),
+    expiresMs,
+    shortened,
     capped,
-    earlyLimitMs: capped && token.earlyLimitMs === never ? never : earlyLimitMs(context),
+    retryLeftMs: capped ? grant.ttlMs / 4 : undefined,
+    wrongPassword: false,
+    earlyLimitMs: shortened && token.earlyLimitMs === never ? never : earlyLimitMs(context),
     unconfirmedSuspendMs: 0,
   };
   // An interim renewal must not cancel the scheduled login with the new credentials.
   if (work.interim && draft.plan.reason === 'changed') return;
-  recordSuccess(context);
+  // A renewal that gains no time does not make up for rejected logins.
+  if (!(capped && token.capped && draft.loginsRejected)) recordSuccess(context);
   planNext(context, draft.token);
+  // Nor does it postpone the replacement.
+  if (capped && isConfirmed && token.replaceable) planLogin(context, dueMs(context, token), 'expiring');
 }
 
 export function renewFailed(context: Context, event: EventOf<'renewFailed'>): void {
@@ -147,8 +162,8 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
   // A failed interim renewal must not overwrite `lastFailure`, which says why the logins fail. The next login
   // also runs before the renewal is retried.
   if (!interim) recordFailure(context, failure);
-  // Denied logins are too far apart to increase the backoff of the renewals between them.
-  else if (draft.notBeforeMs > nowMs) draft.failures++;
+  // Denied or suspended logins are too rare to increase the backoff of the renewals between them.
+  else if (draft.notBeforeMs > nowMs || plan.atMs === never) draft.failures++;
   const isDeclined = failure.declined && token.replaceable;
   if (isDeclined && !interim) {
     planLogin(context, nowMs, 'renewal-refused'); // If the login fails too, interim renewals continue.
@@ -167,17 +182,15 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
     if (interim) draft.renewAtMs = atMs + 1;
     return;
   }
-  draft.token = { ...token, renewable: false };
+  const retryLeftMs = retryLeftMsAfter(failure, token.expiresMs - nowMs);
+  draft.token = { ...token, renewable: retryLeftMs > 0, retryLeftMs, wrongPassword: failure.wrongPassword };
   if (failure.code === 'APPROVAL_PENDING') draft.renewalNeedsApproval = true;
   if (token.replaceable) {
     if (!interim) planLogin(context, nowMs, 'renewal-refused');
     return;
   }
-  // Only a renewal can save this token, and its policy may be corrected or its provider recover before it expires.
-  const halfMs = (token.expiresMs - nowMs) / 2;
-  const retries = (failure.code === 'PERMISSION_DENIED' || failure.declined) && halfMs >= shortestHalfMs;
-  if (!interim)
-    draft.plan = retries ? { atMs: nowMs + halfMs, action: 'renew', reason: 'renewal-failing' } : noPlan;
+  if (!interim && retryLeftMs > 0)
+    draft.plan = { atMs: token.expiresMs - retryLeftMs, action: 'renew', reason: 'renewal-failing' };
   if (mayLookUp(token)) startProbe(context, token, false);
 }
 

@@ -11,3 +11,6 @@ export const wrongPassword: Readonly<Record<PasswordType, RegExp>> = {
 };
 
 export type PasswordType = 'userpass' | 'ldap' | 'radius' | 'okta';
+
+/** By default, a server forgets a user's failed logins after 15 minutes without one. This is a minute more. */
+export const lockoutResetMs = 960_000;

@@ -38,7 +38,7 @@ export function noTokenError(
     return new VaultError('LOGIN_FAILED', message, { cause, retryable: true });
   }
   const wait =
-    next === undefined
+    next === undefined && work?.kind !== 'login'
       ? 'the session does not try again by itself'
       : 'for now, a login needs other credentials';
   return new VaultError(lastFailure?.code ?? 'LOGIN_FAILED', `${where}: ${why}; ${wait}`, { cause });

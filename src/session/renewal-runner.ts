@@ -10,6 +10,7 @@ import { initialRenewal, type LoginReason, never, type RenewalState, usable } fr
 import { step } from '../renewal/step.ts';
 import type { Requester } from '../routes.ts';
 import { DeliveryFollower } from './delivery-follower.ts';
+import { DirectoryEvidence } from './directory-evidence.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
 import { messageOf } from './no-token-error.ts';
 import type { SessionClient } from './session.ts';
@@ -52,6 +53,7 @@ export class RenewalRunner {
   readonly #deliveries: readonly DeliveryFollower[];
   readonly #readClocks: ReturnType<typeof clockJumps>;
   readonly #queue: { event: PlainRenewalEvent; arrived: SessionToken | undefined }[] = [];
+  readonly #directory = new DirectoryEvidence();
   #sleptMs = 0;
   #stepping = false;
   readonly #closing = new AbortController();
@@ -272,7 +274,17 @@ export class RenewalRunner {
     const skipped = (method: string, error: unknown): void =>
       this.report.emit({ type: 'method-skipped', method, message: messageOf(error) });
     const closing = this.#closing.signal;
-    let granted = await this.#method.login({ vault, clock, signal, closing, reason, mfa, skipped });
+    const directory = this.#directory.forLogin(this.state, sentMs);
+    let granted = await this.#method.login({
+      vault,
+      clock,
+      signal,
+      closing,
+      reason,
+      mfa,
+      skipped,
+      directory,
+    });
     if (granted?.client_token === '') granted = await completeLogin(vault, name, granted, { signal, mfa });
     const grant = grantOf(name, granted, sentMs);
     const arrived = new SessionToken(granted);
@@ -289,6 +301,7 @@ export class RenewalRunner {
     const grant = await renewSelf(this.#base, live.text, this.#config, { sentMs, signal });
     this.now();
     if (signal.aborted) return;
+    this.#directory.renewed(this.state);
     this.step({ type: 'renewDone', work, grant });
     this.report.renewed(live.accessor);
   }

@@ -32,7 +32,7 @@ export type SessionEvent =
       readonly message: string;
       /** True if the server rejected the login or denied it, perhaps because of a lockout. */
       readonly refused: boolean;
-      /** When the next login is scheduled, or `undefined` if that takes `login()` or new credentials. */
+      /** When the next login is sent, or `undefined` if that takes `login()` or new credentials. */
       readonly nextAt: Date | undefined;
       /** Set if a control group has to approve the login. Requests then throw the error itself. */
       readonly approval: PendingApproval | undefined;

@@ -1,5 +1,5 @@
 import type { VaultErrorCode } from '../core/errors.ts';
-import { never, type RenewalState, usable } from '../renewal/state.ts';
+import { never, nextRequestMs, type RenewalState, usable } from '../renewal/state.ts';
 import { messageOf } from './no-token-error.ts';
 
 interface Common {
@@ -57,7 +57,7 @@ export function healthOf(
 ): SessionHealth {
   const ready = usable(state.token, nowMs + (state.token?.unconfirmedSuspendMs ?? 0));
   const expiresAt = dateOf(state.token?.expiresMs ?? never);
-  const nextAt = dateOf(state.plan.atMs);
+  const nextAt = dateOf(nextRequestMs(state));
   const since = dateOf(state.sinceMs) as Date;
   const opening = state.lastSerial === 0;
   const defaultMessage = opening

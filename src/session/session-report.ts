@@ -12,6 +12,8 @@ import {
   type LoginReason,
   loginsSuspended,
   never,
+  nextLoginMs,
+  nextRequestMs,
   type RenewalState,
 } from '../renewal/state.ts';
 import { messageOf, noTokenError } from './no-token-error.ts';
@@ -98,8 +100,9 @@ export class SessionReport {
   }
 
   failed(kind: Work, reason: LoginReason, error: unknown, failure: Failure): void {
-    const { plan, loginsRejected: refused } = this.#state();
-    const nextAt = dateOf(this.#clock, plan.atMs);
+    const state = this.#state();
+    const refused = state.loginsRejected;
+    const nextAt = dateOf(this.#clock, kind === 'login' ? nextLoginMs(state) : nextRequestMs(state));
     const details = { code: failure.code, message: messageOf(error), nextAt };
     if (kind === 'login') {
       // The server's message does not mention a lockout, nor what to do.

@@ -3,7 +3,7 @@ import { isVaultError, VaultError } from '../core/errors.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
-import { type Grant, lifetimeOf } from '../renewal/state.ts';
+import { type Grant, lifetimeOf, warnsOfMaximum } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
 import type { GrantedToken } from './methods/auth-method.ts';
 
@@ -63,8 +63,9 @@ export async function renewSelf(
       timeoutMs: operationMs,
     }),
   );
-  const { auth } = (body ?? {}) as { auth?: GrantedToken };
-  return grantOf('renew-self', { ...(auth as GrantedToken), client_token: token }, sentMs);
+  const response = (body ?? {}) as { auth: GrantedToken; warnings?: unknown };
+  const grant = grantOf('renew-self', { ...response.auth, client_token: token }, sentMs);
+  return { ...grant, warnsOfMaximum: warnsOfMaximum(response) };
 }
 
 /**

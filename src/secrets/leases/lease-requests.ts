@@ -2,7 +2,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { priorityController } from '../../core/priority.ts';
 import { uncached } from '../../http/request/uncached.ts';
-import { type Grant, lifetimeOf } from '../../renewal/state.ts';
+import { type Grant, lifetimeOf, warnsOfMaximum } from '../../renewal/state.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from './lease.ts';
@@ -40,10 +40,16 @@ export async function requestCredentials<Data>(
  */
 export function leaseGrant(
   name: string,
-  response: Pick<Envelope, 'lease_duration' | 'renewable'>,
+  response: Pick<Envelope, 'lease_duration' | 'renewable' | 'warnings'>,
   sentMs: number,
 ): Grant {
-  return { ...lifetimeOf(name, response, sentMs), uses: undefined, batch: false, replaceable: true };
+  return {
+    ...lifetimeOf(name, response, sentMs),
+    warnsOfMaximum: warnsOfMaximum(response),
+    uses: undefined,
+    batch: false,
+    replaceable: true,
+  };
 }
 
 /** Renews a lease. Without `incrementMs`, the server decides for how long. */
@@ -52,7 +58,7 @@ export async function renewLease(
   lease_id: string,
   incrementMs: number | undefined,
   signal: AbortSignal,
-): Promise<Pick<Envelope, 'lease_duration' | 'renewable'>> {
+): Promise<Pick<Envelope, 'lease_duration' | 'renewable' | 'warnings'>> {
   const body =
     incrementMs === undefined ? { lease_id } : { lease_id, increment: Math.round(incrementMs / 1000) };
   return await vault.request('POST /sys/leases/renew', uncached({ body, repeat: 'safe', signal }));

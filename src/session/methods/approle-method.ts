@@ -1,8 +1,10 @@
 import { AppRoleApi, underEitherName } from '../../auth/approle.ts';
+import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
-import { type AuthMethod, alreadyRejectedError } from './auth-method.ts';
+import { withheldFor } from '../../renewal/classify-failure.ts';
+import { type AuthMethod, alreadyRejectedError, withheldMsOf } from './auth-method.ts';
 import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 
 export interface AppRoleMethodOptions {
@@ -64,6 +66,8 @@ export function appRole(options: AppRoleLogin): AuthMethod {
   const constant = parts.every(part => part.constant);
   let rejected: string | undefined;
   let lastAccepted: string | undefined;
+  /** The last login that the server may have processed although its response did not arrive. */
+  let lost: { readonly pair: string; readonly at: Date } | undefined;
 
   return {
     name: 'approle',
@@ -76,22 +80,25 @@ export function appRole(options: AppRoleLogin): AuthMethod {
       const wasRejected = (id: Secret | undefined): boolean => pairWith(id) === rejected;
       const secret = await secretId?.read({ ...context, login: { clock, wasRejected, skipped } });
       const pair = pairWith(secret);
-      if (wasRejected(secret)) throw alreadyRejectedError('approle: this secret_id', constant);
+      const advice = secret !== undefined && lost?.pair === pair ? spentAdvice(lost.at) : '';
+      if (wasRejected(secret)) throw alreadyRejectedError('approle: this secret_id', constant, advice);
       let mayBeNew = typeof givenSecretId === 'function' && pair !== lastAccepted;
       for (;;) {
         try {
           const credentials = { role_id: role, secret_id: secret };
           const auth = await new AppRoleApi(vault, mount).login(credentials, { signal, mfa });
           rejected = undefined;
+          lost = undefined;
           lastAccepted = pair;
           for (const part of parts) part.accepted();
           return auth;
         } catch (error) {
+          if (mayHaveLoggedIn(error)) lost = { pair, at: new Date(clock.nowMs()) };
           // A late response to an aborted login must not affect later logins.
           if (!isVaultError(error, 'CREDENTIALS_REJECTED') || signal.aborted) throw error;
           if (!mayBeNew) {
             rejected = pair;
-            throw error;
+            throw withheldFor(withheldMsOf(parts), amendError(error, { message: error.message + advice }));
           }
         }
         mayBeNew = false;
@@ -105,4 +112,14 @@ export function appRole(options: AppRoleLogin): AuthMethod {
       };
     },
   };
+}
+
+/** Whether a login got no response from the server, which may still have processed it. */
+function mayHaveLoggedIn(error: unknown): boolean {
+  const { unsent, status } = Object(error);
+  return status === undefined ? unsent === false : status === 502 || status === 504;
+}
+
+function spentAdvice(at: Date): string {
+  return `; an earlier login timed out or lost its response at ${at.toISOString()}, and may have used up this secret_id`;
 }

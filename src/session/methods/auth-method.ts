@@ -2,9 +2,12 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { MfaAnswer } from '../../auth/mfa.ts';
 import type { Clock } from '../../core/clock.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
-import type { LoginReason } from '../../renewal/state.ts';
+import type { VaultError } from '../../core/errors.ts';
+import { withheldFor } from '../../renewal/classify-failure.ts';
+import { type LoginReason, never } from '../../renewal/state.ts';
 import type { Requester } from '../../routes.ts';
-import type { WrappedSource } from './credential-source.ts';
+import type { NormalizedCredential, WrappedSource } from './credential-source.ts';
+import type { DirectoryStatus } from './password-retry.ts';
 
 /**
  * A login method. `openSession` calls `login` whenever it needs a new token, and handles renewal, retries,
@@ -44,6 +47,8 @@ export interface LoginContext {
   readonly signal: AbortSignal;
   /** @internal Fires when the session begins to close. `signal` fires later, so that a request can finish. */
   readonly closing?: AbortSignal;
+  /** @internal */
+  readonly directory?: DirectoryStatus;
   /**
    * Why the session logs in. `asked` means that `login()` was called, so send even credentials that were
    * rejected before.
@@ -70,11 +75,19 @@ export interface GrantedToken extends Partial<AuthInfo> {
  * Returns the error for credentials that the server rejected before. `constant` means that they cannot
  * change.
  */
-export function alreadyRejectedError(what: string, constant: boolean): CredentialsError {
+export function alreadyRejectedError(what: string, constant: boolean, advice = ''): VaultError {
   const message = `${what} was rejected by the server, ${
     constant
       ? 'and it is a fixed value; pass a function or a file so that it can change'
       : 'and its source still returns the same value'
   }`;
-  return new CredentialsError(message, { remedy: constant ? 'none' : 'ask-again' });
+  return withheldFor(
+    never,
+    new CredentialsError(message + advice, { remedy: constant ? 'none' : 'ask-again' }),
+  );
+}
+
+/** After a rejection, returns `never` unless a source may have new credentials at its next read, as a function may. */
+export function withheldMsOf(sources: readonly NormalizedCredential[]): number | undefined {
+  return sources.every(({ constant, isWatched }) => constant || isWatched) ? never : undefined;
 }

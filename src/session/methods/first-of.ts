@@ -1,7 +1,8 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { MfaRequiredError } from '../../auth/mfa.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { classifyLogin } from '../../renewal/classify-failure.ts';
+import { classifyLogin, withheldFor } from '../../renewal/classify-failure.ts';
+import { never } from '../../renewal/state.ts';
 import type { AuthMethod } from './auth-method.ts';
 import { ProviderUnavailable } from './provider-unavailable.ts';
 
@@ -40,6 +41,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
       const failures: string[] = [];
       let noLockout = true;
       let mayRetry = false;
+      let soonestMs = never;
       let denied: VaultError | undefined;
       let unavailable: ProviderUnavailable | undefined;
       for (const method of methods) {
@@ -48,7 +50,8 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
           return await method.login(context);
         } catch (error) {
           if (context.signal.aborted) throw error;
-          const { kind } = classifyLogin(error);
+          const { kind, withheldMs = kind === 'hopeless' ? never : 0 } = classifyLogin(error);
+          soonestMs = Math.min(soonestMs, withheldMs);
           if (error instanceof ProviderUnavailable) unavailable = error;
           else if (kind === 'transient' && isVaultError(error)) throw error;
           // If such a method were skipped, every later login would start another approval.
@@ -71,7 +74,10 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
         );
       }
       if (unavailable !== undefined) throw new ProviderUnavailable(unavailable.code, message);
-      throw new CredentialsError(message, { remedy: mayRetry ? 'ask-again' : 'none' });
+      throw withheldFor(
+        soonestMs,
+        new CredentialsError(message, { remedy: mayRetry ? 'ask-again' : 'none' }),
+      );
     },
     watch(changed) {
       const stops = methods.map(method => method.watch?.(changed));

@@ -3,11 +3,12 @@ import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
+import { withheldFor } from '../../renewal/classify-failure.ts';
 import { type PasswordType, wrongPassword } from '../../renewal/wrong-password.ts';
-import { type AuthMethod, alreadyRejectedError, type LoginContext } from './auth-method.ts';
+import { type AuthMethod, alreadyRejectedError, type LoginContext, withheldMsOf } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, requiredText } from './login-options.ts';
-import { PasswordRetry } from './password-retry.ts';
+import { PasswordRetry, retryAdvice } from './password-retry.ts';
 import { type LoginRequest, sendLogin } from './send-login.ts';
 
 export interface PasswordMethodOptions extends MountOption {
@@ -42,7 +43,7 @@ export function userpass(options: PasswordMethodOptions): AuthMethod {
  * directory is unreachable, the session retries later.
  *
  * The server also reports a wrong password if the directory hangs, or its own search fails. So a rejected
- * password that has worked before is sent again, at least 16 minutes apart to avoid a lockout. Any other is
+ * password that has worked before is sent again, 16 to 64 minutes apart to avoid a lockout. Any other is
  * sent once.
  *
  * Wire: `POST /auth/{ldap}/login/{username}`. Token: none. Retried: by the session.
@@ -59,7 +60,7 @@ export function ldap(options: PasswordMethodOptions): AuthMethod {
 /**
  * Returns the RADIUS login method for {@link openSession}. If the RADIUS server is unreachable, the session
  * retries later. That server may also reject a password because its own directory is down, so one that has
- * worked before is sent again, at least 16 minutes apart. Any other is sent once.
+ * worked before is sent again, 16 to 64 minutes apart. Any other is sent once.
  *
  * Wire: `POST /auth/{radius}/login/{username}`. Token: none. Retried: by the session.
  *
@@ -91,12 +92,18 @@ export function passwordMethod(
   return {
     name: type,
     async login(context) {
-      const { vault, clock, signal, reason } = context;
-      if (reason === 'asked' || retry?.isDue) rejected = undefined;
+      const { vault, clock, signal, reason, directory } = context;
+      if (retry !== undefined && directory?.hasRecovered) {
+        rejected = undefined;
+        retry = undefined;
+      }
+      if (reason === 'asked' || retry?.leftMs(directory) === 0) rejected = undefined;
       const password = await source.read({ vault, signal, refused: rejected !== undefined });
       if (password.reveal() === rejected?.reveal()) {
         if (retry === undefined) throw alreadyRejectedError(`${type}: this password`, source.constant);
-        throw new CredentialsError(`${type}: the server rejected this password; ${retry.advice}`);
+        const leftMs = retry.leftMs(directory);
+        const message = `${type}: the server rejected this password; ${retryAdvice(leftMs)}`;
+        throw withheldFor(leftMs, new CredentialsError(message));
       }
       try {
         const auth = await send(context, { type, mount, username, body: { password } });
@@ -114,7 +121,12 @@ export function passwordMethod(
           retry = mayBeOutage ? (retry ?? new PasswordRetry(clock)) : undefined;
           retry?.postpone();
         }
-        throw new InvalidRequestError('CREDENTIALS_REJECTED', error, retry?.advice);
+        const leftMs = retry?.leftMs(directory);
+        const advice = leftMs === undefined ? undefined : retryAdvice(leftMs);
+        throw withheldFor(
+          leftMs ?? withheldMsOf([source]),
+          new InvalidRequestError('CREDENTIALS_REJECTED', error, advice),
+        );
       }
     },
     watch: changed => source.watch(changed),

@@ -1,32 +1,43 @@
 import type { Clock } from '../../core/clock.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
+import { lockoutResetMs } from '../../renewal/wrong-password.ts';
 
-/** By default, a server forgets a user's failed logins after 15 minutes without one. */
-const delayMs = 960_000;
+/** What the renewals of a session's token show about its LDAP or RADIUS directory. */
+export interface DirectoryStatus {
+  /** Whether the directory has accepted the password again since the last login. */
+  readonly hasRecovered: boolean;
+  /** For how much longer renewals probe the directory. */
+  readonly probedForMs: number;
+}
 
 /**
  * Decides when to resend a password that has worked and is now rejected. Nothing tells a changed password from
  * an outage of the directory, so the attempts must be too rare to lock the account.
+ *
+ * A server locks it at the fifth failure, from any client, without a pause of 15 minutes. The delays are 16, 32 and
+ * then 64 minutes. Two replicas would need two delays of at most 30 minutes in a row, and four replicas one of at
+ * most 60.
  */
 export class PasswordRetry {
   readonly #time: ElapsedTime;
   #dueMs = 0;
+  #rejections = 0;
 
   constructor(clock: Clock) {
     this.#time = new ElapsedTime(clock);
   }
 
-  get isDue(): boolean {
-    return this.#time.nowMs() >= this.#dueMs;
-  }
-
-  get advice(): string {
-    const minutes = Math.ceil((this.#dueMs - this.#time.nowMs()) / 60_000);
-    return `the password has worked before, so either it has changed or the directory is down; it is sent again in ${minutes} min`;
+  /** Returns the time until the password is resent, or 0 if that is due. */
+  leftMs(directory: DirectoryStatus | undefined): number {
+    return Math.max(0, this.#dueMs - this.#time.nowMs(), directory?.probedForMs ?? 0);
   }
 
   /** Call this after each rejection. */
   postpone(): void {
-    this.#dueMs = this.#time.nowMs() + delayMs;
+    this.#dueMs = this.#time.nowMs() + lockoutResetMs * 2 ** Math.min(this.#rejections++, 2);
   }
+}
+
+export function retryAdvice(leftMs: number): string {
+  return `the password has worked before, so either it has changed or the directory is down; it is sent again in ${Math.ceil(leftMs / 60_000)} min`;
 }

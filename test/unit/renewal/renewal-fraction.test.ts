@@ -40,6 +40,7 @@ it('a session, a LeaseSet and a certificate reject a renewalFraction outside 0.1
 function requests(
   renewalFraction: number | undefined,
   { ttlMs = hour, maxTtlMs = 99 * hour, endMs = 99 * hour, renewable = true, latencyMs = 0, phase = 0 },
+  hasWarnings = true,
 ): string[] {
   const config = renewalConfig({ renewalFraction }, () => phase);
   const sent: string[] = [];
@@ -58,6 +59,7 @@ function requests(
     const grant = {
       sentMs: atMs,
       ttlMs: leftMs,
+      warnsOfMaximum: hasWarnings && leftMs < ttlMs,
       renewable,
       uses: undefined,
       batch: !renewable,
@@ -80,6 +82,12 @@ describe('the lowest renewalFraction causes no loop', () => {
     ['a lease that expires with its batch token', { endMs: hour }, 14],
   ])('with %s', (_, server, count) => {
     expect(requests(0.1, server)).toHaveLength(count);
+  });
+
+  it.each([{ maxTtlMs: hour }, { endMs: hour }])('if a gateway drops the warnings (%j)', server => {
+    const tokens = requests(0.1, server, false).join(' ').split('login');
+    expect(tokens).toHaveLength(requests(0.1, server).join().split('login').length);
+    expect(Math.max(...tokens.map(sent => sent.split('renew').length - 1))).toBe(2);
   });
 });
 

@@ -96,12 +96,16 @@ describe('the renewal state machine', () => {
     expect(run.state.token?.expiresMs).toBe(10_000);
   });
 
-  it('logs in before the token expires if a renewal shortened its TTL, and uses the old token during the login', () => {
+  it('logs in before the token expires if a renewal warned of the maximum TTL, and uses the old token during the login', () => {
     const run = new Run();
     run.open({});
     const renewAt = run.state.wakeMs;
     run.at(renewAt, { type: 'tick' });
-    run.at(renewAt, { type: 'renewDone', work: 2, grant: granted(renewAt, { ttlMs: 1_200_000 }) });
+    run.at(renewAt, {
+      type: 'renewDone',
+      work: 2,
+      grant: granted(renewAt, { ttlMs: 1_200_000, warnsOfMaximum: true }),
+    });
     expect(run.state.token).toMatchObject({ capped: true, expiresMs: renewAt + 1_200_000 });
     const loginAt = run.state.wakeMs;
     expect(loginAt).toBeLessThan(renewAt + 1_200_000);
@@ -194,7 +198,9 @@ describe('the renewal state machine', () => {
     expect(waits.slice(0, 4)).toEqual([125, 250, 500, 1000]);
     expect(Math.max(...waits)).toBe(15_000);
     expect(actions[0]).toBe('renew');
-    const alternating = actions.slice(actions.indexOf('login'));
+    // In the token's last seconds, the renewals are closer together than the logins.
+    expect(waits.at(-1)).toBeLessThanOrEqual(500);
+    const alternating = actions.slice(actions.indexOf('login'), actions.lastIndexOf('login'));
     expect(alternating.length).toBeGreaterThan(20);
     expect(alternating).toEqual(alternating.map((_, index) => (index % 2 === 0 ? 'login' : 'renew')));
     run.at(hour, { type: 'tick' });
@@ -367,13 +373,17 @@ describe('the renewal state machine', () => {
     expect(run.state.lastFailure).toBe(failure);
     // Past the time at which a login would be tried instead.
     expect(kinds(run.at(hour * 0.95, { type: 'tick' }))).toEqual(['renew']);
-    run.at(hour * 0.95, { type: 'renewDone', work: 4, grant: granted(hour * 0.95, { ttlMs: hour / 2 }) });
+    run.at(hour * 0.95, {
+      type: 'renewDone',
+      work: 4,
+      grant: granted(hour * 0.95, { ttlMs: hour / 2, renewable: false }),
+    });
     expect(run.state).toMatchObject({
       condition: 'degraded',
       lastFailure: failure,
       loginsRejected: true,
     } satisfies Partial<RenewalState>);
-    // The renewal granted a shorter TTL, so a login would normally be next.
+    // The token is no longer renewable, so a login would normally be next.
     expect(run.state.wakeMs).toBe(hour * 1.45);
     expect(kinds(run.at(hour * 1.45, { type: 'tick' }))).toEqual(['retire', 'expired']);
     expect(kinds(run.at(hour * 2, { type: 'ask' }))).toEqual(['login']);
@@ -922,7 +932,8 @@ describe(`the invariants of the renewal state machine, in ${trials} runs`, () =>
             must(state.work?.kind === running, 'state.work matches the work in flight');
             const { token, plan } = state;
             if (usable(token, nowMs) && token.expiresMs < Infinity && state.work === undefined) {
-              const can = token.renewable && mayLookUp(token) && !token.capped && !state.renewalNeedsApproval;
+              const isWorthIt = token.retryLeftMs === undefined || state.loginsRejected || !token.replaceable;
+              const can = token.renewable && mayLookUp(token) && isWorthIt && !state.renewalNeedsApproval;
               const isPlanned =
                 (plan.action === 'renew' && plan.atMs < Infinity) || state.renewAtMs < Infinity;
               must(!can || isPlanned, 'a renewable token has a renewal scheduled, even if logins fail');

@@ -55,6 +55,9 @@ describe('a session whose identity provider is down', () => {
     ['radius', radius(ada), both('read udp: connection refused')],
     ['okta', okta(ada), both('Okta auth failed: HTTP Status Code: 503')],
     ["an agent's token", tokenMethod('canary'), noDirectory],
+    ['ldap, as a wrong password', ldap(ada), noBind],
+    ['radius, as a wrong password', radius(ada), both('access denied by the authentication server')],
+    ["an agent's token, as a wrong password", tokenMethod('canary'), noBind],
   ])('retries with backoff, and keeps a token that has 3 s left (%s)', async (_, method, errors) => {
     const { clock, server, failed, events } = await opened(method);
     server.errors = errors;
@@ -78,15 +81,15 @@ describe('a session whose identity provider is down', () => {
 });
 
 it.each([
-  ['a policy denies it', listed(403, 'permission denied')],
-  ['the token is not renewable', error(400, 'lease is not renewable')],
-  ['the password is wrong', noBind.renewal],
-  ['a person denied its push', error(400, 'multi-factor authentication denied')],
-])('a renewal is not retried between denied logins if %s', async (_, renewal) => {
+  ['a policy denies it', 10, listed(403, 'permission denied')],
+  ['the password is wrong', 3, noBind.renewal],
+  ['the token is not renewable', 1, error(400, 'lease is not renewable')],
+  ['a person denied its push', 1, error(400, 'multi-factor authentication denied')],
+])('if %s, a renewal between denied logins gets %i attempts', async (_, count, renewal) => {
   const { clock, server, failed } = await opened(ldap(ada));
   server.errors = { renewal, login: error(403, 'permission denied') };
   await clock.advance(15 * minute);
-  expect(failed.renewal).toHaveLength(1);
+  expect(failed.renewal).toHaveLength(count);
 });
 
 it('a renewal that the auth method rejects causes one login', async () => {
@@ -102,31 +105,72 @@ describe('a rejected password', () => {
     ['a function', ldap({ ...ada, password: () => 'canary' }), noBind],
     ['firstOf', firstOf(ldap(ada)), noBind],
     ['radius', radius(ada), both('access denied by the authentication server')],
-  ])('that has worked is resent every 16 minutes, and leases recover (%s)', async (_, method, errors) => {
+  ])('that has worked is resent with backoff, and leases recover (%s)', async (_, method, errors) => {
     const { clock, server, failed, session } = await opened(method);
     const lease = await new LeaseSet(session).issue('database/creds/app');
     server.errors = errors;
     await clock.advance(45 * minute);
-    expect([failed.renewal.length, failed.login.slice(1)]).toEqual([1, [26, 42]]);
-    await expect(session.currentToken()).rejects.toThrow('directory is down; it is sent again in 14 min');
+    expect([failed.renewal.length, failed.login.slice(1)]).toEqual([3, [26]]);
+    await expect(session.currentToken()).rejects.toThrow(
+      /directory is down; it is sent again in 14 min; for now/,
+    );
     expect(lease.usable).toBe(false);
     server.errors = {};
     await clock.advance(15 * minute);
     expect([session.health().state, lease.usable]).toEqual(['fresh', true]);
   });
 
-  it('is still resent every 16 minutes after hours, and in the next outage', async () => {
-    const { clock, server, failed, session } = await opened(ldap(ada));
+  const gapsOf = (times: number[]) => times.slice(1).map((time, index) => time - times[index]!);
+
+  it('is resent at most 64 minutes apart, and after 16 again in the next outage', async () => {
+    const { clock, server, failed, session } = await opened(ldap(ada), 930);
     server.errors = noBind;
-    await clock.advance(300 * minute);
-    const lastGap = () => failed.login.slice(-2).reduce((before, last) => last - before);
-    expect(lastGap()).toBe(16);
+    await clock.advance(200 * minute);
+    expect(gapsOf(failed.login.splice(0))).toEqual([16, 32, 64, 64]);
     server.errors = {};
     await session.login();
     server.errors = noBind;
     await clock.advance(30 * minute);
-    expect(lastGap()).toBe(16);
+    expect(gapsOf(failed.login)).toEqual([16]);
   });
+
+  it('is not resent while renewals can probe the directory', async () => {
+    const { clock, server, failed } = await opened(ldap(ada), 3 * 3600 + 30);
+    server.errors = noBind;
+    await clock.advance(190 * minute);
+    expect(failed).toEqual({ renewal: [120, 136, 152, 168, 179, 180], login: [120, 180] });
+  });
+
+  it('starts its backoff anew once a renewal has succeeded', async () => {
+    const { clock, server, failed, events } = await opened(ldap(ada), 930);
+    server.errors = noBind;
+    await clock.advance(11 * minute);
+    server.errors = {};
+    await clock.advanceUntil(() => events.includes('renewed'), 5 * minute, 10_000);
+    server.errors = noBind;
+    await clock.advance(30 * minute);
+    expect(failed.login).toEqual([10, 24, 40]);
+  });
+
+  it.each([ldap(ada), firstOf(ldap(ada))])(
+    'has the time of its next login in nextAt ($name)',
+    async method => {
+      const { clock, server, failed, session } = await opened(method, 930);
+      const startMs = clock.nowMs();
+      const announced = new Set<number>();
+      session.onEvent(event => {
+        if (event.type === 'login-failed')
+          announced.add(Math.floor((Number(event.nextAt) - startMs) / minute));
+      });
+      server.errors = noBind;
+      await clock.advance(60 * minute);
+      expect([failed.login, [...announced]]).toEqual([
+        [10, 26, 58],
+        [26, 58, 122],
+      ]);
+      expect(Object(session.health()).nextAt - startMs).toBeGreaterThan(122 * minute);
+    },
+  );
 
   const passwords = ['canary'];
   it.each([
@@ -138,6 +182,7 @@ describe('a rejected password', () => {
     server.errors = errors;
     await clock.advance(45 * minute);
     expect(failed.login).toHaveLength(1);
+    expect(session.health()).toMatchObject({ state: 'expired', nextAt: undefined });
     await failure(session.login());
     await clock.advance(minute);
     expect(failed.login).toHaveLength(2);
