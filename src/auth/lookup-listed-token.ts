@@ -1,13 +1,29 @@
 import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
-import { sleep, type WaitOptions } from '../core/wait.ts';
+import { sleep, type WaitOptions, waitAtMost } from '../core/wait.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 
 /** The time that a server gets to finish the few storage writes that create or revoke a token. */
 const settleMs = 500;
 
 /**
+ * Pauses between listing accessors and looking them up. A server lists a new token before it has stored its lease,
+ * and revokes a token that is looked up without one.
+ */
+export async function pauseAfterListing(
+  clock: Clock,
+  { signal }: WaitOptions,
+  limitMs: number = Number.POSITIVE_INFINITY,
+): Promise<void> {
+  const pauseMs = Math.min(1000, Math.ceil(limitMs));
+  // The server needs real time, so the pause also ends if the clock stands still, as it does under fake timers.
+  const elapsed = new Promise(resolve => AbortSignal.timeout?.(pauseMs).addEventListener('abort', resolve));
+  await waitAtMost(pauseMs, elapsed, { clock, signal, where: 'token lookup' });
+}
+
+/**
  * Looks up a token from the list of accessors, and returns `undefined` if it has expired or was revoked since.
+ * Call {@link pauseAfterListing} first.
  *
  * A lookup that coincides with the token's creation or revocation gets the same 403 as a missing permission, so only
  * a later lookup tells them apart.

@@ -31,8 +31,8 @@ export interface SurveyOptions {
   readonly depth?: 'status' | 'full' | undefined;
   /**
    * Also looks up existing credentials: every token and up to 1,000 secret IDs, with one `POST` request each.
-   * If the token can read a snapshot, the generation of the key shares is read too. These requests only read,
-   * but a server may revoke a token that is looked up while it is being issued. Default false.
+   * If the token can read a snapshot, the generation of the key shares is read too. The survey pauses for up to a
+   * second, because servers revoke a token that is looked up while it is being issued. Default false.
    *
    * Changing a role does not change the credentials that it has issued. Without this option, APR-1, APR-2,
    * APR-4, AUT-2, AUT-3, POL-3 and TOK-1 to TOK-4 therefore cannot pass, unless the auth method has no

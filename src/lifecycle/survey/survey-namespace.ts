@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { Policy } from '../../sys/routes.ts';
 import { notAsked, type SeenList } from './seen.ts';
 import { listPaths, surveyMounts } from './survey-mounts.ts';
-import { allFields, type RequestBudget, type SurveyReader } from './survey-reader.ts';
+import { allFields, type PendingFields, type RequestBudget, type SurveyReader } from './survey-reader.ts';
 import { surveySecretIds } from './survey-secret-ids.ts';
 import { surveyTokens } from './survey-tokens.ts';
 import { surveyedAppRole, surveyedLoginRole, surveyedMfa, surveyedTokenRole } from './surveyed-roles.ts';
@@ -20,7 +20,7 @@ export function surveyNamespace(
   vault: VaultClient,
   reader: SurveyReader,
   lookups: RequestBudget | undefined,
-): Promise<NamespaceSettings> {
+): PendingFields<NamespaceSettings> {
   const tables = {
     secrets: surveyMounts(vault, reader, 'sys/mounts'),
     auth: surveyMounts(vault, reader, 'sys/auth'),
@@ -46,7 +46,7 @@ export function surveyNamespace(
   const tokens = Promise.all([tokenRoles, tables.auth]).then(([roles, authMethods]) =>
     surveyTokens(vault, reader, lookups !== undefined, roles, authMethods),
   );
-  return allFields<NamespaceSettings>({
+  return {
     mounts: tables.secrets,
     authMethods: tables.auth,
     policies: reader.readAll(vault, 'sys/policies/acl', ({ policy }: Policy) => policy),
@@ -63,11 +63,12 @@ export function surveyNamespace(
       enabledOptions('exportable', 'allow_plaintext_backup', 'deletion_allowed'),
     ),
     pkiRoles: readFromMounts('secrets', ['pki'], enabledOptions('allow_any_name')),
-  });
+  };
 }
 
 /**
- * Reads all namespaces below the root, one after the other.
+ * Reads all namespaces below the root, one after the other. Only their token lookups overlap, so that the pauses
+ * before them do not add up.
  *
  * @param home - The namespace of the survey's token. It is added explicitly, because the token cannot list
  *   the parent namespaces to discover it.
@@ -77,17 +78,21 @@ export async function surveyNamespaces(
   root: SurveyReader,
   { lookups, home = '' }: { readonly lookups: RequestBudget | undefined; readonly home: string | undefined },
 ): Promise<SeenList<NamespaceSettings>> {
-  const found: SeenList<NamespaceSettings>[number][] = [];
+  const found: Promise<SeenList<NamespaceSettings>[number]>[] = [];
   const paths = new Set(['', home]);
   for (const path of paths) {
     const reader = root.inNamespace(path);
     const { value: children = [], unseen } = await reader.list(vault, 'sys/namespaces');
     for (const child of children) paths.add(path + child.replace(/\/?$/, '/'));
-    if (unseen !== undefined) found.push({ path: `${path}sys/namespaces`, unseen });
-    if (path !== '' && (unseen === undefined || unseen.code === 'PERMISSION_DENIED'))
-      found.push({ path, value: await surveyNamespace(vault, reader, lookups) });
+    if (unseen !== undefined) found.push(Promise.resolve({ path: `${path}sys/namespaces`, unseen }));
+    if (path === '' || (unseen !== undefined && unseen.code !== 'PERMISSION_DENIED')) continue;
+    const fields = surveyNamespace(vault, reader, lookups);
+    const complete = allFields<NamespaceSettings>(fields).then(value => ({ path, value }));
+    found.push(complete);
+    const { tokens, issuedTokens, ...others } = fields;
+    await Promise.race([complete, allFields(others)]);
   }
-  return found;
+  return await Promise.all(found);
 }
 
 function enabledOptions(

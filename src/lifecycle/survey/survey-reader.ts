@@ -26,6 +26,12 @@ export interface RequestBudget {
   used: number;
 }
 
+interface EachOptions {
+  readonly budget?: RequestBudget;
+  /** Runs between the list and its first entry. */
+  readonly pause?: (call: NodeCall) => Promise<void>;
+}
+
 /**
  * The maximum number of concurrent requests to one node. A burst of TLS handshakes can make a leader that is
  * short of CPU lose its leadership.
@@ -141,7 +147,7 @@ export class SurveyReader {
     node: VaultClient,
     path: string,
     readEntry: (name: string) => Promise<Seen<Value | null>>,
-    budget: RequestBudget = { limit: Number.POSITIVE_INFINITY, used: 0 },
+    { budget = { limit: Number.POSITIVE_INFINITY, used: 0 }, pause }: EachOptions = {},
   ): Promise<SeenList<Value>> {
     const { value: listed, unseen } = await this.list(node, path);
     if (unseen !== undefined) return [{ path, unseen }];
@@ -151,6 +157,12 @@ export class SurveyReader {
     if (names.length < listed.length) {
       const reason = `${listed.length - names.length} of ${listed.length} entries are past the survey's limit of ${budget.limit}`;
       found.push({ path, ...this.#recordGap(node, path, { code: 'NOT_ASKED', reason }) });
+    }
+    try {
+      if (pause !== undefined && names.length > 0) await pause(this.#call);
+    } catch (error) {
+      // At the deadline, the entries become a gap below.
+      if (!isVaultError(error, 'ABORTED')) throw error;
     }
     let next = 0;
     const worker = async (): Promise<void> => {
@@ -219,10 +231,10 @@ export async function readWithDeadline<Result>(
   return await (working as Promise<Result>);
 }
 
+export type PendingFields<Result> = { readonly [Name in keyof Result]: Result[Name] | Promise<Result[Name]> };
+
 /** `Promise.all` for the fields of an object. */
-export async function allFields<Result extends object>(
-  fields: { readonly [Name in keyof Result]: Result[Name] | Promise<Result[Name]> },
-): Promise<Result> {
+export async function allFields<Result extends object>(fields: PendingFields<Result>): Promise<Result> {
   const values = await Promise.all(Object.values(fields));
   return Object.fromEntries(Object.keys(fields).map((name, index) => [name, values[index]])) as Result;
 }

@@ -44,7 +44,7 @@ export async function surveySecretIds(
           throw error;
         }
       });
-    return await reader.each(vault, path, lookUp, budget);
+    return await reader.each(vault, path, lookUp, { budget });
   };
   const lists = roles.filter(({ value }) => value?.bind_secret_id).map(({ path }) => ofRole(path));
   return (await Promise.all(lists)).flat();

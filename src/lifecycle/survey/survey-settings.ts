@@ -41,7 +41,7 @@ export async function surveySettings(
     }),
   );
   const lookups = lookUpTokens ? { limit: maxSecretIds, used: 0 } : undefined;
-  const root = surveyNamespace(vault, reader, lookups);
+  const root = allFields<NamespaceSettings>(surveyNamespace(vault, reader, lookups));
   const rest = allFields<Omit<ClusterSettings, keyof NamespaceSettings>>({
     namespaces: lacksNamespaces(node)
       ? []

@@ -1,4 +1,4 @@
-import { lookupListedToken } from '../../auth/lookup-listed-token.ts';
+import { lookupListedToken, pauseAfterListing } from '../../auth/lookup-listed-token.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { notAsked, type Seen, type SeenList } from './seen.ts';
@@ -6,6 +6,11 @@ import { defaultMaxTtlSeconds, listPaths } from './survey-mounts.ts';
 import type { SurveyReader } from './survey-reader.ts';
 import type { IssuedToken, SurveyedToken, SurveyedTokenRole } from './types/credentials.ts';
 import type { SurveyedMount } from './types/settings.ts';
+
+interface RelevantToken {
+  readonly lasting: SurveyedToken | undefined;
+  readonly issued: IssuedToken | undefined;
+}
 
 export function surveyedToken(info: TokenInfo): SurveyedToken {
   return {
@@ -38,7 +43,7 @@ export async function surveyTokens(
     };
   }
   const byPath = new Map(roles.map(({ path, value }) => [path, value]));
-  const found = await reader.each(vault, path, accessor =>
+  const lookUp = (accessor: string): Promise<Seen<RelevantToken | null>> =>
     reader.attempt(vault, 'auth/token/lookup-accessor', async call => {
       const reply = await lookupListedToken(vault.clock, accessor, call, (one, options) =>
         vault.send({
@@ -54,8 +59,11 @@ export async function surveyTokens(
       const lasting = token.isRoot || !token.expires || token.renewsForever ? token : undefined;
       const issued = issuedToken(data, authMethods.value ?? []);
       return lasting || issued ? { lasting, issued } : null;
-    }),
-  );
+    });
+  const found = await reader.each(vault, path, lookUp, {
+    // A survey with a very short time limit keeps half of it for the requests.
+    pause: call => pauseAfterListing(vault.clock, call, call.timeoutMs / 2),
+  });
   const gaps = found.filter(entry => entry.unseen !== undefined);
   return {
     tokens: [

@@ -1,4 +1,4 @@
-import { lookupListedToken } from '../../auth/lookup-listed-token.ts';
+import { lookupListedToken, pauseAfterListing } from '../../auth/lookup-listed-token.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
@@ -37,7 +37,10 @@ const concurrency = 8;
 
 /**
  * Lists all valid root tokens except the client's own. A cluster should have none, because root tokens do not
- * expire by themselves. A server may revoke a token that is looked up while it is being issued, so avoid peak times.
+ * expire by themselves. It pauses for a second before the lookups, because servers revoke a token that is looked up
+ * while it is being issued.
+ *
+ * See `docs/reference/inspections.md`.
  *
  * Wire: `LIST /auth/token/accessors`, `POST /auth/token/lookup-accessor` for each. Token: list and sudo, update.
  * Retried: yes.
@@ -66,6 +69,7 @@ async function search(
   const { token } = vault.auth;
   const own = (await token.lookupSelf({ signal })).accessor;
   const accessors = (await token.accessors({ signal })).filter(accessor => accessor !== own);
+  if (accessors.length > 0) await pauseAfterListing(vault.clock, { signal });
   const found: RootTokenInfo[] = [];
   let next = 0;
   let looked = 0;
