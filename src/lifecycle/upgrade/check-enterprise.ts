@@ -3,7 +3,7 @@ import { VaultError } from '../../core/errors.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { isEnterprise } from './versions.ts';
+import { isEnterprise, isEnterpriseVariant } from './versions.ts';
 
 /** Checks what Vault Enterprise requires before an upgrade in place. */
 export async function checkEnterprise(
@@ -25,6 +25,14 @@ export async function checkEnterprise(
     'CLUSTER_MISMATCH',
     `${where}: automated upgrades are on, so autopilot would demote the old voters during the run, which can lose the quorum. No node was restarted. Call raft.autopilot.configure({ disable_upgrade_migration: true }) first`,
   );
+}
+
+/** A repeated upgrade of an HSM or FIPS build looks like a request for the plain build of the same version. */
+export function noteKeptBuild({ plan: { to }, unchecked }: UpgradeRun, { oldest }: CheckedNodes): void {
+  if (to !== undefined && isEnterpriseVariant(oldest.version, to))
+    unchecked.add(
+      `whether ${oldest.version} is the build that you want: ${to} covers it, so no node needs a restart`,
+    );
 }
 
 /** Returns `undefined` if the setting cannot be read. */

@@ -15,7 +15,14 @@ function withoutPackaging(tag: string): string {
 
 /** A build such as `+ent` counts only if `wanted` names one. A custom build may report any suffix itself. */
 export function matchesVersion(version: string | undefined, wanted: string): boolean {
+  if (isEnterpriseVariant(version, wanted)) return true;
   return [wanted, withoutPackaging(wanted)].some(one => version === one || version?.startsWith(`${one}+`));
+}
+
+/** The HSM and FIPS packages have versions such as `2.0.1+ent-1`, while their servers report `2.0.1+ent.hsm`. */
+export function isEnterpriseVariant(version: string | undefined, wanted: string): boolean {
+  const plain = withoutPackaging(wanted);
+  return plain.endsWith('+ent') && version?.startsWith(`${plain}.`) === true;
 }
 
 export function isDowngrade(version: string, wanted: string): boolean {

@@ -102,6 +102,18 @@ describe('upgradeCluster on Vault Enterprise', () => {
     expect(await old.states()).toEqual(['sealed']);
   });
 
+  it('upgrades an HSM build to the version of its package, and a second run names the build that it keeps', async () => {
+    const old = await oldFake({ product: 'vault' });
+    const hsm = rewriting(old.fake.transport, text =>
+      text.replace(/(?<="version":"\d+\.\d+\.\d+)"/, '+ent.hsm"'),
+    );
+    const vault = enterprise(old, [], false, hsm);
+    await old.upgrade({ to: '2.0.1+ent-1' }, {}, vault);
+    const { unchecked } = await old.upgrade({ to: '2.0.1+ent-1' }, {}, vault);
+    expect(old.restarted).toHaveLength(3);
+    expect(unchecked).toEqual([expect.stringContaining('2.0.1+ent.hsm is the build')]);
+  });
+
   it('upgrades from the community edition if the target version in "to" ends in +ent', async () => {
     const old = await oldFake({ product: 'vault' });
     await old.upgrade({ to: '2.0.1+ent' }, {}, enterprise(old, ['2.0.1']));
