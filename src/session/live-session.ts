@@ -13,6 +13,7 @@ import type { TokenAuthority } from '../http/request/call.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 import { mayLookUp, never, usable } from '../renewal/state.ts';
 import type { Requester } from '../routes.ts';
+import { acceptForks, serializeLogins } from './fork-session.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
 import { rejectedTokensAdvice } from './rejected-tokens.ts';
 import { RenewalRunner } from './renewal-runner.ts';
@@ -38,7 +39,9 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     this.#clock = vault.clock;
     this.#options = options;
     this.#waitMs = checkNumber('waitMs', waitMs);
-    const renewal = new RenewalRunner(vault, method, options);
+    const shared = serializeLogins(method);
+    acceptForks(this, () => this.#fork(vault, shared));
+    const renewal = new RenewalRunner(vault, shared, options);
     this.#renewal = renewal;
     const authority: TokenAuthority = {
       current: signal => this.#current(signal),
@@ -53,6 +56,16 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
       const stop = onAbort(signal, () => void this.close());
       onAbort(this.signal, stop);
     }
+  }
+
+  #fork(vault: SessionClient<Client>, { watch, wrappedSources, ...method }: AuthMethod): Session<Client> {
+    const login: AuthMethod['login'] = async context => {
+      const granted = await method.login(context);
+      // A method that caches its token returns the one of this session, which the fork must not revoke.
+      return this.#renewal.tokens.find(granted?.client_token) ? { ...granted, given: true } : granted;
+    };
+    const options = { ...this.#options, onEvent: undefined, signal: this.signal };
+    return new LiveSession(vault, { ...method, login }, options);
   }
 
   get expiresAt(): Date | undefined {

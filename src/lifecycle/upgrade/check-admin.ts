@@ -3,6 +3,7 @@ import { onActiveNode } from '../../cluster/active-node.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
+import { forkSession } from '../../session/fork-session.ts';
 import { openSession } from '../../session/open-session.ts';
 import type { Session } from '../../session/session.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
@@ -11,7 +12,7 @@ import { type UpgradeRun, where } from './upgrade-run.ts';
 const policyWritePath = 'sys/policies/acl/any';
 
 /**
- * Verifies that an administrator can log in, with `admin` or by logging the caller's session in again. A
+ * Verifies that an administrator can log in, with `admin` or with the login method of the caller's session. A
  * plain token can only be looked up.
  *
  * @param rootNeedsToken - Whether the upgrade removes the last resort, which is to generate a root token from
@@ -26,8 +27,13 @@ export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Prom
     await checkToken(run, session.vault, rootNeedsToken);
   } else if (plan.to !== undefined) {
     const session = sessionOf<Session>(vault);
-    if (session !== undefined) await withLoginError(waitFor(session.login(), call));
-    await checkToken(run, vault, rootNeedsToken);
+    // A login of the session itself would revoke its token, and with it the caller's leases and child tokens.
+    await using fork = session && forkSession(session);
+    // A session that cannot be forked keeps that token until it closes.
+    if (fork === undefined) session?.hold();
+    const admin = fork ?? session;
+    if (admin !== undefined) await withLoginError(waitFor(admin.login(), call));
+    await checkToken(run, fork?.vault.withNamespace('') ?? vault, rootNeedsToken);
   }
 }
 

@@ -4,13 +4,14 @@ import { graceMs, isUnsealed } from '../../cluster/poll-nodes.ts';
 import { hasFailedSetup } from '../../cluster/standby-setup.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
+import { isOtherRekey } from '../../seal/rekey/rekey-attempt.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
 import { quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
-import { checkEnterprise } from './check-enterprise.ts';
+import { checkEnterprise, noteKeptBuild } from './check-enterprise.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { standbysRunSetup } from './check-successors.ts';
 import { identifyMembers } from './identify-members.ts';
@@ -42,6 +43,7 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   const pending = members.filter(({ address }) => !run.finished.has(address));
   const downtime = checkDowntime(run, members, pending);
   if (pending.length > 0) await checkEnterprise(run, checked);
+  else noteKeptBuild(run, checked);
   const mounts = await readMounts(run, checked.hasNamespaces);
   checkMounts(run, mounts, checked);
   await checkAdmin(
@@ -140,13 +142,24 @@ function checkMounts(
 
 /** Rehearses the key shares, and returns the holders whose share is wrong. */
 async function verifyShares(run: UpgradeRun): Promise<readonly string[]> {
-  const { vault, plan, call, takeOver } = run;
+  const { vault, plan, call, planOnly, takeOver } = run;
   if (plan.shares === undefined) return [];
   // The backup follows the prompts, so that it is recent. A resumed run may only have to read one.
   if (!Array.isArray(plan.shares) && run.finished.size === 0) await checkStore(run);
   run.progress('shares');
-  const { proven, wrong } = await rehearseShares(vault, plan.shares, { ...call, takeOver });
-  if (proven.length > 0) return wrong;
+  try {
+    const { proven, wrong } = await rehearseShares(vault, plan.shares, {
+      ...call,
+      takeOver: takeOver && !planOnly,
+    });
+    if (proven.length > 0) return wrong;
+  } catch (error) {
+    if (!takeOver || !isOtherRekey(error)) throw error;
+    run.unchecked.add(
+      'whether the key shares are valid: a rekey is in progress. Without "planOnly", "takeOver" cancels it, so let its holders finish first',
+    );
+    return [];
+  }
   throw new SharesRejectedError(
     vault.nodes[0] as string,
     `${where}: the shares are of another cluster, or older than the last rekey. No node was restarted. Pass the current ones`,

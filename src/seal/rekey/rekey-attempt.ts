@@ -270,6 +270,13 @@ interface PendingRekey {
   readonly required: number;
 }
 
+const otherRekey = 'another rekey is in progress';
+
+/** Returns whether {@link expectNoOtherRekey} threw this error. */
+export function isOtherRekey(error: unknown): boolean {
+  return isVaultError(error, 'INVALID_REQUEST') && error.message.includes(otherRekey);
+}
+
 /** Throws if a rekey is in progress that the caller may not cancel. Call it before anyone is prompted for a share. */
 export function expectNoOtherRekey(
   { started, progress = 0, required, verification_nonce }: RekeyStatus,
@@ -281,6 +288,6 @@ export function expectNoOtherRekey(
     : `it has ${progress} of ${required} shares`;
   throw new VaultError(
     'INVALID_REQUEST',
-    `${where}: another rekey is in progress (${state}); it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
+    `${where}: ${otherRekey} (${state}); it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
   );
 }
