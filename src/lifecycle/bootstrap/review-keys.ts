@@ -1,3 +1,5 @@
+import { describePlaintextCopy, findEncryptingStore } from '../../seal/stores/plaintext-copy.ts';
+import { stepsForPlaintextCopies } from '../../seal/stores/store-copies.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
 import { keyStoresOf } from './init-seed.ts';
@@ -21,14 +23,11 @@ export function reviewScheme({ init }: BootstrapPlan, { t, n, recovery_seal }: S
 /** Warns if a second store has the shares in plaintext, which defeats encrypting them for their holders. */
 export async function reviewPlaintextCopy(plan: BootstrapPlan): Promise<string[]> {
   const stores = keyStoresOf(plan);
-  const holders = stores.find(store => store.init !== undefined && store.init.pgp_keys === undefined);
+  const steps = stores.flatMap(stepsForPlaintextCopies);
+  const encrypting = findEncryptingStore(stores);
   const copy = stores.find(store => store.init === undefined);
-  if (holders === undefined || copy === undefined || (await copy.load()) === undefined) return [];
-  return [
-    `${copy.name} has key shares in plaintext. If they are the current ones, whoever reads it does not need the holders of ${holders.name}. ` +
-      "Verify the holders' shares with rehearseShares, then move it into a safe and take it out of the plan. " +
-      'Do not delete it while it has the only root token, or earlier shares that a backup needs',
-  ];
+  if (encrypting === undefined || copy === undefined || (await copy.load()) === undefined) return steps;
+  return [...steps, describePlaintextCopy(copy.name, encrypting)];
 }
 
 function schemeText(threshold: number, shares: number, recovery: boolean): string {

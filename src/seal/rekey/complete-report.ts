@@ -6,7 +6,7 @@ import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
 import { writeShareDate } from '../shares/share-date.ts';
 import type { KeyStore } from '../stores/key-store.ts';
-import { nameOfCopies, stepsForMissingCopies } from '../stores/store-copies.ts';
+import { nameOfCopies, stepsForMissingCopies, stepsForPlaintextCopies } from '../stores/store-copies.ts';
 import { untilReplicated } from '../until-replicated.ts';
 import { stepsAfterRekey } from './next-steps.ts';
 import type { RekeyOutcome, RekeyReport } from './rekey-report.ts';
@@ -67,6 +67,7 @@ export async function completeReport(
     }),
     ...markSteps,
     ...stepsForMissingCopies(plan.keyStore),
+    ...stepsForPlaintextCopies(plan.keyStore),
     ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
     ...(await recordDate(run, mark, areNew)),
   ];

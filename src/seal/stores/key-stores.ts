@@ -7,6 +7,7 @@ import { notify } from '../../core/notify.ts';
 import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, checkKeyStore, type KeyStore, KeysExistError } from './key-store.ts';
+import { describePlaintextCopy, findEncryptingStore } from './plaintext-copy.ts';
 import { isTransient, retries, retrySave } from './save-keys.ts';
 import {
   type CopyTest,
@@ -15,6 +16,7 @@ import {
   lastCopies,
   nameOfCopies,
   type StoreCopies,
+  stepsForPlaintextCopies,
   testCopies,
 } from './store-copies.ts';
 import { type KeyStoreProblem, listProblems } from './store-problem.ts';
@@ -76,7 +78,7 @@ export class KeysNotStoredError extends VaultError {
  * one failed store, and the others continue.
  *
  * `onProblem` reports each store that fails. Take care where you log it, because a store's error may quote
- * keys.
+ * keys. `save` warns if one store has the shares in plaintext, while another encrypts them for their holders.
  *
  * See `docs/reference/keys.md#keystores`.
  *
@@ -143,6 +145,20 @@ export function keyStores(
   const isWriteOnly = (name: string): boolean =>
     !wereRead.has(name) &&
     (haveSaved.has(name) || stores.some(store => store.name === name && store.init !== undefined));
+  /** The stores whose last `load` returned key shares. */
+  let withShares: readonly string[] = [];
+  const loadAll = async (these = stores): Promise<StoreResult<ClusterKeys | undefined>[]> => {
+    const results = await callAll(store => store.load(), these);
+    withShares = results.filter(({ value }) => hasShares(value)).map(({ store }) => store);
+    return results;
+  };
+  const plaintextWarnings = (): string[] => {
+    const encrypting = findEncryptingStore(stores);
+    if (encrypting === undefined) return [];
+    return stores
+      .filter(({ name, init }) => init === undefined && withShares.includes(name))
+      .map(store => describePlaintextCopy(nameOfCopies(store), encrypting));
+  };
   /** Records which stores have the keys, and warns when a copy has gone missing since the last call. */
   const noteCopies = (held: readonly string[], problems: readonly KeyStoreProblem[]): void => {
     const holders = stores.filter(({ name }) => held.includes(name));
@@ -150,6 +166,7 @@ export function keyStores(
     copies = {
       held: holders.map(nameOfCopies),
       missing: [...problems, ...holders.flatMap(store => copiesOf(store)?.missing ?? [])],
+      plaintext: [...plaintextWarnings(), ...holders.flatMap(stepsForPlaintextCopies)],
     };
     if (options.onProblem === undefined && fresh.length > 0)
       warn(`keyStores: a copy of the keys is missing: ${listProblems(fresh)}`);
@@ -235,6 +252,9 @@ export function keyStores(
       if (stored.length >= atLeast) {
         holding = stores.filter(({ name }) => stored.includes(name));
         for (const name of stored) haveSaved.add(name);
+        if (findEncryptingStore(stores) !== undefined)
+          await loadAll(holding.filter(({ init }) => init === undefined));
+        for (const warning of plaintextWarnings()) warn(`keyStores: ${warning}`);
         noteCopies(stored, failuresOf(results, 'could not save the keys'));
         return report(problems);
       }
@@ -245,7 +265,7 @@ export function keyStores(
       );
     },
     async load() {
-      const results = await callAll(store => store.load());
+      const results = await loadAll();
       const found = foundIn(results);
       const problems = problemsOf(results, ...found.map(({ keys }) => keys));
       for (const { store } of found) wereRead.add(store);
@@ -315,6 +335,10 @@ export function keyStores(
 /** Lists the stores that failed without their errors, which may quote keys that are unknown here. */
 function failuresOf(results: readonly StoreResult<unknown>[], problem: string): KeyStoreProblem[] {
   return results.filter(result => 'error' in result).map(({ store }) => ({ store, problem }));
+}
+
+function hasShares(keys: ClusterKeys | undefined): boolean {
+  return Boolean(keys?.keys?.length || keys?.recovery_keys?.length);
 }
 
 function storedIn(results: readonly StoreResult<void>[]): string[] {

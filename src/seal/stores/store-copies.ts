@@ -5,6 +5,8 @@ import { type KeyStoreProblem, listProblems } from './store-problem.ts';
 export interface StoreCopies {
   readonly held: readonly string[];
   readonly missing: readonly KeyStoreProblem[];
+  /** A warning for each plaintext copy of shares that another store encrypts for their holders. */
+  readonly plaintext: readonly string[];
 }
 
 /** The method with which a combination of stores reports its {@link StoreCopies}. */
@@ -29,6 +31,10 @@ export function copiesOf(store: KeyStore | undefined): StoreCopies | undefined {
 /** Returns the name of a store. Of a combination, it names only those that were seen to have the keys. */
 export function nameOfCopies(store: KeyStore | undefined): string {
   return copiesOf(store)?.held.join(', ') ?? store?.name ?? '';
+}
+
+export function stepsForPlaintextCopies(store: KeyStore | undefined): readonly string[] {
+  return copiesOf(store)?.plaintext ?? [];
 }
 
 /** Returns a next step if some stores of a combination were seen not to have the keys. */
