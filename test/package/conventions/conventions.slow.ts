@@ -1,5 +1,6 @@
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { inspections } from '../../contract/inspections.ts';
 import { sources } from '../public-api.ts';
 import { allMethods } from './methods.ts';
 import type { Change } from './sample-arguments.ts';
@@ -142,6 +143,12 @@ describe('an option that prevents a write or a leak is never silently ignored', 
       change: { path: [index, 'planOnly'], value: true },
     });
     expect(verdict(outcome, 'planOnly')).toBe('rejected');
+  });
+
+  it('each function with a dry run has a row in the table of inspections', () => {
+    const names = allExports.filter(one => takes(one, 'planOnly')).map(({ name }) => name);
+    expect(names).toContain('upgradeCluster');
+    expect(names.filter(name => !(name in inspections))).toEqual([]);
   });
 
   /** The last argument of these is a required request object, so a caller may well pass options after it. */
