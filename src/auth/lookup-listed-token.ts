@@ -1,6 +1,6 @@
 import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
-import { sleep, type WaitOptions, waitAtMost } from '../core/wait.ts';
+import { type WaitOptions, waitAtMost } from '../core/wait.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 
 /** The time that a server gets to finish the few storage writes that create or revoke a token. */
@@ -42,7 +42,7 @@ export async function lookupListedToken<Call extends WaitOptions, Result>(
       // A caller without the permission is denied this too, and does not wait. The suffix names the namespace.
       await lookup(`unknown-${accessor}`, addedCheck(call)).catch(ignoreDeleted);
       // Servers revoke a new token that is looked up before its lease is stored, so the retry must not be immediate.
-      await sleep(clock, settleMs, call);
+      await pauseAfterListing(clock, call, settleMs);
       return await lookup(accessor, addedCheck(call)).catch(ignoreDeleted);
     } catch (error) {
       // Without another response, the denial is all that the server has said.

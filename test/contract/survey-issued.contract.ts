@@ -39,7 +39,7 @@ describe('auditCluster after a role or mount was tightened', () => {
   let surveyor: VaultClient;
   beforeAll(async () => {
     subject = await startReady({ storage: 'inmem' });
-    root = subject.root;
+    root = subject.connect({ token: subject.rootToken, clock: subject.clock });
     await root.sys.auth.enable('team/apps', { type: 'approle' });
     await root.sys.mounts.enable('kv', { type: 'kv' });
     await root.sys.policies.write('ops', allow('sys/policies/acl/*', 'update'));

@@ -7,7 +7,7 @@ import {
   surveyCluster,
 } from '../../../../src/lifecycle/survey/index.ts';
 import { finding } from './findings.ts';
-import { onFake } from './on-fake.ts';
+import { onFake, withoutPauses } from './on-fake.ts';
 import { appRoleMethod, jwtMethod } from './random-roles.ts';
 
 const thorough = { lookUpTokens: true, timeoutMs: 60_000 };
@@ -16,7 +16,7 @@ const limited = { secret_id_ttl: '1h', secret_id_num_uses: 1, token_max_ttl: '1h
 const aboutIssued = ['APR-1', 'APR-2', 'APR-4', 'AUT-2', 'AUT-3', 'POL-3', 'TOK-3', 'TOK-4', 'BKP-1'];
 
 async function withRole(fields: object = limited) {
-  const { cluster, vault } = onFake(1);
+  const { cluster, vault } = onFake(1, withoutPauses());
   await vault.write('sys/mounts/kv', { type: 'kv-v2' });
   for (const type of ['approle', 'jwt']) await vault.write(`sys/auth/${type}`, { type });
   await vault.write(role, fields);

@@ -11,7 +11,7 @@ import {
   surveyCluster,
 } from '../../../../src/lifecycle/survey/index.ts';
 import { Verdict } from '../../../../src/lifecycle/survey/verdict.ts';
-import { onFake } from './on-fake.ts';
+import { onFake, withoutPauses } from './on-fake.ts';
 import { faultsIn, makeSound } from './planted-faults.ts';
 
 /** A node that the client lacks, or requests that are denied: all to a node, or those for a path. */
@@ -38,7 +38,7 @@ it('auditCluster never turns a fail into a pass when the survey sees fewer nodes
       nodes,
       token,
       transport: cluster.transport,
-      clock: cluster.clock.forClient,
+      clock: withoutPauses(cluster.clock.forClient),
     });
     return makeSound(await surveyCluster(client, { timeoutMs: 60_000, lookUpTokens: true }));
   };

@@ -206,7 +206,7 @@ it('surveyCluster waits before it looks up a token again, and reports a denial o
   await surveyCluster(lister); // the fake loads its endpoints in real time
   vi.useFakeTimers();
   const surveying = surveyCluster(lister, { lookUpTokens: true });
-  await vi.advanceTimersByTimeAsync(499);
+  await vi.advanceTimersByTimeAsync(1000 + 499);
   const sent = cluster.requests.match({ path }).length;
   await vi.advanceTimersByTimeAsync(1);
   expect((await surveying).unseen.filter(gap => gap.path === path)).toMatchObject([

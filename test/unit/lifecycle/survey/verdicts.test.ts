@@ -10,7 +10,7 @@ import {
 } from '../../../../src/lifecycle/survey/index.ts';
 import { lintPolicy } from '../../../../src/policy/index.ts';
 import { finding } from './findings.ts';
-import { onFake } from './on-fake.ts';
+import { onFake, withoutPauses } from './on-fake.ts';
 
 /** A survey of three OpenBao 2.7.2 nodes, from the first release with `surveyCluster`. */
 const stored: ClusterSurvey = JSON.parse(
@@ -23,7 +23,7 @@ const commands = ({ fix = '' }: { fix: string | undefined }): string[] =>
   fix.split('\n').filter(line => !line.startsWith('#'));
 
 async function auditAfter(writes: Readonly<Record<string, object>>, options?: AuditOptions) {
-  const { vault } = onFake(1);
+  const { vault } = onFake(1, withoutPauses());
   await vault.write('sys/auth/approle', { type: 'approle' });
   for (const [path, body] of Object.entries(writes)) await vault.write(path, body);
   const findings = auditCluster(
@@ -167,7 +167,10 @@ it.each([
   [12, 'pass'],
   [48, 'unknown'],
 ])('auditCluster rates a backup and restore drill dated %i h in the future as %s', async (hours, result) => {
-  const survey = await surveyCluster(onFake(1).vault, { timeoutMs: 60_000, lookUpTokens: true });
+  const survey = await surveyCluster(onFake(1, withoutPauses()).vault, {
+    timeoutMs: 60_000,
+    lookUpTokens: true,
+  });
   const mark = survey.settings.value?.keyMark?.value;
   const at = new Date(Date.parse(survey.at) + hours * 3_600_000).toISOString();
   const backups = { backups: [{ clusterId: survey.clusterId, takenAt: at, mark }] };
