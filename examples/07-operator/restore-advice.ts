@@ -7,7 +7,9 @@ export function withFlags(advice: string): string {
     .replace(/^restoreSnapshot: /, '')
     .replaceAll(/"(force|restart)"/g, '--$1')
     .replace('"allowDowntime"', '--allow-downtime')
-    .replace(/"(allowVersionMismatch|addresses|probe)"/, '$& in restore.ts')
+    .replace('"allowAuditMismatch"', '--allow-audit-mismatch')
+    .replace(/\. Nothing was restored$/, '')
+    .replace(/"(allowVersionMismatch|addresses|probe|timeoutMs)"/, '$& in restore.ts')
     .replace('rekeyCluster', 'the rekey command')
     .replace(', such as keepUnsealed', '')
     .replace('rehearseShares', 'a rehearsal (docs/keys.md)')
@@ -29,7 +31,7 @@ function commandLine({ values }: Context, ...words: string[]): string {
 export function restoreCommand(context: Context, paths: readonly string[]): string {
   const flags = [
     ...['restart', 'undo-dir'].flatMap(flag => context.values(flag).flatMap(value => [`--${flag}`, value])),
-    ...['force', 'allow-downtime'].filter(context.has).map(flag => `--${flag}`),
+    ...['force', 'allow-downtime', 'allow-audit-mismatch'].filter(context.has).map(flag => `--${flag}`),
   ];
   return commandLine(context, 'restore', ...paths, ...flags);
 }

@@ -32,6 +32,7 @@ export const restore: Command = {
                     runs for each node, also with $NODE_ID and $NODE_ADDRESS
                   --force accepts other key shares, --yes does not prompt
                   --allow-downtime accepts restarts that cost the quorum
+                  --allow-audit-mismatch skips the check of the audit devices
                   --undo-dir DIR/before-restore takes the safety backup`,
   paths: '1 or 2',
   flags: {
@@ -39,6 +40,7 @@ export const restore: Command = {
     force: 'boolean',
     yes: 'boolean',
     'allow-downtime': 'boolean',
+    'allow-audit-mismatch': 'boolean',
     'undo-dir': 'string',
   },
   withFlags,
@@ -105,6 +107,7 @@ audit file was moved since the backup, OpenBao stops. See docs/restore.md#audit-
       shares: threshold ? promptShares({ threshold }) : undefined,
       force: has('force'),
       allowDowntime: has('allow-downtime'),
+      allowAuditMismatch: has('allow-audit-mismatch'),
       onProgress(progress) {
         bar.show(progress);
         hasUploadBegun ||= progress.phase !== 'verify';
@@ -273,7 +276,8 @@ function progressBar() {
   const timer = setInterval(draw, 200).unref();
   return {
     show({ phase, transferredBytes, totalBytes = 1, restarting, problem }: RestoreProgress): void {
-      if (problem && problem !== lastProblem) stderr.write(`${clear}  waiting: ${plain(problem)}\n`);
+      if (problem && problem !== lastProblem)
+        stderr.write(`${clear}  ${phase === 'verify' ? 'warning' : 'waiting'}: ${plain(problem)}\n`);
       lastProblem = problem;
       // The holders are prompted after this phase, and a bar would overwrite their prompt.
       if (phase === 'verify') return;

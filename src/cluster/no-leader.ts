@@ -32,11 +32,13 @@ export function describeNoLeader(
   return [`no node is active: ${states}`, ...advice].join('; ');
 }
 
+const allNodesAdvice = 'give the client all nodes of the cluster (not a load balancer)';
+
 function adviceOn(views: readonly LeaderView[]): string[] {
   if (views.every(({ leader }) => leader !== undefined && !leader.leader_address))
     return [
       'if this lasts, the server log says why',
-      ...(views.length === 1 ? ['give the client all nodes of the cluster, if it has more'] : []),
+      ...(views.length === 1 ? [`${allNodesAdvice}, if it has more`] : []),
     ];
   // The leader may be a node that the client does not know, such as one that joined later.
   const unknown = views.some(({ leader }) => {
@@ -50,7 +52,7 @@ function adviceOn(views: readonly LeaderView[]): string[] {
     ...(sealed ? ['unseal the sealed ones'] : []),
   ];
   return [
-    ...(views.length === 1 || unknown ? ['give the client all nodes of the cluster'] : []),
+    ...(views.length === 1 || unknown ? [allNodesAdvice] : []),
     ...(missing.length > 0 && !unknown
       ? [`more than half of the members must be up and unsealed: ${missing.join(' and ')}`]
       : []),

@@ -1,5 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode, type CeremonyCall } from '../cluster/active-node.ts';
+import { forwardsReads } from '../cluster/forwards-reads.ts';
+import { requestsPerRound, sampleAddress } from '../cluster/load-balancer.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import type { CeremonyListener } from './ceremony-event.ts';
 import { checkSealOptions } from './check-options.ts';
@@ -18,6 +20,23 @@ export function ceremonyCall<Options extends CeremonyOptions>(
   const onEvent: CeremonyListener = event =>
     options.onEvent?.({ ...event, at: new Date(vault.clock.nowMs()) });
   return { ...options, where, onEvent };
+}
+
+/**
+ * Throws if the client's only address spreads consecutive requests over OpenBao standbys that serve them themselves. Such a
+ * standby starts a rekey of its own, which stays pending there.
+ */
+export async function expectNoBalancer(vault: VaultClient, { where, signal }: CeremonyCall): Promise<void> {
+  if (vault.nodes.length > 1) return;
+  const address = vault.nodes[0] as string;
+  const { roles, isBalanced } = await sampleAddress(vault, { signal, reuseConnection: true });
+  if (!isBalanced || !roles.has('standby')) return;
+  for (let turn = 0; turn < requestsPerRound; turn++)
+    if (await forwardsReads(vault, address, signal, 'load-balancer')) return;
+  throw new VaultError(
+    'CLUSTER_MISMATCH',
+    `${where}: ${address} reaches standbys as well as the leader, as a load balancer does, and OpenBao's standbys do not forward a rekey; no rekey was started. Give the client each node's own address`,
+  );
 }
 
 /** Returns whether a request was denied because of its token, in which case it had no effect. */

@@ -1,6 +1,8 @@
 import type { VaultClient } from '../client.ts';
 import { withUnfinished } from '../cluster/interrupted.ts';
+import { sampleAddress } from '../cluster/load-balancer.ts';
 import { optionalRequest } from '../cluster/optional-request.ts';
+import { watchSilence } from '../cluster/report-silence.ts';
 import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
@@ -32,7 +34,7 @@ export interface UnsealProgress {
    * source.
    */
   readonly refused?: string | undefined;
-  /** The failure that `joinNode` is waiting out. In such a report, `progress` and `threshold` are 0. */
+  /** A node that does not respond, or the failure that `joinNode` is waiting out. In such a report, `progress` and `threshold` are 0. */
   readonly problem?: string;
 }
 
@@ -65,7 +67,7 @@ export interface UnsealedNode extends SealStatus {
  *
  * Wire: `GET /sys/seal-status`, `PUT /sys/unseal`. Token: none. Retried: a share only if nothing was sent.
  *
- * @param source - A client of exactly one node.
+ * @param source - A client of exactly one node, and not of a load balancer.
  * @param shares - At least as many shares as the threshold, in hex or base64.
  * @throws {@link InvalidInputError} before any share is sent, for a malformed share, a duplicate, or too few
  *   shares.
@@ -86,7 +88,13 @@ export async function unsealNode(
 ): Promise<UnsealedNode> {
   const vault = clientOf(source);
   checkSealOptions(options);
-  return await unsealOnce(vault, shares, options);
+  const { onProgress } = options;
+  return await watchSilence(
+    options.signal,
+    onProgress &&
+      ((problem, node) => notify(onProgress, { node, progress: 0, threshold: 0, sealed: true, problem })),
+    signal => unsealOnce(vault, shares, { ...options, signal }),
+  );
 }
 
 interface UnsealOnceOptions extends UnsealNodeOptions {
@@ -109,7 +117,10 @@ export async function unsealOnce(
   const intake = unsealIntake(vault, shares, threshold, options);
   try {
     const unsealed = await takeWhileSealed(vault, intake, threshold, options);
-    if (unsealed !== undefined) return { ...unsealed, wrongShares: [] };
+    if (unsealed !== undefined) {
+      await expectSameNode(vault, options.signal);
+      return { ...unsealed, wrongShares: [] };
+    }
     const status = Array.isArray(shares) ? before : await readStatus(vault, options.signal);
     const attempt = new UnsealAttempt(vault, status, {
       ...options,
@@ -138,6 +149,18 @@ export async function unsealOnce(
   } finally {
     await intake.close();
   }
+}
+
+const balancerAdvice = "Each node has its own seal, so use the node's own address";
+
+/** If an address is unsealed before it has had enough shares, someone else has unsealed it, or it has reached another node. */
+async function expectSameNode(vault: VaultClient, signal: AbortSignal | undefined): Promise<void> {
+  const { roles, isBalanced } = await sampleAddress(vault, { signal, reuseConnection: true });
+  if (isBalanced && roles.has('sealed'))
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `unsealNode: ${vault.nodes[0]} reaches both sealed and unsealed nodes, as a load balancer does. ${balancerAdvice}`,
+    );
 }
 
 async function untilUnsealed(
@@ -279,6 +302,7 @@ class UnsealAttempt {
       const earlier = this.status.progress;
       this.status = await this.#vault.sys.unseal({ key: formatShare(bytes, 'hex'), migrate }, { signal });
       const { progress, t: threshold, sealed } = this.status;
+      if (!sealed && earlier + 1 < threshold) await expectSameNode(this.#vault, signal);
       notify(onProgress, {
         node,
         progress,
@@ -293,7 +317,7 @@ class UnsealAttempt {
     if (progress > 0) {
       throw new VaultError(
         'NOT_CONVERGED',
-        `unsealNode: ${node} counts ${progress} of ${threshold} shares; some of those given were counted before, or someone reset the attempt meanwhile: run it again`,
+        `unsealNode: ${node} counts ${progress} of ${threshold} shares; some of those given were counted before, or someone reset the attempt meanwhile: run it again, unless this is a load balancer. ${balancerAdvice}`,
         { retryable: true },
       );
     }

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { queryLeaderViews } from '../../cluster/leader-search.ts';
+import { sampleAddress } from '../../cluster/load-balancer.ts';
 import type { LeaderView } from '../../cluster/no-leader.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
@@ -77,6 +78,8 @@ export class ApplyWatcher {
   readonly #vault: VaultClient;
   readonly #restore: Restore;
   #sawUnresponsive = false;
+  /** Whether the address of the upload still reaches an active node. It is sampled once it has reached a sealed one. */
+  #reachesLeader: boolean | undefined;
   /** The leader that was seen to have the snapshot, and its raft index at that time. */
   #restored: { readonly leader: string; readonly index: bigint } | undefined;
 
@@ -102,6 +105,13 @@ export class ApplyWatcher {
       queryNodes(nodes, (node, call) => node.request('GET /sys/seal-status', call), limits),
     ]);
     failed(mainFailure(views));
+    // A node whose data belongs to another seal responds to `sys/seal-status` with 500.
+    const sealed = seals.flatMap(({ address, response }, at) =>
+      (response?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
+    );
+    // Behind a load balancer, the sealed node may be a standby that has received the upload and restored nothing.
+    if (sealed.includes(uploadedTo) && this.#reachesLeader !== false)
+      this.#reachesLeader = (await sampleAddress(nodes.withNode(uploadedTo), { signal })).roles.has('active');
     // Only the current leader's data counts, because the node that received the upload may have died since.
     const active = views.find(view => view.leader?.is_self === true);
     const data = active && (await this.#dataOf(active.address, failed));
@@ -115,10 +125,6 @@ export class ApplyWatcher {
       };
     }
     const target = this.#restored?.index;
-    // A node whose data belongs to another seal responds to `sys/seal-status` with 500.
-    const sealed = seals.flatMap(({ address, response }, at) =>
-      (response?.sealed ?? views[at]?.problem === 'SEALED') ? [address] : [],
-    );
     return {
       applied: views
         .filter(
@@ -126,7 +132,7 @@ export class ApplyWatcher {
             target !== undefined && hasApplied({ appliedIndex: own && appliedIndexOf(own) }, target),
         )
         .map(view => view.address),
-      sealed,
+      sealed: sealed.filter(address => address !== uploadedTo || !this.#reachesLeader),
       unresponsive: views
         .filter(({ address, leader }) => leader === undefined && !sealed.includes(address))
         .map(view => view.address),
@@ -154,7 +160,7 @@ export class ApplyWatcher {
     if (path === undefined) {
       // Without a sentinel, the only evidence is that the node which received the upload stops responding
       // until it has the new data. A short pause can go unnoticed.
-      return active === leader && this.#sawUnresponsive ? 'new' : 'unknown';
+      return active === leader && this.#sawUnresponsive && !this.#reachesLeader ? 'new' : 'unknown';
     }
     const call = {
       params: { path },

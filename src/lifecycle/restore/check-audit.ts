@@ -3,6 +3,7 @@ import { withUnfinished } from '../../cluster/interrupted.ts';
 import { runWithRetries } from '../../cluster/run-check.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { CallOptions } from '../../routes.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { AuditDevice, AuditDevices } from '../../sys/routes.ts';
 import { readIfAllowed } from './read-if-allowed.ts';
 import type { StoredDevice } from './stored-tables.ts';
@@ -16,6 +17,7 @@ interface Config {
  * match its configuration, but never changes one, and no node becomes active instead.
  *
  * @param cluster - The cluster's devices, if its records could be decrypted. Otherwise, they are requested.
+ * @returns Why the devices could not be compared, if so.
  * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if two devices are known to conflict.
  */
 export async function checkAuditDevices(
@@ -23,36 +25,52 @@ export async function checkAuditDevices(
   snapshot: readonly StoredDevice[],
   cluster: readonly StoredDevice[] | undefined,
   signal: AbortSignal | undefined,
-): Promise<void> {
-  if (snapshot.length === 0) return;
+): Promise<string | undefined> {
+  if (snapshot.length === 0) return undefined;
   const declared = cluster?.filter(({ isDeclared }) => isDeclared) ?? (await requestDeclared(leader, signal));
+  if (declared === undefined)
+    return 'a read of sys/audit or sys/config/state/sanitized was denied or blocked';
   const conflicts = declared.flatMap(device =>
     snapshot.flatMap(stored => describeConflict(device, stored) ?? []),
   );
-  if (conflicts.length === 0) return;
+  if (conflicts.length === 0) return undefined;
   // No endpoint shows the options in the configuration, but a new name shows in the table and fits both sets of data.
   throw new VaultError(
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: no node would become active, because the audit configuration conflicts with the snapshot; nothing was changed. ${conflicts.join('. ')}. ` +
       'Give each such "audit" block a new name in the configuration of every node, do a rolling restart, and retry. ' +
-      "Do so even if the block already has the snapshot's settings, because OpenBao rejects any change to a device that it has enabled",
+      `If every node has already reloaded a configuration with the snapshot's settings, which this check cannot see, set "allowAuditMismatch"`,
   );
 }
 
-/** Returns no devices if the reads are blocked. Only the configuration shows which devices are declared in it. */
-async function requestDeclared(leader: VaultClient, signal: AbortSignal | undefined): Promise<AuditDevice[]> {
-  const read = async (call: CallOptions): Promise<AuditDevice[]> => {
+/** Says why the devices of a snapshot could not be read. */
+export function whyUnreadable(mark: KeyMark | undefined, hasShares: boolean, hasKeyring: boolean): string {
+  if (hasKeyring || mark === undefined) return "the snapshot's records have an unknown format";
+  if (mark.seal !== 'shamir') return 'only its KMS can decrypt the snapshot';
+  return hasShares
+    ? 'the key shares do not decrypt the snapshot: one may be mistyped, or of another key generation'
+    : "that needs the snapshot's key shares";
+}
+
+/** Returns `undefined` if the reads are blocked. Only the configuration shows which devices are declared in it. */
+async function requestDeclared(
+  leader: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<AuditDevice[] | undefined> {
+  const read = async (call: CallOptions): Promise<AuditDevice[] | undefined> => {
     const devices = await readIfAllowed<AuditDevices>(leader, 'GET /sys/audit', call);
-    if (!devices) return [];
+    if (!devices) return undefined;
+    if (Object.keys(devices).length === 0) return [];
     const config = await readIfAllowed<Config>(leader, 'GET /sys/config/state/sanitized', call);
-    return config?.audits?.flatMap(({ path }) => devices[path.replace(/\/?$/, '/')] ?? []) ?? [];
+    if (!config) return undefined;
+    return config.audits?.flatMap(({ path }) => devices[path.replace(/\/?$/, '/')] ?? []) ?? [];
   };
   try {
-    return (await runWithRetries(leader, read, { signal })).value ?? [];
+    return (await runWithRetries(leader, read, { signal })).value;
   } catch (error) {
     throw withUnfinished(
       error,
-      'The audit devices were not compared, and nothing was changed. Retry, or compare them yourself and restore without "shares" and "restart"',
+      'The audit devices were not compared, and nothing was changed. Retry, or compare them yourself and set "allowAuditMismatch"',
     );
   }
 }

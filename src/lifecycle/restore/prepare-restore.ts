@@ -1,9 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { expectOneCluster, type NodeStatus } from '../../cluster/expect-one-cluster.ts';
-import { expectRaftStorage } from '../../cluster/expect-raft.ts';
-import { leaderFor } from '../../cluster/find-leader.ts';
 import { undefinedIfRejected } from '../../cluster/optional-request.ts';
-import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import type { OnFailure } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
@@ -11,7 +7,7 @@ import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
 import { type ClusterKeyRecords, readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { SnapshotContents } from '../snapshots/snapshot-contents.ts';
-import { checkAuditDevices } from './check-audit.ts';
+import { checkAuditDevices, whyUnreadable } from './check-audit.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
 import { checkVersion } from './check-version.ts';
@@ -27,6 +23,7 @@ import {
 import { expectNoDowntime, expectSameSeal, proveShares, workingNodes } from './restart-checks.ts';
 import { findMembers } from './restore-members.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
+import { confirmLeader, findTarget, type Target } from './restore-target.ts';
 import { findRoleChanges } from './role-changes.ts';
 import type { Uploaded } from './settle-restore.ts';
 import type { SnapshotTime } from './snapshot-time.ts';
@@ -53,6 +50,9 @@ export async function prepareRestore(
   options: RestoreSnapshotOptions,
 ): Promise<Checked & Uploaded> {
   let checked = await checkTarget(vault, snapshot, options);
+  // A load balancer is rejected before anyone is prompted for a share.
+  if (options.shares !== undefined && !Array.isArray(options.shares))
+    checked = await withConfirmedLeader(checked, options);
   const provenShares = await takeProvenShares(checked, snapshot.contents, options);
   // Holders can take minutes, in which a voter may fail or another node may become the leader.
   if (provenShares !== undefined && !Array.isArray(options.shares))
@@ -62,30 +62,41 @@ export async function prepareRestore(
   // Holders are prompted for the comparison alone only if the audit devices could stop the cluster.
   const mayConflict =
     checked.isOpenBao &&
+    options.allowAuditMismatch !== true &&
     checked.shares.mark?.seal === 'shamir' &&
     mayHaveOtherDevices(snapshot.contents.keyRecords, checked.clusterRecords);
   const shares = provenShares ?? (Array.isArray(options.shares) || mayConflict ? options.shares : undefined);
   const external = await compareTables(checked, snapshot.contents, { ...options, shares });
   const hasPrompted = provenShares === undefined && shares !== undefined && !Array.isArray(shares);
-  return {
-    ...checked,
-    ...(hasPrompted && (await findTarget(vault, options.signal))),
-    provenShares,
-    external,
-  };
+  if (hasPrompted) checked = { ...checked, ...(await findTarget(vault, options.signal)) };
+  return { ...(await withConfirmedLeader(checked, options)), provenShares, external };
+}
+
+/** A standby of Vault only redirects an upload, so it needs no protection. */
+async function withConfirmedLeader(checked: Checked, { signal }: RestoreSnapshotOptions): Promise<Checked> {
+  return checked.isOpenBao ? { ...checked, ...(await confirmLeader(checked, signal)) } : checked;
 }
 
 /** Checks the audit devices, and returns the state that the restore will not roll back. */
 async function compareTables(
-  { leader, clusterRecords, isOpenBao }: Checked,
+  { leader, clusterRecords, isOpenBao, good, shares: { mark } }: Checked,
   { keyRecords, credentialFolders }: SnapshotContents,
-  { shares, unsealKey, signal }: RestoreSnapshotOptions,
+  options: RestoreSnapshotOptions,
 ): Promise<ExternalState[]> {
+  const { shares, unsealKey, signal } = options;
   const keyring = await findKeyring(keyRecords, shares, unsealKey, signal);
   const snapshot = await readTables(keyRecords, keyring);
   // In a rollback, that keyring also decrypts the cluster's tables, unless they were written after a later rotation.
   const cluster = await readTables(clusterRecords, keyring);
-  if (isOpenBao) await checkAuditDevices(leader, snapshot.devices ?? [], cluster.devices, signal);
+  if (isOpenBao && options.allowAuditMismatch !== true) {
+    const skipped = snapshot.devices
+      ? await checkAuditDevices(leader, snapshot.devices, cluster.devices, signal)
+      : whyUnreadable(mark, shares !== undefined, keyring !== undefined);
+    if (skipped !== undefined && mayHaveOtherDevices(keyRecords, clusterRecords))
+      reportProgress(options, 'verify', good.archiveBytes, undefined, [], {
+        message: `the audit devices were not compared, because ${skipped}. If the configuration conflicts with the snapshot's devices, no node will become active`,
+      });
+  }
   const evidence = { snapshot: snapshot.engines, cluster: cluster.engines, credentialFolders };
   return await findExternalState(leader, evidence, signal);
 }
@@ -167,39 +178,6 @@ function mayReload({ vault, isOpenBao, shares, replaced, roles }: Checked): bool
     // A demotion while a standby is sealed could lose the quorum.
     roles.demoted.length === 0
   );
-}
-
-/** The cluster as it is before the upload. */
-export interface Target {
-  readonly vault: VaultClient;
-  readonly leader: VaultClient;
-  /** The address of the leader. */
-  readonly address: string;
-  readonly statuses: readonly NodeStatus[];
-  /** The nodes that are up and unsealed. */
-  readonly available: readonly string[];
-  /** How long the network may take for a request to any node. */
-  readonly latencyMs: number;
-}
-
-async function findTarget(
-  vault: VaultClient,
-  signal: AbortSignal | undefined,
-  onFailure?: OnFailure,
-): Promise<Target> {
-  const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
-  expectRaftStorage(statuses, where);
-  // A request that times out loses its connection, and a new one takes three round trips.
-  const latencyMs = Math.min(
-    Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
-    slowNodeTimeoutMs,
-  );
-  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * latencyMs, signal, onFailure });
-  const address = leader.nodes[0] as string;
-  const available = statuses
-    .filter(node => node.address === address || node.status?.sealed === false)
-    .map(node => node.address);
-  return { vault, leader, address, statuses, available, latencyMs };
 }
 
 /** Reads the cluster's keys, or returns `undefined` if it rejects the request. */

@@ -65,6 +65,8 @@ export interface RestoreDrillOptions {
   readonly timeoutMs?: number | undefined;
   /** Accepts a snapshot from a newer server version or from the other product. */
   readonly allowVersionMismatch?: boolean | undefined;
+  /** Skips the comparison of audit devices on OpenBao. */
+  readonly allowAuditMismatch?: boolean | undefined;
   readonly clock?: Clock | undefined;
 }
 

@@ -3,6 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable, waitForLeader } from '../../cluster/find-leader.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -27,6 +28,7 @@ import type {
   RestoreDrillPlan,
   RestoreDrillReport,
 } from './restore-drill-plan.ts';
+import { notStarted } from './restore-options.ts';
 import { restoreSnapshot } from './restore-snapshot.ts';
 import { untilProbed } from './until-probed.ts';
 import { verifySource } from './verify-source.ts';
@@ -70,8 +72,7 @@ export async function restoreDrill(
 ): Promise<RestoreDrillReport> {
   checkDurations(options, 'timeoutMs');
   for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
-  const drill = new Drill(plan, options);
-  return await drill.run();
+  return await reportSilence(options, notStarted, watched => new Drill(plan, watched).run());
 }
 
 class Drill {
@@ -127,7 +128,13 @@ class Drill {
 
   async #restoreCluster(nodes: readonly DrillNode[]): Promise<RestoreDrillReport['snapshot']> {
     const { source, shares, join, canary } = this.#plan;
-    const { signal, onProgress, allowVersionMismatch, timeoutMs = 120_000 } = this.#options;
+    const {
+      signal,
+      onProgress,
+      allowVersionMismatch,
+      allowAuditMismatch,
+      timeoutMs = 120_000,
+    } = this.#options;
     checkNodes(nodes);
     const [first, ...others] = nodes as [DrillNode, ...DrillNode[]];
     const root = await this.#step('initialize', () => initializeDrillNode(nodes, signal));
@@ -135,6 +142,7 @@ class Drill {
       restoreSnapshot(root, source, {
         force: true,
         allowVersionMismatch,
+        allowAuditMismatch,
         unsealKey: this.#unsealKey,
         signal,
         onProgress,

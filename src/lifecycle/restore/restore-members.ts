@@ -84,6 +84,6 @@ export async function findMembers(
   throw new VaultError(
     'CLUSTER_MISMATCH',
     `${waits.call.where}: the members ${servers.map(({ node_id }) => node_id).join(', ')} do not match the client's nodes ${waits.vault.nodes.join(', ')}; nothing was changed. ` +
-      '"restart" needs one address for each member. If the cluster knows its nodes by other names, or the token may not read sys/ha-status, pass "addresses"',
+      '"restart" needs one address for each member, and no load balancer. If the cluster knows its nodes by other names, or the token may not read sys/ha-status, pass "addresses"',
   );
 }

@@ -17,7 +17,10 @@ export interface RestoreProgress {
   readonly appliedNodes: readonly string[];
   /** With `restart`, in the phase `apply`: the node that restarts now, and how many of all are finished. */
   readonly restarting?: { readonly id: string; readonly done: number; readonly total: number };
-  /** The failure that this phase is waiting out. It is reported when it begins and when it changes. */
+  /**
+   * The failure or the silent node that this phase is waiting for. In the phase `verify`, it can also say that the audit
+   * devices were not compared; aborting `signal` then prevents the upload.
+   */
   readonly problem?: string;
 }
 
@@ -39,6 +42,13 @@ export interface RestoreSnapshotOptions {
    * For example, OpenBao 2.6 does not start on the data of 2.7, and Vault 2.0.1 cannot unseal it.
    */
   readonly allowVersionMismatch?: boolean | undefined;
+  /**
+   * Skips the comparison of audit devices on OpenBao, which `force` does not. Set it once every node has loaded a
+   * configuration that fits the snapshot's devices. If they do conflict, no node becomes active.
+   *
+   * See `docs/restore.md#audit-devices`.
+   */
+  readonly allowAuditMismatch?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
   /**
@@ -77,7 +87,7 @@ export interface RestoreSnapshotOptions {
   readonly shares?: ShareSource | undefined;
   /**
    * How long to wait for every node to apply the snapshot. A node that is still behind then is reported as
-   * `away`. It also limits each wait of a restart. Default 120,000.
+   * `away`. It also limits each wait of a restart, but only `signal` limits the whole restore. Default 120,000.
    */
   readonly timeoutMs?: number | undefined;
   /**
@@ -94,13 +104,21 @@ export interface RestoreSnapshotOptions {
   readonly probe?: ((node: VaultClient) => Promise<boolean>) | undefined;
 }
 
+export const notStarted: RestoreProgress = {
+  phase: 'verify',
+  done: 0,
+  transferredBytes: 0,
+  totalBytes: undefined,
+  appliedNodes: [],
+};
+
 export function reportProgress(
   { onProgress }: RestoreSnapshotOptions,
   phase: RestoreProgress['phase'],
   done: number,
   total?: number,
   appliedNodes: readonly string[] = [],
-  failure?: Error,
+  failure?: Pick<Error, 'message'>,
   restarting?: RestoreProgress['restarting'],
 ): void {
   notify(onProgress, {

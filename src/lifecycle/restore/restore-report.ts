@@ -30,6 +30,7 @@ export interface RestoreReport {
    * restore, or that the data needs a different seal. Follow `nextSteps` in either state.
    */
   readonly state: 'applied' | 'restart-needed';
+  /** The address that received the snapshot. After restarts, another node may lead. */
   readonly leader: string;
   readonly snapshot: Pick<GoodSnapshot, 'sha256' | 'archiveBytes' | 'meta' | 'sealedSums'>;
   readonly nodes: readonly RestoredNode[];

@@ -1,5 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
+import { amendError } from '../../core/amend-error.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
@@ -11,11 +13,12 @@ import { SnapshotContents } from '../snapshots/snapshot-contents.ts';
 import { ApplyWatcher, removeSentinel, setSentinel } from './apply-watcher.ts';
 import { otherProductWarning } from './check-version.ts';
 import { changesSeal } from './key-change.ts';
-import { prepareRestore, type Target } from './prepare-restore.ts';
+import { prepareRestore } from './prepare-restore.ts';
 import { restoreKeyRecords } from './replaced-keys.ts';
-import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
+import { notStarted, type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
-import { settleRestore, withUnconfirmedSteps } from './settle-restore.ts';
+import type { Target } from './restore-target.ts';
+import { settleRestore, type Uploaded, withUnconfirmedSteps } from './settle-restore.ts';
 import { SnapshotTime } from './snapshot-time.ts';
 import { type UploadOptions, upload } from './upload-snapshot.ts';
 import { verifySource } from './verify-source.ts';
@@ -34,7 +37,7 @@ import { verifySource } from './verify-source.ts';
  * `GET /sys/seal-status` on every node. Token: update and read; for `restart` and `shares`, see
  * `docs/reference/restore.md#permissions`. Retried: the upload never.
  *
- * @param client - A client with the addresses of all nodes of the cluster.
+ * @param client - A client with the addresses of all nodes, and of no load balancer.
  * @throws {@link VaultError} `RESTORE_NOT_APPLIED` if the cluster still has its previous data. After
  *   `NOT_CONVERGED` or `ABORTED`, the snapshot may have been applied.
  *
@@ -54,7 +57,9 @@ export async function restoreSnapshot(
   checkOptions(options, { rejects: ['planOnly'] });
   if (options.restart !== undefined && typeof options.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
-  return await withReusableShares(options.shares, shares => restore(vault, source, { ...options, shares }));
+  return await withReusableShares(options.shares, shares =>
+    reportSilence({ ...options, shares }, notStarted, watched => restore(vault, source, watched)),
+  );
 }
 
 async function restore(
@@ -70,17 +75,12 @@ async function restore(
   const onProgress = (bytes: number): void => reportProgress(options, 'verify', bytes);
   const good = await verifySource(open, { signal, unsealKey, contents, time, onProgress });
 
-  const uploaded = await prepareRestore(vault, { good, contents, time }, options);
+  const uploaded = await prepareRestore(vault, { good, contents, time }, options).catch(failBeforeUpload);
   const { shares, difference } = uploaded;
   // Unless it is forced, the server decrypts the snapshot's checksums. Only that proves that its KMS key will unseal it.
   const provesKmsKey = restart !== undefined && shares.mark?.seal !== 'shamir';
   const force = provesKmsKey ? false : options.force;
-  const watcher = await send(uploaded, open, good, { ...options, force, provesKmsKey }).catch(
-    (error: unknown) => {
-      const mayBeApplied = isVaultError(error, 'NOT_CONVERGED') || isVaultError(error, 'ABORTED');
-      throw mayBeApplied ? withUnconfirmedSteps(error, uploaded, options) : error;
-    },
-  );
+  const watcher = await send(uploaded, open, good, { ...options, force, provesKmsKey });
   const { state, nodes, nextSteps } = await settleRestore(uploaded, watcher, options);
   const { sha256, archiveBytes, meta, sealedSums } = good;
   return {
@@ -100,14 +100,15 @@ async function restore(
 
 /** Uploads the snapshot, and returns a watcher that detects when it is applied. */
 async function send(
-  { vault, leader, address, latencyMs }: Target,
+  target: Target & Uploaded,
   open: () => AsyncIterable<Uint8Array>,
   good: GoodSnapshot,
   options: UploadOptions,
 ): Promise<ApplyWatcher> {
+  const { vault, leader, address, latencyMs } = target;
   const { signal, timeoutMs = 120_000 } = options;
   const sentMs = systemClock.monotonicMs();
-  const sentinel = await setSentinel(leader, signal);
+  const sentinel = await setSentinel(leader, signal).catch(failBeforeUpload);
   const roundTripMs = systemClock.monotonicMs() - sentMs;
   if (sentinel === undefined && options.restart && options.probe === undefined)
     throw new InvalidInputError(
@@ -116,7 +117,8 @@ async function send(
     );
   await upload(leader, open, good, options).catch(async (error: unknown) => {
     await removeSentinel(leader, sentinel);
-    throw error;
+    const mayBeApplied = isVaultError(error, 'NOT_CONVERGED') || isVaultError(error, 'ABORTED');
+    throw mayBeApplied ? withUnconfirmedSteps(error, target, options) : error;
   });
   return new ApplyWatcher(vault, {
     leader: address,
@@ -126,4 +128,10 @@ async function send(
     roundTripMs,
     signal,
   });
+}
+
+/** The error of a single request, such as a timeout, does not say how far the restore has come. */
+function failBeforeUpload(error: unknown): never {
+  if (!isVaultError(error) || /nothing was (?:changed|done)/i.test(error.message)) throw error;
+  throw amendError(error, { message: `${error.message}. Nothing was restored` });
 }

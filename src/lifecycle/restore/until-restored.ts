@@ -81,7 +81,12 @@ export async function untilRestored(
       isVaultError(error.cause) && !isOutage(error.cause)
         ? ''
         : `. If ${wait.uploadedTo} stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
-    throw withUnfinished(error, `${accepted}; check the logs of these nodes${advice}`);
+    const balancer =
+      vault.nodes.length === 1
+        ? '. If the address is that of a load balancer, an OpenBao standby may have received the snapshot, restored nothing and sealed itself'
+        : '';
+    const limit = `That limit is the "timeoutMs" of ${where}`;
+    throw withUnfinished(error, `${limit}. ${accepted}; check the logs of these nodes${advice}${balancer}`);
   }
 }
 
@@ -95,7 +100,7 @@ function outcomeOf(
 ): { readonly outcome: ApplyOutcome; readonly final: boolean } | undefined {
   const all = (...nodes: readonly string[]): boolean => available.every(node => nodes.includes(node));
   if (all(...applied)) return { outcome: 'applied', final: true };
-  if (all(...sealed)) return { outcome: 'sealed', final: true };
+  if (all(...sealed) && leader?.data !== 'old') return { outcome: 'sealed', final: true };
   if (leader?.data === 'new')
     return all(...applied, ...sealed, ...unresponsive) ? { outcome: 'applied', final: false } : undefined;
   const unsealed = available.filter(node => !sealed.includes(node) && !down.includes(node));

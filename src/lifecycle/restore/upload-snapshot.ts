@@ -1,5 +1,6 @@
 import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
@@ -53,20 +54,26 @@ export async function upload(
     await leader.raft.restore(counted, { force, signal, timeoutMs: uploadIdleMs });
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    if (sourceError !== undefined && error.code !== 'ABORTED') throw sourceError;
+    if (error.code === 'ABORTED')
+      throw withUnfinished(error, 'A server that has received the whole snapshot still restores it');
+    if (sourceError !== undefined) throw sourceError;
     if (isSelfExplanatory(error)) throw error;
     // A server restores nothing before it has verified the last byte.
-    const mayBeApplied = isComplete && !isRejectedByServer(error);
+    const mayBeApplied = isComplete && error.code !== 'REDIRECT_REFUSED' && !isRejectedByServer(error);
     const advice = mayBeApplied
       ? 'the response to the upload was lost; it is unknown whether the server restored the snapshot, so check its data before you continue'
       : adviceFor(error, options);
     const code = mayBeApplied ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED';
-    throw new VaultError(code, `${where}: ${advice} (${error.message})`, { cause: error });
+    const limit =
+      error.code === 'TIMEOUT' ? '. The idle timeout of an upload is fixed, whatever "timeoutMs" says' : '';
+    throw new VaultError(code, `${where}: ${advice} (${error.message})${limit}`, { cause: error });
   }
 }
 
 /** Explains an upload that changed nothing. */
 function adviceFor(error: VaultError, { provesKmsKey }: UploadOptions): string {
+  if (error.code === 'REDIRECT_REFUSED')
+    return "the upload was redirected, as by a standby behind a load balancer; nothing was changed. Give the client each node's own address";
   const hasOtherKeys = /could not verify hash file/.test(error.message);
   if (hasOtherKeys && provesKmsKey)
     return 'the snapshot needs another KMS key than this cluster has, and recovery shares cannot replace it; nothing was changed. If you have that key, take a backup, and restore with "force" and without "restart"';
@@ -92,7 +99,7 @@ function isRejectedByServer(error: VaultError): boolean {
 
 /** Returns whether an error needs no further explanation. */
 function isSelfExplanatory(error: VaultError): boolean {
-  return error.code === 'ABORTED' || error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
+  return error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
 }
 
 /**

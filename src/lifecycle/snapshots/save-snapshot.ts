@@ -4,6 +4,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { expectOneCluster, type NodeStatus } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { reportSilence } from '../../cluster/report-silence.ts';
 import { isShamir, sealTypeOf } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
@@ -34,7 +35,7 @@ export interface SaveProgress {
   readonly totalBytes: undefined;
   /** The average rate of the current attempt. */
   readonly bytesPerSecond: number;
-  /** The failure that holds up the search for the leader. In such a report, `node` is empty. */
+  /** The failure or the silent node that holds up the snapshot. Until the download begins, `node` is empty. */
   readonly problem?: string;
 }
 
@@ -107,6 +108,14 @@ export async function saveSnapshot(
   const vault = clientOf(client);
   checkDurations(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
   checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
+  return await reportSilence(options, { ...notStarted, attempt: 1 }, watched => save(vault, sink, watched));
+}
+
+async function save(
+  vault: VaultClient,
+  sink: SnapshotSink | readonly SnapshotSink[],
+  options: SaveSnapshotOptions,
+): Promise<SavedSnapshot> {
   const { signal, attempts = 5, leaderTimeoutMs = 60_000 } = options;
   const target = combineSinks([sink].flat());
   const nodes = await expectOneCluster(vault, where, { signal });

@@ -15,6 +15,9 @@ import type { Leader } from '../../sys/routes.ts';
 /** A balancer that picks one of five nodes at random misses the leader this often in one of 800 cases. */
 const maxTurns = 30;
 
+/** How often to look for a leader behind a standby that names none. */
+const sampleIntervalMs = 5000;
+
 export interface SnapshotLeader {
   readonly client: VaultClient;
   /** What the leader reported before the download. Only a client with one address queries this. */
@@ -31,29 +34,47 @@ export async function findSnapshotLeader(
   earlier: { readonly status: Leader | undefined; readonly attempts: number },
 ): Promise<SnapshotLeader> {
   if (vault.nodes.length > 1) return { client: await findLeader(vault, wait) };
-  let isStandby = false;
-  let rejection: unknown;
-  try {
-    await waitForLeader(vault, where, wait, ([view]) => {
-      isStandby = Boolean(view?.leader?.leader_address);
-      return isStandby;
-    });
-  } catch (error) {
-    if (!isStandby) throw error;
-    rejection = error;
-  }
-  let hasStandbys: boolean = isStandby;
-  const isLeader = (one: Leader): boolean => {
-    hasStandbys ||= !isActive(one);
-    return isActive(one);
-  };
-  const status = await findStatus(vault, isLeader, wait.signal);
-  if (status === undefined && isStandby) throw rejection;
+  const { status, hasStandbys } = await reachLeader(vault, where, wait);
   // Otherwise, round robin would send the download of every attempt to the same node.
   for (let turn = 0; turn < earlier.attempts; turn++) await findStatus(vault, () => true, wait.signal);
   // A retry keeps the first index, because the standbys of a busy cluster never have the newest.
   const isSame = status === undefined || status.leader_address === earlier.status?.leader_address;
   return { client: vault, status: (isSame && earlier.status) || status, hasStandbys };
+}
+
+/**
+ * Waits until the client's only address reaches the leader. A standby that names no leader is in an election, or has
+ * `redact_addresses`, so the wait continues, but other connections are tried too.
+ */
+async function reachLeader(
+  vault: VaultClient,
+  where: string,
+  wait: LeaderWait,
+): Promise<{ readonly status: Leader | undefined; readonly hasStandbys: boolean }> {
+  const { clock } = vault;
+  const deadlineMs = clock.monotonicMs() + (wait.timeoutMs ?? 0);
+  for (let dueMs = clock.monotonicMs(); ; dueMs = clock.monotonicMs() + sampleIntervalMs) {
+    let standby: Leader | undefined;
+    let rejection: unknown;
+    try {
+      const timeoutMs = wait.timeoutMs && Math.max(deadlineMs - clock.monotonicMs(), 1);
+      await waitForLeader(vault, where, { ...wait, timeoutMs }, ([view]) => {
+        if (view?.leader?.leader_address || clock.monotonicMs() >= dueMs) standby = view?.leader;
+        return standby !== undefined;
+      });
+    } catch (error) {
+      if (standby === undefined) throw error;
+      rejection = error;
+    }
+    let hasStandbys = standby !== undefined;
+    const isLeader = (one: Leader): boolean => {
+      hasStandbys ||= !isActive(one);
+      return isActive(one);
+    };
+    const status = await findStatus(vault, isLeader, wait.signal);
+    if (status !== undefined || standby === undefined) return { status, hasStandbys };
+    if (standby.leader_address || clock.monotonicMs() >= deadlineMs) throw rejection;
+  }
 }
 
 /** Begins the download. It is requested again while it reaches standbys that redirect to an unknown address. */

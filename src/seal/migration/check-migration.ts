@@ -57,7 +57,7 @@ export async function checkMembers(
   if (members.length !== nodes.length || matched.length !== nodes.length) {
     throw new VaultError(
       'CLUSTER_MISMATCH',
-      `migrateSeal: the members are ${members.join(', ')}; pass exactly these nodes, because one that keeps the old seal cannot start again`,
+      `migrateSeal: the members are ${members.join(', ')}; pass exactly these nodes and no load balancer, because one that keeps the old seal cannot start again`,
     );
   }
   const voters = matched.filter(({ voter }) => voter).map(({ node }) => node);

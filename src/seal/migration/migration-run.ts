@@ -407,5 +407,6 @@ const sealOf = (states: NodeStates, node: ClusterNode): NodeSeal | undefined =>
   states.find(one => one.node === node)?.seal;
 
 function waitingFor(what: string, states: NodeStates): string {
-  return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Check their disks and logs, and run this again`;
+  const advice = states.length === 1 ? ". Pass each member's own address, and no load balancer" : '';
+  return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Check their disks and logs, and run this again${advice}`;
 }

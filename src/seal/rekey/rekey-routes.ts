@@ -3,7 +3,7 @@ import { type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
 import type { RekeyStatus } from '../../sys/key-routes.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
-import { explainExpiredToken } from '../ceremony.ts';
+import { expectNoBalancer, explainExpiredToken } from '../ceremony.ts';
 import { type Offered, offeredRoutes } from '../offered-routes.ts';
 
 /**
@@ -13,7 +13,7 @@ export async function rekeyRoutes(
   node: VaultClient,
   where: string,
   call: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
-): Promise<Offered<RekeyApi>> {
+): Promise<Offered<RekeyApi> & { readonly isForwarded: boolean }> {
   const keys = sysKeys(node);
   const byKms = (await node.sys.sealStatus(call)).recovery_seal;
   const families = byKms
@@ -29,7 +29,7 @@ export async function rekeyRoutes(
         policyPath: 'sys/rotate/root/*',
         vaultPolicyPath: 'sys/rekey/*',
       };
-  return await offeredRoutes(
+  const offered = await offeredRoutes(
     where,
     {
       ...families,
@@ -38,6 +38,7 @@ export async function rekeyRoutes(
     },
     call,
   );
+  return { ...offered, isForwarded: offered.api === families.withoutToken };
 }
 
 /**
@@ -54,7 +55,8 @@ export async function withRekeyPermission<Result>(
 ): Promise<Result> {
   const { where, signal } = call;
   const findRoutes = (leader: VaultClient) => rekeyRoutes(leader, where, { signal });
-  const { status } = await onActiveNode(vault, call, findRoutes);
+  const { status, isForwarded } = await onActiveNode(vault, call, findRoutes);
+  if (!isForwarded) await expectNoBalancer(vault, call);
   try {
     return await work(status);
   } catch (error) {

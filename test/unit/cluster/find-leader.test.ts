@@ -39,7 +39,7 @@ it("the error of findLeader names the leader if it is not among the client's nod
     (thrown: unknown) => thrown,
   );
   expect((error as Error).message).toMatch(
-    /names http:\/\/10\.0\.0\.3:8200; give the client all nodes of the cluster$/,
+    /names http:\/\/10\.0\.0\.3:8200; give the client all nodes of the cluster \(not a load balancer\)$/,
   );
 });
 

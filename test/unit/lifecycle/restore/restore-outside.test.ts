@@ -104,6 +104,55 @@ describe.each([
 });
 
 describe('the comparison of audit devices', () => {
+  it('is overruled by "allowAuditMismatch", which then prompts nobody', async () => {
+    const { restore, uploads } = setup({ audit: [moved] });
+    const backup = await backUpWith(file);
+    await expect(restore(backup)).rejects.toThrow('set "allowAuditMismatch"');
+    await restore(backup, { allowAuditMismatch: true });
+    expect(uploads).toHaveLength(1);
+    const next = vi.fn();
+    const shares = { [Symbol.asyncIterator]: () => ({ next }) };
+    await setup({ audit: [moved] }).restore(backup, { allowAuditMismatch: true, restart: undefined, shares });
+    expect(next).not.toHaveBeenCalled();
+  });
+
+  type Shares = readonly string[];
+  const mistyped = ([first = '', ...rest]: Shares) => [
+    first.replace(/^./, digit => (digit === '0' ? '1' : '0')),
+    ...rest.slice(0, 2),
+  ];
+
+  it.each<[string, Options, (shares: Shares) => Shares | undefined, string?]>([
+    ['may be mistyped', {}, mistyped],
+    ["needs the snapshot's key shares", {}, () => undefined],
+    ['only its KMS', { seal: { type: 'transit' } }, shares => shares],
+    ['was denied', {}, shares => shares, 'sys/audit'],
+    ['denied or blocked', {}, shares => shares, 'sys/config/state/sanitized'],
+  ])(
+    'is reported as skipped in time to prevent the upload: %s',
+    async (reason, options, sharesOf, denied = '') => {
+      const { restore, failing, uploads } = setup({ ...options, seed: 2, audit: [moved] });
+      const backup = await setup({ ...options, audit: [file] }).backUp();
+      failing.set(denied, 403);
+      const stop = new AbortController();
+      const restoring = restore(backup, {
+        restart: undefined,
+        shares: sharesOf(backup.shares),
+        signal: stop.signal,
+        onProgress: ({ problem }) => problem?.includes(reason) && stop.abort(),
+      });
+      await expect(restoring).rejects.toThrow('Nothing was restored');
+      expect(uploads).toEqual([]);
+    },
+  );
+
+  it('is not reported as skipped if the encrypted devices are the same', async () => {
+    const { restore, backUp } = setup({ audit: [file] });
+    const onProgress = vi.fn();
+    await restore(await backUp(), { restart: undefined, shares: undefined, onProgress });
+    expect(JSON.stringify(onProgress.mock.calls)).not.toContain('audit');
+  });
+
   it('needs no permission in a rollback', async () => {
     const { restore, failing } = setup({ audit: [moved] });
     failing.set('sys/audit', 403);
@@ -159,6 +208,18 @@ describe('the comparison of audit devices', () => {
       restart(node).then(() => void failing.set('sys/leader', 503));
     const restoring = restore(await backUp(), { restart: restartBroken, timeoutMs: 5000 });
     await expect(restoring).rejects.toThrow(/steps remain: read the logs .* check the audit configuration/);
+  });
+
+  it('can be overruled in a drill', async () => {
+    const { snapshot: source, shares } = await backUpWith(file);
+    const { fake, nodeOf } = emptyCluster({ nodes: 1, audit: [moved] });
+    const nodes = [{ ...nodeOf('node1'), restart: async () => fake.restart('node1') }];
+    const start = async () => ({ nodes, stop: async () => {} });
+    const drill = restoreDrill(
+      { source, shares, start, login: vault => vault, canary: async () => true },
+      { allowAuditMismatch: true },
+    );
+    expect((await drill).nodes).toHaveLength(1);
   });
 
   it('fails a drill in its restore step', async () => {

@@ -496,6 +496,6 @@ it('a restore that is never applied times out with the last observed state', asy
   const error = await failing;
   expect(error.code).toBe('NOT_CONVERGED');
   expect(error.message).toBe(
-    `restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. The server accepted the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data. If no node becomes active, ${auditAdvice}`,
+    `restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. That limit is the "timeoutMs" of restoreSnapshot. The server accepted the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data. If no node becomes active, ${auditAdvice}`,
   );
 });

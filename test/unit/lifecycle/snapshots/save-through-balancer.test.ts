@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { responseOf } from '../../../support/response-of.ts';
 import { networkError } from '../../http/scripted-transport.ts';
 
 const sink = {
@@ -67,5 +68,30 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('through a load balancer in
     await expect(saveSnapshot(client, sink)).rejects.toThrow(
       flavor === 'vault-2.0' ? 'redirects to' : 'lags behind',
     );
+  });
+});
+
+describe('through a TCP load balancer whose standbys name no leader,', () => {
+  /** The client's connection stays at a standby. New ones reach the leader after `electionMs`. */
+  function save(electionMs: number) {
+    const { fake, clock, connect } = unsealedCluster({ flavor: 'vault-2.0' });
+    const electedMs = clock.monotonicMs() + electionMs;
+    let turn = 0;
+    const transport: Transport = async request => {
+      const isNew = request.onCertificate || request.streams;
+      const at = isNew && clock.monotonicMs() >= electedMs ? ++turn % 3 : 1;
+      if (at > 0 && request.path === '/v1/sys/leader')
+        return responseOf(200, '{"ha_enabled":true,"is_self":false,"leader_address":""}');
+      return await fake.transport({ ...request, origin: fake.nodes[at]!.url });
+    };
+    return saveSnapshot(connect({ address, nodes: [], transport }), sink, { leaderTimeoutMs: 20_000 });
+  }
+
+  test.each([0, 12_000])('saveSnapshot finds a leader that is elected after %i ms', async electionMs => {
+    expect(await save(electionMs)).toMatchObject({ attempts: 1 });
+  });
+
+  test('saveSnapshot gives up after leaderTimeoutMs', async () => {
+    await expect(save(24_000)).rejects.toThrow(/no node is active.*load balancer/);
   });
 });
