@@ -156,21 +156,33 @@ it('onQueryError replaces a missing MariaDB user whatever the error code, and ig
 it("onQueryError replaces a user that the mariadb connector's pool cannot use, and ignores its other errors", async () => {
   await using mariaDb = await startMariaDb();
   const { password } = mariaDb.connection;
-  await mariaDb.sql(`CREATE USER app IDENTIFIED BY '${password}'`);
+  await mariaDb.sql(`CREATE USER app IDENTIFIED BY '${password}', warm IDENTIFIED BY '${password}'`);
   const outcomeOf = async (user: string, sql: string, port = mariaDb.port) => {
     const reissue = vi.fn();
     const onQueryError = new Function('user', `return ${block('onQueryError')}`)({ reissue, leaseId: 'a' });
-    const pool = mariadb.createPool({ host: '127.0.0.1', port, user, password, acquireTimeout: 3000 });
+    const pool = mariadb.createPool({
+      host: '127.0.0.1',
+      port,
+      user,
+      password,
+      acquireTimeout: 3000,
+      connectionLimit: 1,
+      minDelayValidation: 0,
+    });
+    // This pool has worked, and then loses its user and its connections.
+    if (user === 'warm') await pool.query(sql).then(() => mariaDb.sql('DROP USER warm; KILL USER warm'));
     const error = await pool.query(sql).catch(error => error);
     await pool.end();
     return [error.code, onQueryError(error), reissue.mock.calls.length];
   };
   expect([
+    await outcomeOf('warm', 'SELECT 1'),
     await outcomeOf('v-dropped', 'SELECT 1'),
     await outcomeOf('app', 'SELECT * FROM mysql.db'),
     await outcomeOf('app', 'not SQL'),
     await outcomeOf('app', 'SELECT 1', await freePort()),
   ]).toEqual([
+    ['ER_GET_CONNECTION_TIMEOUT', true, 1],
     ['ER_GET_CONNECTION_TIMEOUT', true, 1],
     ['ER_TABLEACCESS_DENIED_ERROR', false, 1],
     ['ER_PARSE_ERROR', false, 0],
