@@ -9,6 +9,8 @@ export interface ChangeNotifierOptions {
   readonly onSettled?: (() => void) | undefined;
   /** The delay before a failed call is retried. By default it doubles from 250 ms up to 30 s. */
   readonly retryMs?: number | undefined;
+  /** Restores the async context for a retry, because a custom clock may run its timers in any. */
+  readonly inContext?: (retry: () => void) => void;
 }
 
 /**
@@ -80,7 +82,7 @@ export class ChangeNotifier<Value> {
   }
 
   async #deliver(value: Value): Promise<void> {
-    const { clock, onError, onSettled, retryMs } = this.#options;
+    const { clock, onError, onSettled, retryMs, inContext = retry => retry() } = this.#options;
     const listener = this.#listener;
     this.#call = { value, startedMs: clock.monotonicMs() };
     try {
@@ -96,7 +98,7 @@ export class ChangeNotifier<Value> {
       this.#next();
     } else if (this.#failure !== undefined && !this.#closed) {
       const delayMs = retryMs ?? Math.min(250 * 2 ** (this.#failure.count - 1), 30_000);
-      this.#cancelRetry = clock.schedule(delayMs, () => this.#next());
+      this.#cancelRetry = clock.schedule(delayMs, () => inContext(() => this.#next()));
     }
     onSettled?.();
   }

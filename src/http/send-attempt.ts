@@ -1,3 +1,4 @@
+import { setAwaitedNode } from '../core/awaited-node.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { watchOf } from '../core/request-watch.ts';
 import { type Context, emit } from './context.ts';
@@ -88,12 +89,13 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
   const onUnsentAbort =
     signal &&
     ((): void => {
-      unsentAbort = abortedBeforeSending(signal, exchange);
+      unsentAbort = abortedBeforeSending(signal, exchange, node);
     });
   try {
     if (signal?.aborted) throw abortedBeforeSending(signal, exchange);
     const sent = transportRequest(request, target, headers, watch?.onStall, onUnsentAbort);
     inTransport = true;
+    setAwaitedNode(signal, node);
     const response = await (watchOf<RequestWatch>(signal)?.send(options.transport, sent) ??
       options.transport(sent));
     ({ status } = response);
@@ -152,6 +154,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
       startedMs,
     });
   } finally {
+    setAwaitedNode(signal, '');
     watch?.stop();
   }
 }

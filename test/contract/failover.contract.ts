@@ -146,7 +146,9 @@ describe('when a node hangs', () => {
       const aborted = await call;
       expect(aborted).toMatchObject({ name: 'RequestFailedError', code: 'ABORTED', retryable: false });
       expect(aborted.cause).toBe(reason);
-      expect(aborted.message).toBe('GET /sys/seal-status: aborted by the caller');
+      expect(aborted.message).toBe(
+        `GET /sys/seal-status: aborted by the caller while waiting for ${node.address}`,
+      );
 
       const all = subject.connect({
         address: node.address,

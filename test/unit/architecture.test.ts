@@ -23,7 +23,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   renewal: ['core', 'http'],
   session: ['core', 'http', 'renewal', 'auth', '#platform'],
   secrets: ['core', 'http', 'renewal', '#platform'],
-  engines: ['core', 'http', 'renewal', 'sys', 'session', 'secrets'],
+  engines: ['#platform', 'core', 'http', 'renewal', 'sys', 'session', 'secrets'],
   audit: ['core', 'raft/archive', 'hcl', 'http', '#platform'],
   policy: ['core', 'audit', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],

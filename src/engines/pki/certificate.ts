@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { whileWaitingFor, withAwaitedNode } from '../../core/awaited-node.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
@@ -62,12 +63,19 @@ export async function certificate(
     if (await waitAtMost(openWithinMs, first, { clock: vault.clock })) return live;
     throw (
       last ??
-      new VaultError('TIMEOUT', `certificate: no response within ${openWithinMs} ms`, { retryable: true })
+      new VaultError(
+        'TIMEOUT',
+        `certificate: no response within ${openWithinMs} ms${whileWaitingFor(live.awaitedNode)}`,
+        { retryable: true },
+      )
     );
   } catch (error) {
     live.close();
     throw signal?.aborted
-      ? explainAbort(abortedError(signal, 'certificate'), last ?? loginFailure(sessionOf(source)))
+      ? explainAbort(
+          withAwaitedNode(abortedError(signal, 'certificate'), live.awaitedNode),
+          last ?? loginFailure(sessionOf(source)),
+        )
       : error;
   }
 }

@@ -1,3 +1,4 @@
+import { captureContext } from '#platform';
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
@@ -16,6 +17,7 @@ interface Held extends IssuedVersion {
 export class HeldCertificates {
   readonly #clock: Clock;
   readonly #time: ElapsedTime;
+  readonly #inContext = captureContext();
   readonly #listeners = new Set<ChangeNotifier<Held>>();
   /**
    * The certificates with a lease. Their bindings keep the session from revoking their tokens, and so them.
@@ -63,6 +65,7 @@ export class HeldCertificates {
     const handover = new ChangeNotifier(this.#newest as Held, held => listener(held.version), {
       clock: this.#clock,
       onError,
+      inContext: this.#inContext,
     });
     this.#listeners.add(handover);
     return () => {

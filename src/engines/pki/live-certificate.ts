@@ -1,4 +1,6 @@
+import { captureContext } from '#platform';
 import type { VaultClient } from '../../client.ts';
+import { awaitedNode, whileWaitingFor, withAwaitedNode } from '../../core/awaited-node.ts';
 import { backgroundController, inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { type Clock, dateOf } from '../../core/clock.ts';
@@ -59,8 +61,11 @@ export class LiveCertificate implements CertificateHandle {
   readonly #outcomes = new EventFeed<CertificateVersion | VaultError>();
   readonly #cleanUps = new Set<() => void>();
   readonly #replacementWait = new ReplacementWait();
+  /** A session's event or another caller may wake the certificate, and `headers` may depend on the context. */
+  readonly #inContext = captureContext();
   #state: RenewalState = initialRenewal;
   #attempt: AbortController | undefined;
+  #nodeAtClose: string | undefined;
   #lastError: VaultError | undefined;
   #cancelTimer: (() => void) | undefined;
 
@@ -94,6 +99,11 @@ export class LiveCertificate implements CertificateHandle {
 
   get current(): CertificateVersion {
     return this.#held.current;
+  }
+
+  /** The node that the running attempt waits for, or did when the handle was closed. */
+  get awaitedNode(): string {
+    return this.#nodeAtClose ?? awaitedNode(this.#attempt?.signal);
   }
 
   get events(): AsyncIterable<CertificateEvent> {
@@ -144,18 +154,20 @@ export class LiveCertificate implements CertificateHandle {
         leftMs -= sliceMs;
       }
     } catch (error) {
-      throw explainAbort(error, this.#lastFailure);
+      throw explainAbort(withAwaitedNode(error, this.awaitedNode), this.#lastFailure);
     } finally {
       left.abort();
     }
     if (this.#held.newestWorks) return this.current;
     const cause = this.#lastFailure;
-    const message = `certificate: no valid certificate within ${timeoutMs} ms${cause ? `; ${cause.message}` : ''}`;
+    const message = `certificate: no valid certificate within ${timeoutMs} ms${cause ? `; ${cause.message}` : whileWaitingFor(this.awaitedNode)}`;
     throw new VaultError('TIMEOUT', message, { retryable: true, cause });
   }
 
   renew({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<CertificateVersion> {
-    return this.obtain(() => false, signal);
+    return this.obtain(() => false, signal).catch((error: unknown) => {
+      throw withAwaitedNode(error, this.awaitedNode);
+    });
   }
 
   /**
@@ -175,6 +187,7 @@ export class LiveCertificate implements CertificateHandle {
 
   close(): void {
     if (this.#state.closed) return;
+    this.#nodeAtClose = this.awaitedNode;
     this.#step({ type: 'close' });
     this.#attempt?.abort();
     this.#tokens?.close();
@@ -238,7 +251,7 @@ export class LiveCertificate implements CertificateHandle {
     if (this.#state.closed) return; // A listener may have closed it during an earlier effect.
     switch (effect.type) {
       case 'login':
-        void this.#issue(effect.work);
+        void this.#inContext(() => this.#issue(effect.work));
         break;
       case 'abort':
         this.#attempt?.abort();
@@ -247,7 +260,7 @@ export class LiveCertificate implements CertificateHandle {
         this.#failed(
           new VaultError(
             'TIMEOUT',
-            `${describeRequest(this.#call)}: no response within ${this.#config.operationMs} ms`,
+            `${describeRequest(this.#call)}: no response within ${this.#config.operationMs} ms${whileWaitingFor(this.awaitedNode)}`,
             {
               retryable: true,
             },
@@ -326,7 +339,7 @@ export class LiveCertificate implements CertificateHandle {
   }
 
   #emit(event: PlainCertificateEvent): void {
-    this.#feed.publish({ ...event, at: new Date(this.#clock.nowMs()) });
+    this.#inContext(() => this.#feed.publish({ ...event, at: new Date(this.#clock.nowMs()) }));
   }
 }
 

@@ -1,3 +1,4 @@
+import { whileWaitingFor } from '../../core/awaited-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { adviceOfTransport, isTlsFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
@@ -48,7 +49,7 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
   const cause = safeCause(error);
   const details = { route, node, attempts, unsent, cause };
   if (signal?.aborted) {
-    const message = `${request}: aborted by the caller${isRead ? '' : '; the server may still apply it'}`;
+    const message = `${request}: aborted by the caller${whileWaitingFor(node)}${isRead ? '' : '; the server may still apply it'}`;
     return new RequestFailedError('ABORTED', message, { ...details, retryable: false, cause: signal.reason });
   }
   if (isVaultError(error)) return error;
@@ -98,9 +99,9 @@ function adviceOnTls(reason: string): string {
   return 'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
 }
 
-/** Returns the error for a request that was aborted before this attempt. */
-export function abortedBeforeSending(signal: AbortSignal, exchange: Exchange): RequestFailedError {
-  const message = `${describeRequest(exchange)}: aborted by the caller before it was sent`;
+/** Returns the error for a request that was aborted before this attempt, or while it was connecting to `node`. */
+export function abortedBeforeSending(signal: AbortSignal, exchange: Exchange, node = ''): RequestFailedError {
+  const message = `${describeRequest(exchange)}: aborted by the caller before it was sent${whileWaitingFor(node)}`;
   return new RequestFailedError('ABORTED', message, {
     ...exchange,
     unsent: true,

@@ -1,3 +1,4 @@
+import { awaitNodes } from '../../core/awaited-node.ts';
 import type { Clock } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
@@ -244,8 +245,11 @@ export class Router {
   }
 
   async #routeAfter(lookup: Promise<unknown>, choice: Choice, lookedUp: LookedUp): Promise<Target> {
-    const { call } = choice.request;
-    await waitForBackground(lookup, { signal: call.signal, where: describeRequest(call) });
+    const { call, origins } = choice.request;
+    const isProbed = (origin: string): boolean =>
+      Object.values(this.node(origin).probes).some(probe => probe?.isPending);
+    const waiting = waitForBackground(lookup, { signal: call.signal, where: describeRequest(call) });
+    await awaitNodes(waiting, call.signal, () => origins.filter(isProbed).join(', '));
     return await this.#route(choice, lookedUp);
   }
 

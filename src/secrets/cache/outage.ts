@@ -1,4 +1,5 @@
 import { withFailure } from '../../core/amend-error.ts';
+import { awaitedNode, whileWaitingFor } from '../../core/awaited-node.ts';
 import { backgroundController } from '../../core/background.ts';
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
@@ -55,6 +56,8 @@ const rememberMs = 30_000;
 /** A read that is running. It may consist of several requests. */
 export interface RunningRead {
   readonly done: Promise<unknown>;
+  /** Has the signal of its requests. */
+  readonly controller: { readonly signal: AbortSignal };
   /** When it began, or when the server last responded to a request that it depends on, plus later pauses. */
   progressMs: number;
   /** Resolves when no address of the server accepts connections. The read keeps retrying. */
@@ -195,7 +198,9 @@ export class Outage {
 
   #timedOut(read: RunningRead, when: string): VaultError {
     const cause = this.lastFailure(read);
-    const problem = cause ? withFailure(`no secret ${when}`, cause) : `no response ${when}`;
+    const problem = cause
+      ? withFailure(`no secret ${when}`, cause)
+      : `no response ${when}${whileWaitingFor(awaitedNode(read.controller.signal))}`;
     return new VaultError('TIMEOUT', `${this.#where}: ${problem}`, { cause, retryable: true });
   }
 

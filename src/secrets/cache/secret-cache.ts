@@ -1,4 +1,5 @@
 import { publish } from '#platform';
+import { awaitedNode, withAwaitedNode } from '../../core/awaited-node.ts';
 import { backgroundController, inForeground } from '../../core/background.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { clientOf } from '../../core/client-of.ts';
@@ -226,7 +227,9 @@ export class SecretCache {
     const awaitResponse = (): Promise<CachedSecret<Data>> =>
       waitFor(read.done as Promise<CachedSecret<Data>>, { signal, where: 'secretCache' }).catch(
         (error: unknown) => {
-          throw signal?.aborted ? explainAbort(error, this.#outage.lastFailure(read)) : error;
+          if (!signal?.aborted) throw error;
+          const node = awaitedNode(read.controller.signal);
+          throw explainAbort(withAwaitedNode(error, node), this.#outage.lastFailure(read));
         },
       );
     let reason: VaultError | undefined;

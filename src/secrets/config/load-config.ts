@@ -1,3 +1,5 @@
+import { captureContext } from '#platform';
+import { awaitedNode, withAwaitedNode } from '../../core/awaited-node.ts';
 import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { InvalidInputError, type VaultError } from '../../core/errors.ts';
 import { isRecord, stringifyJson } from '../../core/json.ts';
@@ -130,7 +132,7 @@ export async function loadConfig<Config>(
     const reading = read(() => {
       running.progressMs = clock.monotonicMs();
     });
-    running = { done: reading, progressMs: clock.monotonicMs(), unreachable };
+    running = { done: reading, controller: call, progressMs: clock.monotonicMs(), unreachable };
     const waits = new Outage(clock, 'loadConfig', sessionOf(source));
     const outage = fallback && (await reasonToFallBack(waits, running, signal));
     if (outage) {
@@ -144,7 +146,9 @@ export async function loadConfig<Config>(
     try {
       return { version: await waitFor(load(reading), { signal, where: 'loadConfig' }), reading };
     } catch (error) {
-      throw signal?.aborted ? explainAbort(error, waits.lastFailure(running)) : error;
+      throw signal?.aborted
+        ? explainAbort(withAwaitedNode(error, awaitedNode(call.signal)), waits.lastFailure(running))
+        : error;
     }
   }
 
@@ -166,6 +170,7 @@ export async function loadConfig<Config>(
   const listener = new ChangeNotifier(version, deliver, {
     clock,
     onError: error => report.listenerFailed(error),
+    inContext: captureContext(),
   });
   onAbort(call.signal, () => void listener.close());
   if (first.outage) {

@@ -1,4 +1,5 @@
 import { amendError } from '../../core/amend-error.ts';
+import { awaitedNode, awaitNodes } from '../../core/awaited-node.ts';
 import { backgroundController } from '../../core/background.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { waitForBackground } from '../../core/wait.ts';
@@ -58,10 +59,12 @@ export async function kvVersion(
   const limitMs = Math.min(timeoutMs, longestWaitMs);
   const call = { timeoutMs: limitMs, answerTimeoutMs: limitMs, retryWaits: false } as const;
   // The lookup is shared, so each caller that waits for it keeps the process alive itself.
-  const lookUp = (): Promise<KvVersion | 'denied' | 'unanswered'> =>
-    lookUpVersion(client, mount, { ...call, signal: backgroundController().signal }).catch((error: unknown) =>
+  const lookUp = (): Promise<KvVersion | 'denied' | 'unanswered'> => {
+    known.lookupSignal = backgroundController().signal;
+    return lookUpVersion(client, mount, { ...call, signal: known.lookupSignal }).catch((error: unknown) =>
       handleLookupFailure(known, error),
     );
+  };
   let lookup = known.lookups.get(client);
   if (lookup === undefined) {
     lookup = lookUp().finally(() => known.lookups.delete(client));
@@ -70,7 +73,8 @@ export async function kvVersion(
     // Each caller may have a token of its own, so only the version is shared, and not a denial or an error.
     lookup = lookup.then(found => (found === 'denied' ? lookUp() : found), lookUp);
   }
-  return await waitForBackground(lookup, { signal, where }).catch((error: unknown) => {
+  const waiting = waitForBackground(lookup, { signal, where });
+  return await awaitNodes(waiting, signal, () => awaitedNode(known.lookupSignal)).catch((error: unknown) => {
     throw isVaultError(error, 'ABORTED')
       ? amendError(error, { message: error.message, unsent: true })
       : error;

@@ -1,3 +1,4 @@
+import { captureContext } from '#platform';
 import { backgroundController, inForeground } from '../../core/background.ts';
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { clientOf } from '../../core/client-of.ts';
@@ -25,6 +26,8 @@ export class Poller {
   readonly #where: string;
   readonly #intervalMs: number;
   readonly #own = backgroundController();
+  /** Anyone may call `check` or `close`, and `headers` or a listener may depend on the context. */
+  readonly #inContext = captureContext();
   readonly #signals: readonly AbortSignal[];
   #deferredDeadline: AbortSignal | undefined;
   #running: Promise<void> | undefined;
@@ -95,7 +98,7 @@ export class Poller {
       events: feed,
       onEvent: listener => feed.listen(listener),
       health: () => this.report.health(this.closed),
-      check: () => inForeground(this.#enqueue(check)),
+      check: () => inForeground(this.#inContext(() => this.#enqueue(check))),
       close: () => this.#close(),
       [Symbol.asyncDispose]: async () => this.#close(),
     };
@@ -157,7 +160,7 @@ export class Poller {
   #close(reason?: unknown): void {
     if (this.#own.signal.aborted) return;
     this.#own.abort(reason);
-    this.report.emit({ type: 'closed' });
+    this.#inContext(() => this.report.emit({ type: 'closed' }));
     this.report.feed.close();
   }
 }

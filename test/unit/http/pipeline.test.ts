@@ -524,8 +524,8 @@ describe('aborting a request', () => {
   });
 
   test.each([
-    ['PUT /sys/step-down', 'aborted by the caller; the server may still apply it'],
-    ['GET /sys/leader', 'aborted by the caller'],
+    ['PUT /sys/step-down', `aborted by the caller while waiting for ${one}; the server may still apply it`],
+    ['GET /sys/leader', `aborted by the caller while waiting for ${one}`],
   ])('while %s is in flight throws ABORTED with "%s"', async (route, message) => {
     const controller = new AbortController();
     const { send } = open([
