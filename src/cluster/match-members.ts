@@ -1,5 +1,6 @@
 import type { HaNode } from '../sys/routes.ts';
 import { hostAndPort, hostOf } from './host-and-port.ts';
+import { memberOnHost } from './match-hosts.ts';
 import type { NodeState } from './node-state.ts';
 
 /** An entry of the raft configuration. */
@@ -30,8 +31,8 @@ interface Membership {
 }
 
 /**
- * Returns the nodes that match exactly one member. The rules are applied from the strongest evidence to the
- * weakest.
+ * Returns the nodes that match exactly one member, which no other node matches. The rules are applied from the
+ * strongest evidence to the weakest.
  */
 export function matchNodes<Node extends Candidate>(
   nodes: readonly Node[],
@@ -46,9 +47,12 @@ export function matchNodes<Node extends Candidate>(
     hostAndPort(node.address) === apiAddresses.get(server.address);
   const rules: ((node: Node, server: RaftServer) => boolean)[] = [
     (node, server) => node.name === server.node_id,
+    ({ name }, server) => name !== undefined && memberOnHost({ address: name }, [], servers) === server,
     ({ name }, server) => name !== undefined && machineOf({ address: name }) === machineOf(server),
     (node, server) => hostAndPort(node.address) === hostAndPort(given[server.node_id] ?? ''),
     isAtApiAddress,
+    (node, server) => memberOnHost(node, nodes, servers) === server,
+    // A machine can have names in two domains. Only because the nodes are known to be members is that evidence.
     (node, server) =>
       machineOf(node) === machineOf(server) &&
       servers.every(other => other === server || machineOf(other) !== machineOf(server)),
@@ -65,6 +69,12 @@ export function matchNodes<Node extends Candidate>(
     for (const node of nodes) {
       const [server, second] = [...unmatched].filter(one => mayBe(node, one) && matches(node, one));
       if (paired.has(node) || server === undefined || second !== undefined) continue;
+      if (
+        nodes.some(
+          other => other !== node && !paired.has(other) && mayBe(other, server) && matches(other, server),
+        )
+      )
+        continue;
       paired.set(node, server);
       unmatched.delete(server);
     }

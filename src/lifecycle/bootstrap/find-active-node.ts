@@ -1,8 +1,8 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { searchLeader } from '../../cluster/leader-search.ts';
+import { isOnHost } from '../../cluster/match-hosts.ts';
 import { describeNoLeader, type LeaderView } from '../../cluster/no-leader.ts';
 import type { Leader } from '../../sys/routes.ts';
-import { isOnHost } from '../members/find-member.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 /**

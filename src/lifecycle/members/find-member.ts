@@ -1,6 +1,8 @@
 /** Finds a node in the raft configuration. No endpoint reports a node's own ID, so the caller has to name it. */
+
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { hostOf } from '../../cluster/host-and-port.ts';
+import { allOnHost } from '../../cluster/match-hosts.ts';
 import { generatedId } from '../../cluster/match-members.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 
@@ -19,7 +21,7 @@ export function findMember(node: ClusterNode, servers: readonly RaftServer[]): R
   const hosts = [node.id, hostOf(node.apiAddress ?? addressOf(node))].filter(
     host => !localHosts.includes(host),
   );
-  const [member, second] = servers.filter(server => hosts.some(host => isOnHost(server.address, host)));
+  const [member, second] = new Set(hosts.flatMap(host => allOnHost(servers, host)));
   return member !== undefined && second === undefined && generatedId.test(member.node_id)
     ? member
     : undefined;
@@ -34,13 +36,6 @@ export function findMemberAmong(
   const member = findMember(node, servers);
   if (member?.node_id === node.id) return member;
   return nodes.some(other => other !== node && findMember(other, servers) === member) ? undefined : member;
-}
-
-/** Returns whether an address is on this host. Either name may omit its domain, or the end of it. */
-export function isOnHost(address: string, host: string): boolean {
-  const [one, other] = [hostOf(address), host.toLowerCase()];
-  if (!/^[a-z]/.test(one)) return one === other;
-  return `${one}.`.startsWith(`${other}.`) || other.startsWith(`${one}.`);
 }
 
 export function describeMembers(servers: readonly RaftServer[]): string {

@@ -1,4 +1,5 @@
-import { hostAndPort, hostOf } from '../../cluster/host-and-port.ts';
+import { hostAndPort } from '../../cluster/host-and-port.ts';
+import { memberOnHost } from '../../cluster/match-hosts.ts';
 import { isUnsealed } from './survey-node.ts';
 import type { LeaderSurvey, SurveyedNode } from './types/survey.ts';
 
@@ -18,18 +19,15 @@ export function matchMembers(
   const clusterAddresses = new Map(
     haNodes.value?.map(node => [hostAndPort(node.api_address), hostAndPort(node.cluster_address)]),
   );
-  const memberOnHost = uniqueByHost(all);
-  const nodeOnHost = uniqueByHost(nodes);
   return nodes.map(node => {
     if (node.clusterId !== undefined && node.clusterId !== source?.clusterId) return node;
-    const host = hostOf(node.address);
     const reported = clusterAddresses.get(hostAndPort(node.address));
     const member =
       byAddress.get(reported ?? hostAndPort(node.settings.value?.config.value?.clusterAddress ?? '')) ??
       (node.state === 'active' && node.address === source?.address
         ? all.find(({ leader }) => leader)
         : undefined) ??
-      (reported === undefined && nodeOnHost.get(host) ? memberOnHost.get(host) : undefined);
+      (reported === undefined ? memberOnHost(node, nodes, all) : undefined);
     if (member !== undefined) return { ...node, id: member.node_id };
     // A removed OpenBao node still reports itself as a standby. It only counts as removed if every member is
     // accounted for, because it could otherwise be the missing member.
@@ -44,15 +42,4 @@ function isComplete(
 ): boolean {
   const addresses = new Set(clusterAddresses.values());
   return [...members.keys()].every(address => addresses.has(address));
-}
-
-function uniqueByHost<Item extends { readonly address: string }>(
-  items: readonly Item[],
-): Map<string, Item | undefined> {
-  const hosts = new Map<string, Item | undefined>();
-  for (const item of items) {
-    const host = hostOf(item.address);
-    hosts.set(host, hosts.has(host) ? undefined : item);
-  }
-  return hosts;
 }
