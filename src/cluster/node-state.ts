@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import type { VaultError } from '../core/errors.ts';
-import type { SealStatus } from '../sys/routes.ts';
+import type { Leader, SealStatus } from '../sys/routes.ts';
 import { appliedIndexOf } from './applied-index.ts';
 import { isActive } from './leader-search.ts';
 import { describeFailure } from './node-failure.ts';
@@ -32,11 +32,13 @@ export async function readNode(
   } = await queryNode(node, (_, call) => node.sys.sealStatus(call), limits);
   const second =
     status?.sealed === false ? await queryNode(node, (_, call) => node.sys.leader(call), limits) : undefined;
-  const leader = second?.response;
+  return { address, status, error: error ?? second?.error, ...roleOf(second?.response) };
+}
+
+export function roleOf(
+  leader: Leader | undefined,
+): Pick<NodeState, 'active' | 'leaderAddress' | 'appliedIndex'> {
   return {
-    address,
-    status,
-    error: error ?? second?.error,
     active: leader !== undefined && isActive(leader),
     leaderAddress: leader?.leader_address || undefined,
     appliedIndex: leader && appliedIndexOf(leader),

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../client.ts';
-import { type NodeState, readNode } from '../cluster/node-state.ts';
+import { type NodeState, readNode, roleOf } from '../cluster/node-state.ts';
 import { optionalRequest } from '../cluster/optional-request.ts';
 import { isVaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
@@ -20,8 +20,8 @@ export async function readSeal(node: VaultClient, signal: AbortSignal | undefine
   const state = await readNode(node, signal);
   const seal = sealFromError(state.error);
   // Only an unsealed node responds to this.
-  const isUnsealed = seal && (await optionalRequest(node, (_, call) => node.sys.leader(call), signal));
-  return isUnsealed ? { ...state, seal, error: undefined } : { ...state, seal: state.status };
+  const leader = seal && (await optionalRequest(node, (_, call) => node.sys.leader(call), signal));
+  return leader ? { ...state, ...roleOf(leader), seal, error: undefined } : { ...state, seal: state.status };
 }
 
 /**

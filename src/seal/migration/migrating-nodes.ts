@@ -1,10 +1,7 @@
-import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { isActive } from '../../cluster/leader-search.ts';
 import { describeFailure } from '../../cluster/node-failure.ts';
-import { queryNode } from '../../cluster/query-nodes.ts';
 import type { VaultError } from '../../core/errors.ts';
-import { type NodeSeal, sealFromError } from '../node-seal.ts';
+import type { NodeWithSeal } from '../node-seal.ts';
 
 export type AddressedNode = ClusterNode & { readonly address: string };
 
@@ -19,33 +16,8 @@ export function withAddress(node: ClusterNode): AddressedNode {
 }
 
 /** The state of one node during a seal migration. */
-export interface MigratingNode {
+export interface MigratingNode extends NodeWithSeal {
   readonly node: ClusterNode;
-  /** `undefined` if the node gave no usable response, in which case `error` says why. */
-  readonly seal: NodeSeal | undefined;
-  readonly error: VaultError | undefined;
-  readonly active: boolean;
-  /** `undefined` unless it is unsealed and knows of a leader. */
-  readonly appliedIndex: bigint | undefined;
-}
-
-export async function readNodeState(
-  node: ClusterNode,
-  signal: AbortSignal | undefined,
-): Promise<MigratingNode> {
-  const limits = { signal, nodeTimeoutMs: 5000 };
-  const [seal, { response: leader }] = await Promise.all([
-    queryNode(node.vault, (vault, call) => vault.request('GET /sys/seal-status', call), limits),
-    queryNode(node.vault, (vault, call) => vault.request('GET /sys/leader', call), limits),
-  ]);
-  const known = seal.response ?? (leader && sealFromError(seal.error));
-  return {
-    node,
-    seal: known,
-    error: known === undefined ? seal.error : undefined,
-    active: leader !== undefined && isActive(leader),
-    appliedIndex: leader?.leader_address ? appliedIndexOf(leader) : undefined,
-  };
 }
 
 /** Returns the active node, or `undefined` if there is none or a deposed leader still claims to be active. */

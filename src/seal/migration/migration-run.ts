@@ -28,7 +28,6 @@ import {
   leaderAmong,
   type MigratingNode,
   nextToRestart,
-  readNodeState,
   withAddress,
 } from './migrating-nodes.ts';
 import type {
@@ -394,7 +393,13 @@ export class MigrationRun {
   }
 
   #readStates(signal: AbortSignal | undefined): Promise<NodeStates> {
-    return Promise.all(this.#nodes.map(node => readNodeState(node, signal)));
+    return Promise.all(
+      this.#nodes.map(async node => {
+        const state = await readSeal(node.vault, signal);
+        // A node that knows of no leader is out of service, whatever it has applied.
+        return { ...state, node, appliedIndex: state.leaderAddress ? state.appliedIndex : undefined };
+      }),
+    );
   }
 
   #report(step: SealMigrationProgress['step'], { id }: ClusterNode): void {
