@@ -13,6 +13,8 @@ export interface Exchange extends RequestName {
   readonly attempts: number;
   /** Whether the request changes nothing on the server. Default: true for `GET` and `HEAD`. */
   readonly isRead?: boolean | undefined;
+  /** Whose `timeoutMs` limits the attempt. A procedure has one too, which does not. */
+  readonly timeoutOf?: 'the client' | 'this request' | undefined;
 }
 
 const credentialParameter = /token|secret_?id|password|accessor|nonce|lease_?id|^(?:code|otp)$/i;

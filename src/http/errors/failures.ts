@@ -55,10 +55,12 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
   if (isVaultError(error)) return error;
   const code = transportErrorCode(error);
   if (code === 'TRANSPORT_TIMEOUT') {
+    const limit = `"timeoutMs" of ${exchange.timeoutOf ?? 'the client'}`;
+    const note = cause.name === 'TransportAbandoned' ? '' : ` (the limit comes from ${limit})`;
     const ifSent = isRead
-      ? 'check the server and the network, or raise "timeoutMs"'
-      : 'the server may have applied it';
-    const message = `${request}: ${node}: ${cause.message}; ${unsent ? 'nothing was sent' : ifSent}`;
+      ? `check the server and the network, or raise ${limit}`
+      : `the server may have applied it${note}`;
+    const message = `${request}: ${node}: ${cause.message}; ${unsent ? `nothing was sent${note}` : ifSent}`;
     return new RequestFailedError('TIMEOUT', message, { ...details, retryable: true });
   }
   if (code === 'TRANSPORT_TOO_LARGE') {

@@ -181,7 +181,8 @@ export function exchangeOf(
   node: string,
   attempts: number,
 ): Exchange {
-  return { route, params: call.params, query: call.query, node, attempts, isRead };
+  const timeoutOf = call.timeoutMs === undefined ? 'the client' : 'this request';
+  return { route, params: call.params, query: call.query, node, attempts, isRead, timeoutOf };
 }
 
 /** Returns the headers of one attempt. `more` contains the additional headers that the target node needs. */

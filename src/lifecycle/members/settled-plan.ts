@@ -56,7 +56,8 @@ export async function settledPlan(
       timeoutMs: settleMs,
       intervalMs: 500,
       signal: options.signal,
-      missing: () => '',
+      missing: () =>
+        `${leader.nodes[0]} does not list the members (this limit is fixed, whatever "timeoutMs" says)`,
     });
   } catch (error) {
     if (plan === undefined || !isVaultError(error, 'NOT_CONVERGED')) throw error;

@@ -11,7 +11,7 @@ import { memoryStore } from '../seal/memory-store.ts';
 import { snapshotOf } from './snapshot-reader/random-tree.ts';
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout', 'performance'] });
 });
 afterEach(() => {
   vi.setTimerTickMode('manual');
@@ -185,6 +185,19 @@ describe('a node that keeps a procedure waiting', () => {
     expect(problems).toEqual([]);
   });
 });
+
+it.each([members, 'sys/storage/raft/remove-peer'])(
+  "a timeout at %s names the client's timeoutMs, not the procedure's",
+  async path => {
+    vi.setTimerTickMode('nextTimerAsync');
+    const { fake, connect } = unsealedCluster();
+    fake.faults.on({ path }).hang();
+    const vault = connect({ timeoutMs: 100, retry: { attempts: 1 }, clock: systemClock });
+    await expect(lifecycle.removeNode(vault, 'node3', { timeoutMs: 30_000 })).rejects.toThrow(
+      /within 100 ms.*"timeoutMs" of the client/,
+    );
+  },
+);
 
 it('a procedure with onProgress obeys a planOnly that its options inherit', async () => {
   const options = Object.assign(Object.create({ planOnly: true }), observer().options);
