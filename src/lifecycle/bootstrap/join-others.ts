@@ -8,6 +8,7 @@ import { NotConvergedError } from '../../seal/errors.ts';
 import { describeMembers } from '../members/find-member.ts';
 import { joinMember } from '../members/join-node.ts';
 import { isAboutNodeId } from '../members/join-tracker.ts';
+import { describeZoneStandby } from '../members/redundancy-zones.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 
@@ -87,7 +88,7 @@ async function untilVoters(
       const seen = await member.raft.configuration(pollCall(signal, failed));
       expectListed(run, active, seen);
       const state = await member.raft.autopilot.state(pollCall(signal, failed));
-      return { seen, healthy: state === undefined || state.healthy };
+      return { seen, state, healthy: state === undefined || state.healthy };
     },
     ({ seen, healthy }) => notVoting(run, seen).length === 0 && healthy,
     {
@@ -100,6 +101,11 @@ async function untilVoters(
       },
       missing: lastPoll => {
         const left = lastPoll === undefined ? [] : notVoting(run, lastPoll.seen);
+        const zones = (lastPoll?.seen.servers ?? []).flatMap(({ node_id, voter }) =>
+          voter ? [] : (describeZoneStandby(lastPoll?.state, node_id) ?? []),
+        );
+        if (left.length > 0 && zones.length > 0)
+          return `${left.join(', ')} not voting: ${zones.join('; ')}. Pass only the voter of each zone, and join the others with "joinNode"`;
         return left.length > 0
           ? `${left.join(', ')} not voting yet`
           : 'autopilot reports the cluster as unhealthy';

@@ -1,6 +1,5 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { withUnfinished } from '../../cluster/interrupted.ts';
 import { graceMs } from '../../cluster/poll-nodes.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup.ts';
@@ -180,8 +179,6 @@ async function joinAndCatchUp(
     signal,
     timeoutMs,
     report: failure => report('catch-up', failure),
-  }).catch((error: unknown) => {
-    throw withUnfinished(error, `${node.id} has joined, but may not have caught up; run this again`);
   });
   // Only OpenBao, from 2.6, omits `performance_standby`.
   const isOpenBaoStandby = caughtUp.own.is_self !== true && caughtUp.own.performance_standby === undefined;

@@ -1,14 +1,17 @@
 import type { VaultClient } from '../../client.ts';
 import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { type Replica, untilApplied } from '../../cluster/until-applied.ts';
 import { withFailure } from '../../core/amend-error.ts';
 import { VaultError } from '../../core/errors.ts';
 import { runAtMost } from '../../core/wait.ts';
+import type { AutopilotState } from '../../raft/routes.ts';
 import type { Leader } from '../../sys/routes.ts';
 import { findMember } from './find-member.ts';
 import { pollLeader } from './raft-leader.ts';
+import { describeZoneStandby } from './redundancy-zones.ts';
 
 const where = 'addNode';
 
@@ -46,6 +49,9 @@ export async function untilCaughtUp(
     const lacksVote = needsVote && member?.voter !== true;
     return { leader, own, id: member?.node_id, lacksVote, appliedIndex: appliedIndexOf(own) };
   });
+  const unfinished = (error: unknown): never => {
+    throw withUnfinished(error, `${node.id} has joined, but may not have caught up; run this again`);
+  };
   const deadlineMs = vault.clock.monotonicMs() + timeoutMs;
   const { done, nodes } = await untilApplied<Polled>(index, {
     clock: vault.clock,
@@ -68,29 +74,37 @@ export async function untilCaughtUp(
       if (!isDone) report();
       return isDone;
     },
-  });
+  }).catch(unfinished);
   const last = nodes[0] as Polled;
   if (done) return last as NewMember;
+  const autopilot = last.lacksVote ? await readAutopilot(last, signal).catch(unfinished) : undefined;
+  const zone = describeZoneStandby(autopilot, last.id);
+  if (zone !== undefined)
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${where}: ${zone}. It has joined, and autopilot promotes a standby only when that voter fails or is removed ("removeNode")`,
+    );
   const state = last.lacksVote ? 'does not vote yet' : `is at index ${last.appliedIndex} of ${index}`;
   const missing = last.own === undefined ? `the state of ${node.id} cannot be read` : `${node.id} ${state}`;
+  // OpenBao remembers the ID of a removed non-voter.
   const advice =
-    last.lacksVote && (await isPermanentNonVoter(last, signal))
+    autopilot?.servers[last.id as string]?.node_type === 'non-voter'
       ? `. The cluster has recorded the ID ${last.id} as a permanent non-voter, so first call promoteNode`
       : '';
   const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}${advice}`;
-  throw new VaultError('NOT_CONVERGED', withFailure(message, last.error), { cause: last.error });
+  return unfinished(new VaultError('NOT_CONVERGED', withFailure(message, last.error), { cause: last.error }));
 }
 
-/** OpenBao remembers the ID of a removed non-voter. False if autopilot's state cannot be read. */
-async function isPermanentNonVoter(
+/** The state only explains an error, so it is `undefined` if it cannot be read. */
+async function readAutopilot(
   { leader, id }: Polled,
   signal: AbortSignal | undefined,
-): Promise<boolean> {
-  if (leader === undefined || id === undefined) return false;
+): Promise<AutopilotState | undefined> {
+  if (leader === undefined || id === undefined) return undefined;
   const state = await runAtMost(
     slowNodeTimeoutMs,
     readSignal => leader.raft.autopilot.state({ signal: readSignal }).catch(() => undefined),
     { signal, where },
   );
-  return state?.value?.servers[id]?.node_type === 'non-voter';
+  return state?.value;
 }

@@ -1,8 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import type { MemberState } from '../../cluster/match-members.ts';
+import { optionalRequest } from '../../cluster/optional-request.ts';
 import { expectSpare } from '../../cluster/spare-node.ts';
 import { VaultError } from '../../core/errors.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
+import { describeZoneStandby } from '../members/redundancy-zones.ts';
 import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 
 /** Verifies that these members are unchanged and apply new raft entries. Returns the address of the leader. */
@@ -32,9 +35,18 @@ async function expectUnchanged(
   const { servers } = await leader.raft.configuration({ signal: call.signal });
   const isUnchanged = ({ id, voter }: MemberState): boolean =>
     servers.some(server => server.node_id === id && (server.voter || !voter));
-  if (servers.length !== vault.nodes.length || !members.every(isUnchanged))
-    throw new VaultError(
-      'CLUSTER_MISMATCH',
-      `${where}: the members or their votes changed during the run; check the raft configuration`,
-    );
+  const changed = members.filter(member => !isUnchanged(member));
+  if (servers.length === vault.nodes.length && changed.length === 0) return;
+  const state = await optionalRequest(
+    leader,
+    (node, options) => node.raft.autopilot.state(addedCheck(options)),
+    call.signal,
+  );
+  const zones = changed
+    .filter(({ id }) => servers.some(server => server.node_id === id))
+    .flatMap(({ id }) => describeZoneStandby(state, id) ?? []);
+  throw new VaultError(
+    'CLUSTER_MISMATCH',
+    `${where}: the members or their votes changed during the run; ${zones.join('; ') || 'check the raft configuration'}`,
+  );
 }
