@@ -8,7 +8,7 @@ import { isLeaderUnavailable } from './find-leader.ts';
 import { isActive } from './leader-search.ts';
 import { mainFailure } from './node-failure.ts';
 import { graceMs, type NodeWaits } from './poll-nodes.ts';
-import { queryNode } from './query-nodes.ts';
+import { queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 import { runWithRetries } from './run-check.ts';
 import { setupAdvice } from './standby-setup.ts';
 
@@ -24,12 +24,20 @@ const stepDownAgainMs = 15_000;
  */
 type Outcome = 'transferred' | 'returned' | 'looping' | 'not-transferred' | 'no-leader' | 'blocked';
 
+interface TransferOptions {
+  /**
+   * Restarts one of two nodes that keep electing each other, and awaits `untilActive` before it unseals it. Meanwhile the
+   * other can elect only the old leader. Without it, such a loop is waited out.
+   */
+  readonly endLoop?: (untilActive: () => Promise<unknown>) => Promise<void>;
+  /** True if the user has asked for the step-down. It is then no added check, and any failure of its request is thrown. */
+  readonly isRequested?: boolean;
+}
+
 /**
  * Lets the leader step down, and waits until another node is active. Only that proves that a node's configuration lets
  * it lead. If none can, the old leader is active again after 10 s, unless raft keeps passing it over.
  *
- * @param endLoop - Restarts one of two nodes that keep electing each other, and awaits `untilActive` before it unseals
- *   it. Meanwhile the other can elect only the old leader.
  * @returns The error that has blocked the step-down, if any.
  * @throws {@link VaultError} `NOT_CONVERGED`, or the error of the step-down.
  */
@@ -37,7 +45,7 @@ export async function transferLeadership(
   leader: ClusterNode,
   others: readonly ClusterNode[],
   call: NodeWaits['call'],
-  endLoop: (untilActive: () => Promise<unknown>) => Promise<void>,
+  { endLoop, isRequested }: TransferOptions,
 ): Promise<VaultError | undefined> {
   const { clock } = leader.vault;
   const { where, signal } = call;
@@ -51,7 +59,10 @@ export async function transferLeadership(
   const poll = async (failed: RecordFailure): Promise<Outcome> => {
     const views = await Promise.all(
       [leader, ...others].map(({ vault }) =>
-        queryNode(vault, (node, options) => node.sys.leader(options), { signal, nodeTimeoutMs: 5000 }),
+        queryNode(vault, (node, options) => node.sys.leader(options), {
+          signal,
+          nodeTimeoutMs: slowNodeTimeoutMs,
+        }),
       ),
     );
     cause = rejection ?? mainFailure(views);
@@ -64,15 +75,18 @@ export async function transferLeadership(
       return isOverdue && elected.length > new Set(elected).size ? 'looping' : 'no-leader';
     }
     if (active.address !== addressOf(leader)) return 'transferred';
+    // The address may be that of a load balancer, which now leads to the successor.
+    if (ownAddress && named && named !== ownAddress) return 'transferred';
     if (elected.length > 0) return 'returned';
     if (isOverdue) {
       ownAddress = named;
       requestedAtMs = clock.monotonicMs();
       try {
-        rejection = await requestStepDown(leader, call);
+        if (isRequested) await leader.vault.sys.stepDown({ signal });
+        else rejection = await requestStepDown(leader, call);
         if (rejection !== undefined) return 'blocked';
       } catch (error) {
-        if (!isLeaderUnavailable(error)) throw error;
+        if (isRequested || !isLeaderUnavailable(error)) throw error;
         rejection = error;
       }
     }
@@ -82,9 +96,12 @@ export async function transferLeadership(
     pollAtMost(poll, seen => outcomes.includes(seen), { ...call, clock, timeoutMs, intervalMs: 250 });
   const settled = ['transferred', 'returned'] as const;
 
-  let outcome = await until([...settled, 'looping', 'blocked']);
+  const decisive: readonly Outcome[] = [...settled, 'blocked', ...(endLoop ? (['looping'] as const) : [])];
+  // The first poll sends the step-down, whose own duration does not count towards the time limit.
+  let outcome = await until(decisive, 0);
+  if (!decisive.includes(outcome)) outcome = await until(decisive);
   if (outcome === 'blocked') return rejection;
-  if (outcome === 'looping') {
+  if (outcome === 'looping' && endLoop) {
     await endLoop(() => until(settled, Math.min(graceMs, call.timeoutMs)));
     outcome = await until(settled);
   }

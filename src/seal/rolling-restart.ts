@@ -49,9 +49,9 @@ export async function stepDown<Member>(
   const [successor] = await procedure.successorsOf(leader);
   if (successor === undefined) return;
   const others = members.filter(member => member !== leader).map(nodeOf);
-  const blockedBy = await transferLeadership(nodeOf(leader), others, call, untilActive =>
-    procedure.restart(successor, untilActive),
-  );
+  const blockedBy = await transferLeadership(nodeOf(leader), others, call, {
+    endLoop: untilActive => procedure.restart(successor, untilActive),
+  });
   if (blockedBy !== undefined) {
     if (onStepDownBlocked === undefined) throw blockedBy;
     onStepDownBlocked(leader, blockedBy);

@@ -11,7 +11,14 @@ import { olderMemberSteps } from './check-version.ts';
 import { expectAllNodes, leaderRefusal, leaderRefusals } from './leader-refusals.ts';
 import type { MembershipOptions, MembershipResult } from './membership-options.ts';
 import { changeSteps, planning, stepReporter } from './membership-progress.ts';
-import { describePlan, type MembershipChange, type MembershipPlan } from './quorum.ts';
+import {
+  describePlan,
+  type Member,
+  type MembershipChange,
+  type MembershipPlan,
+  membersOf,
+  withOutcome,
+} from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { pollLeader, raftLeader, stepDownAndWait } from './raft-leader.ts';
 import { type MembershipStatus, removalCheck } from './removal-check.ts';
@@ -59,8 +66,9 @@ export async function confirmRemoval(
   const leader = await raftLeader(vault, 'removeNode', options);
   const removed = { id, voter, leader: false, healthy: false };
   const plan = await settledPlan(leader, { kind: 'remove', id }, options, [removed]);
-  const nextSteps = await untilCommitted(vault, leader, plan, options, removal(id));
-  return { plan, table: describePlan(plan), changed: true, nextSteps };
+  const { members, nextSteps } = await untilCommitted(vault, leader, plan, options, removal(id));
+  const outcome = withOutcome(plan, members);
+  return { plan: outcome, table: describePlan(outcome), changed: true, nextSteps };
 }
 
 function removal(id: string): ChangeHandlers {
@@ -158,14 +166,16 @@ async function applyChange(
     plan = { ...plan, refusals: [...plan.refusals, ...leaderRefusals(vault, plan, options)] };
     return { plan, table: describePlan(plan), changed: false, nextSteps: [] };
   }
-  const table = describePlan(plan);
+  const firstPlan = plan;
   if (plan.leader && requested.kind !== 'promote') {
     if (!stepDown)
       throw new QuorumAtRiskError({ ...plan, refusals: [...plan.refusals, leaderRefusal(requested.id)] });
     if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
     expectAllNodes(vault, requested.id);
     report('step-down');
-    leader = await stepDownAndWait(vault, leader, options, failure => report('step-down', failure));
+    leader = await stepDownAndWait(vault, { id: requested.id, vault: leader }, options, failure =>
+      report('step-down', failure),
+    );
     ({ plan, unverified } = await verifiedPlan(vault, leader, requested, options, failure =>
       report('step-down', failure),
     ));
@@ -173,13 +183,23 @@ async function applyChange(
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
   await handlers.apply(leader, { signal: options.signal });
-  const nextSteps = await untilCommitted(vault, leader, plan, options, handlers);
-  return { plan, table, changed: true, nextSteps: [...new Set([...unverified, ...nextSteps])] };
+  const { members, nextSteps } = await untilCommitted(vault, leader, plan, options, handlers);
+  return {
+    plan: withOutcome(plan, members),
+    table: describePlan(withOutcome(firstPlan, members)),
+    changed: true,
+    nextSteps: [...new Set([...unverified, ...nextSteps])],
+  };
+}
+
+interface Committed {
+  readonly members: readonly Member[];
+  readonly nextSteps: readonly string[];
 }
 
 /**
- * Waits until the change is committed, and returns the next steps. The raft configuration and autopilot show a change
- * before that, and a retried request succeeds because of it.
+ * Waits until the change is committed. The raft configuration and autopilot show a change before that,
+ * and a retried request succeeds because of it.
  */
 async function untilCommitted(
   vault: VaultClient,
@@ -187,7 +207,7 @@ async function untilCommitted(
   { change: requested, before }: MembershipPlan,
   { signal, timeoutMs = 120_000, onProgress }: MembershipOptions,
   { done, nextSteps }: ChangeHandlers,
-): Promise<readonly string[]> {
+): Promise<Committed> {
   const report = stepReporter(changeSteps, requested.id, onProgress);
   const read =
     requested.kind === 'remove' ? removalCheck(requested.id, before.voters.includes(requested.id)) : readOnce;
@@ -195,7 +215,7 @@ async function untilCommitted(
     !pending && done(configuration) && (state === undefined || hasSameVoters(configuration, state.voters));
   const where = `${requested.kind} ${requested.id}`;
   let missing: string;
-  const poll = async (current: VaultClient, call: CallOptions): Promise<readonly string[] | undefined> => {
+  const poll = async (current: VaultClient, call: CallOptions): Promise<Committed | undefined> => {
     missing = 'the members cannot be read';
     const status = await read(current, call);
     missing = "it was accepted, but the cluster's configuration or autopilot does not show it yet";
@@ -204,9 +224,12 @@ async function untilCommitted(
       'the cluster does not commit writes; check the disks and logs of the voters, and keep every server running';
     // A write waits for slow voters, so it gets the client's timeout instead of the short one for reads.
     const { blockedBy } = await confirmCommit(current, where, { ...call, timeoutMs: undefined });
-    return [...(blockedBy ? [uncheckedStep(blockedBy)] : []), ...nextSteps(status.state)];
+    return {
+      members: membersOf(status.configuration, status.state),
+      nextSteps: [...(blockedBy ? [uncheckedStep(blockedBy)] : []), ...nextSteps(status.state)],
+    };
   };
-  const remaining = await pollUntil(pollLeader(vault, leader, poll), steps => steps !== undefined, {
+  const committed = await pollUntil(pollLeader(vault, leader, poll), seen => seen !== undefined, {
     clock: vault.clock,
     where,
     timeoutMs,
@@ -225,7 +248,7 @@ async function untilCommitted(
     );
   });
   report('finished');
-  return remaining as readonly string[];
+  return committed as Committed;
 }
 
 async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembershipStatus> {

@@ -2,6 +2,7 @@ import type { OnMembershipProgress } from './membership-progress.ts';
 import type { MembershipPlan } from './quorum.ts';
 
 export interface MembershipOptions {
+  /** The overall deadline, which `timeoutMs` is not. */
   readonly signal?: AbortSignal | undefined;
   /** Called when a step begins, after each poll while waiting for the cluster, and at the end. */
   readonly onProgress?: OnMembershipProgress;
@@ -24,6 +25,7 @@ export interface MembershipOptions {
 }
 
 export interface MembershipResult {
+  /** After a change, `plan.after` has the voters that were read at the end. */
   readonly plan: MembershipPlan;
   /** The plan as a human-readable table. */
   readonly table: string;

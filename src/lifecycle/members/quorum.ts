@@ -104,6 +104,18 @@ export function planMembership(members: readonly Member[], change: MembershipCha
   };
 }
 
+/**
+ * Replaces the predicted voters with those that were read after the change, because others may have changed them too. The
+ * plan has verified the health of its voters, so that outweighs autopilot's.
+ */
+export function withOutcome(plan: MembershipPlan, members: readonly Member[]): MembershipPlan {
+  const { voters, deadVoters } = plan.after;
+  const judged = members.map(member =>
+    voters.includes(member.id) ? { ...member, healthy: !deadVoters.includes(member.id) } : member,
+  );
+  return { ...plan, after: quorumOf(judged) };
+}
+
 function apply(members: readonly Member[], { kind, id }: MembershipChange): Member[] {
   if (kind === 'add') return [...members, { id, voter: true, leader: false, healthy: true }];
   if (kind === 'remove') return members.filter(member => member.id !== id);

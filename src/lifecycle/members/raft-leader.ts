@@ -1,10 +1,12 @@
 import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft } from '../../cluster/expect-raft.ts';
 import { findLeader, isLeaderUnavailable, leaderAmong } from '../../cluster/find-leader.ts';
-import { setupAdvice } from '../../cluster/standby-setup.ts';
-import { isVaultError } from '../../core/errors.ts';
-import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { transferLeadership } from '../../cluster/transfer-leadership.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import { type OnFailure, pollCall, type RecordFailure } from '../../core/poll.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
@@ -28,13 +30,11 @@ export async function raftLeader(
 async function currentLeader(
   vault: VaultClient,
   { signal }: MembershipOptions,
-  failed?: RecordFailure,
 ): Promise<VaultClient | undefined> {
   try {
     return await findLeader(vault, { signal });
   } catch (error) {
     if (!isVaultError(error) || !error.retryable) throw error;
-    failed?.(isVaultError(error.cause) ? error.cause : undefined);
     return undefined;
   }
 }
@@ -61,25 +61,26 @@ export function pollLeader<Result>(
   };
 }
 
+/** Lets the leader step down, and returns its successor. */
 export async function stepDownAndWait(
   vault: VaultClient,
-  old: VaultClient,
-  options: MembershipOptions,
+  old: ClusterNode,
+  { signal, timeoutMs = 120_000 }: MembershipOptions,
   onFailure: OnFailure,
 ): Promise<VaultClient> {
-  await old.sys.stepDown({ signal: options.signal });
-  return (await pollUntil(
-    (_, failed) => currentLeader(vault, options, failed),
-    found => found !== undefined && found.nodes[0] !== old.nodes[0],
-    {
-      clock: vault.clock,
-      where: 'step-down',
-      timeoutMs: options.timeoutMs ?? 120_000,
-      intervalMs: 200,
-      signal: options.signal,
-      onFailure,
-      missing: () =>
-        `no node other than ${old.nodes[0]} has become the leader, so it is still a voter; ${setupAdvice}`,
+  const others = vault.nodes
+    .filter(address => address !== addressOf(old))
+    .map(address => ({ id: address, vault: vault.withNode(address) }));
+  const wait = { signal, timeoutMs, onFailure };
+  await transferLeadership(old, others, { ...wait, where: 'step-down' }, { isRequested: true }).catch(
+    (error: unknown) => {
+      throw withUnfinished(error, `${old.id} is still a voter`);
     },
-  )) as VaultClient;
+  );
+  const leader = await leaderAmong(vault, wait);
+  if (leader.nodes[0] !== addressOf(old)) return leader;
+  throw new VaultError(
+    'NOT_CONVERGED',
+    `step-down: ${addressOf(old)} is active again, so ${old.id} is still a voter; run this again`,
+  );
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { failure } from '../../../support/failure.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
 
 const notShown = "it was accepted, but the cluster's configuration or autopilot does not show it yet";
@@ -112,4 +113,64 @@ describe('demoteNode and promoteNode', () => {
     fake.faults.on({ path: `/v1/sys/storage/raft/${route}` }).respond(403);
     expect((await failure(change(vault, id, { planOnly: true }))).code).toBe('PERMISSION_DENIED');
   });
+});
+
+describe('the step-down before a membership change', () => {
+  const stepDown = { path: 'sys/step-down' };
+
+  it.each(Object.entries({ removeNode, demoteNode }))(
+    'is repeated by %s if the leader is re-elected',
+    async (_, change) => {
+      const { fake, vault } = clusterWithSpare();
+      fake.faults.on(stepDown).respond(204).times(1);
+      const { plan } = await change(vault, 'node1', { stepDown: true, timeoutMs: 40_000 });
+      expect(plan.after.voters).toEqual(['node2', 'node3']);
+      expect(fake.requests.match(stepDown)).toHaveLength(2);
+    },
+  );
+
+  it.each([
+    [204, 'NOT_CONVERGED'],
+    [403, 'PERMISSION_DENIED'],
+    [500, 'SERVER_ERROR'],
+  ])('keeps a leader that responds with %i and stays, and throws %s', async (status, code) => {
+    const { fake, vault, writes } = clusterWithSpare();
+    fake.faults.on(stepDown).respond(status);
+    expect((await failure(removeNode(vault, 'node1', { stepDown: true, timeoutMs: 2000 }))).code).toBe(code);
+    expect(writes()).not.toContain('remove-peer');
+  });
+
+  it("is not repeated if the leader's address is a load balancer that follows the active node", async () => {
+    const { fake, connect } = unsealedCluster();
+    const address = 'http://active.example';
+    const vault = connect({
+      address,
+      transport: request =>
+        fake.transport(
+          request.origin === address
+            ? { ...request, origin: (fake.nodes.find(({ active }) => active) ?? fake.node('node1')).url }
+            : request,
+        ),
+    });
+    await failure(removeNode(vault, 'node1', { stepDown: true, timeoutMs: 40_000 }));
+    expect(fake.requests.match(stepDown)).toHaveLength(1);
+  });
+});
+
+it('removeNode reports the voters that it has read at the end, if someone else has removed another', async () => {
+  const { vault } = clusterWithSpare({ nodes: 5 });
+  let other: Promise<void> | undefined;
+  const { plan, table } = await removeNode(vault, 'node5', {
+    onProgress({ step }) {
+      if (step === 'change') other ??= vault.raft.removePeer('node4');
+    },
+  });
+  await other;
+  expect(plan.after).toEqual({
+    voters: ['node1', 'node2', 'node3'],
+    deadVoters: [],
+    quorum: 2,
+    failuresTolerated: 1,
+  });
+  expect(table).toMatch(/node5 +node1 node2 node3\n/);
 });

@@ -196,7 +196,7 @@ it('removeNode keeps the leader, and says where to look, if no other node takes 
   const { fake, vault, writes } = clusterWithSpare();
   fake.faults.on({ path: '/v1/sys/step-down' }).respond(204);
   await expect(removeNode(vault, 'node1', { stepDown: true, timeoutMs: 2000 })).rejects.toThrow(
-    /is still a voter.*post-unseal setup failed/,
+    /post-unseal setup failed.*is still a voter/,
   );
   expect(writes()).not.toContain('remove-peer');
 });
