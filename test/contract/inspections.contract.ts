@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, it } from 'vitest';
+import { afterAll, beforeAll, it } from 'vitest';
 import { besideOthers, duringRekey, startBusyCluster } from './busy-cluster.ts';
 import { inspections } from './inspections.ts';
 import type { ReadySubject } from './shared.ts';
@@ -9,10 +9,16 @@ beforeAll(async () => {
 });
 afterAll(async () => await subject.stop());
 
-describe.each(Object.entries(inspections))('on a busy cluster, %s', (_, inspect) => {
-  const run = (isRekeying: boolean): Promise<void> =>
-    besideOthers(subject, session => inspect(session, { subject, isRekeying }));
+const rows = Object.entries(inspections);
 
-  it('revokes no token, wrapped secret or lease', () => run(false));
-  it('lets others finish their rekey', () => duringRekey(subject, () => run(true)));
-});
+it.each(rows)('%s harms no token, wrapped secret, lease or rekey', (_, inspect) =>
+  duringRekey(subject, () =>
+    besideOthers(subject, session => inspect(session, { subject, isRekeying: true })),
+  ),
+);
+
+// A rekey in progress keeps these from their own rehearsal.
+it.each(rows.filter(([name]) => /^(?:rehearseShares|upgradeCluster)/.test(name)))(
+  '%s harms nobody when it rehearses the shares',
+  (_, inspect) => besideOthers(subject, session => inspect(session, { subject, isRekeying: false })),
+);

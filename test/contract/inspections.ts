@@ -83,11 +83,17 @@ export const inspections: Readonly<Record<string, Inspection>> = {
   addNode: (session, { subject }) =>
     lifecycle.addNode(session, spareNode(subject), { shares: subject.unsealKeys }, { planOnly }),
   removeNode: session => lifecycle.removeNode(session, 'node3', { planOnly }),
-  demoteNode: session => onOpenBao(lifecycle.demoteNode(session, 'node3', { planOnly })),
+  async demoteNode(session) {
+    const plan = lifecycle.demoteNode(session, 'node3', { planOnly });
+    if (hasNonVoters()) expect((await plan).changed).toBe(false);
+    else await expect(plan).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+  },
   async promoteNode(session) {
-    await onOpenBao(lifecycle.demoteNode(session, 'node3'));
-    await onOpenBao(lifecycle.promoteNode(session, 'node3', { planOnly }));
-    await onOpenBao(lifecycle.promoteNode(session, 'node3'));
+    if (hasNonVoters()) await lifecycle.demoteNode(session, 'node3');
+    const plan = lifecycle.promoteNode(session, 'node3', { planOnly });
+    if (!hasNonVoters()) return await expect(plan).rejects.toThrow('is a voter already');
+    await plan;
+    expect((await lifecycle.promoteNode(session, 'node3')).changed).toBe(true);
   },
   replaceNode(session, { subject }) {
     const change = { oldId: 'node3', node: spareNode(subject), join: { shares: subject.unsealKeys } };
@@ -114,9 +120,8 @@ function onBackup(
   };
 }
 
-async function onOpenBao(call: Promise<unknown>): Promise<void> {
-  if (target().line.startsWith('openbao')) await call;
-  else await expect(call).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+function hasNonVoters(): boolean {
+  return target().line.startsWith('openbao');
 }
 
 function spareNode({ vault, nodes }: ReadySubject): lifecycle.ClusterNode {
