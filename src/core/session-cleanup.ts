@@ -1,3 +1,5 @@
+import type { VaultError } from './errors.ts';
+
 /** The symbol is in the global registry, so that a second copy of the package finds the cleanups too. */
 const key = Symbol.for('@org/vault-lifecycle/session-cleanups');
 
@@ -5,8 +7,14 @@ const key = Symbol.for('@org/vault-lifecycle/session-cleanups');
  * Revokes what was issued with a token that stays valid after its session has closed. It receives the token
  * itself, because the session's client sends no more requests. It never throws, and gives up when `signal` is
  * aborted.
+ *
+ * @param onLeft - Called for each thing that was not revoked. An older copy of the package does not pass it.
  */
-export type SessionCleanup = (token: string, signal: AbortSignal) => Promise<void>;
+export type SessionCleanup = (
+  token: string,
+  signal: AbortSignal,
+  onLeft?: (failure: Pick<VaultError, 'code' | 'message'>) => void,
+) => Promise<void>;
 
 /** Returns a set for the cleanups of `session`, which {@link addCleanup} adds to. */
 export function acceptCleanups(session: object): ReadonlySet<SessionCleanup> {

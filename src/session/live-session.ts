@@ -227,9 +227,20 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
    * supplied. Otherwise, revoking the token revokes its leases.
    */
   async #cleanUp(signal: AbortSignal): Promise<void> {
-    const { live, tokens } = this.#renewal;
+    const { live, tokens, report } = this.#renewal;
     if (live === undefined || tokens.allRevocable) return;
-    await Promise.all([...this.#cleanups].map(cleanup => cleanup(live.text, signal)));
+    await Promise.all(
+      [...this.#cleanups].map(cleanup =>
+        cleanup(live.text, signal, ({ code, message }) =>
+          report.emit({
+            type: 'revoke-failed',
+            accessor: live.accessor,
+            code,
+            message: `session: ${message}`,
+          }),
+        ),
+      ),
+    );
   }
 
   /** Returns the token for a request. */

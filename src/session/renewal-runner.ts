@@ -6,6 +6,7 @@ import { isUnrouted } from '../http/errors/intermediary.ts';
 import { classifyLogin, classifyTokenRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../renewal/event.ts';
+import { Operation } from '../renewal/operation.ts';
 import { initialRenewal, type LoginReason, never, type RenewalState, usable } from '../renewal/state.ts';
 import { step } from '../renewal/step.ts';
 import type { Requester } from '../routes.ts';
@@ -57,8 +58,8 @@ export class RenewalRunner {
   #sleptMs = 0;
   #stepping = false;
   readonly #closing = new AbortController();
-  /** Aborts the login or renewal that is running. */
-  #operation: AbortController | undefined;
+  /** The last login or renewal. */
+  #operation: Operation | undefined;
   #cancelTimer: (() => void) | undefined;
   #timerMs = never;
 
@@ -195,7 +196,7 @@ export class RenewalRunner {
         this.report.emit({ type: `token-${effect.type}`, accessor: this.report.accessor });
         break;
       case 'timedOut':
-        this.report.timedOut(effect.kind, effect.reason);
+        this.report.timedOut(effect.kind, effect.reason, this.#operation as Operation);
         break;
     }
   }
@@ -243,9 +244,8 @@ export class RenewalRunner {
     reason: LoginReason,
     send: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
-    const controller = priorityController('session');
-    const { signal } = controller;
-    this.#operation = controller;
+    this.#operation = new Operation('session');
+    const { signal } = this.#operation.call;
     try {
       await send(signal);
     } catch (error) {

@@ -5,6 +5,7 @@ import { eventCauses } from '../core/event-cause.ts';
 import { EventFeed } from '../core/event-feed.ts';
 import { approvalOf } from '../http/errors/approval-pending.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
+import type { Operation } from '../renewal/operation.ts';
 import { timeoutMsOf } from '../renewal/plan.ts';
 import {
   type Failure,
@@ -115,10 +116,10 @@ export class SessionReport {
     }
   }
 
-  timedOut(kind: Work, reason: LoginReason): void {
+  timedOut(kind: Work, reason: LoginReason, operation: Operation): void {
     const what = kind === 'login' ? `the login by ${this.#method}` : 'the renewal';
     const message = `session: ${what} did not finish within ${timeoutMsOf(kind, this.#limits)} ms`;
-    const error = new VaultError('TIMEOUT', message, { retryable: true });
+    const error = operation.timeoutError(message);
     this.recordError(kind, error);
     this.failed(kind, reason, error, { kind: 'transient', code: 'TIMEOUT' });
   }

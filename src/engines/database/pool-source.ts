@@ -90,7 +90,7 @@ function leasedSource(
     get problem() {
       if (lease.usable) return undefined;
       if (!isVaultError(failure, 'TIMEOUT')) return failure;
-      const { problem: cause } = lease;
+      const cause = lease.problem ?? failure.cause;
       const why = isVaultError(cause) ? `: ${cause.message}` : '';
       const message = `pgPool: the database rejects the credentials, and there are no new ones yet${why}`;
       return new VaultError('TIMEOUT', message, { cause, retryable: true });

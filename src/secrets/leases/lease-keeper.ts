@@ -82,7 +82,11 @@ export class LeaseKeeper implements LeaseHost {
       operationMs: 60_000,
     };
     if (this.#holder !== undefined) {
-      this.#removeCleanup = addCleanup(this.#holder, (token, timeout) => {
+      this.#removeCleanup = addCleanup(this.#holder, (token, timeout, onLeft) => {
+        this.feed.listen(({ type, name, code = 'TIMEOUT', message = 'there was no time left' }) => {
+          if (type === 'revoke-failed')
+            onLeft?.({ code, message: `a lease of ${name} was not revoked: ${message}` });
+        });
         this.#lastToken = token;
         onAbort(timeout, () => this.#giveUp.abort());
         return this.close();

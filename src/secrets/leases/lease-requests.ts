@@ -57,11 +57,11 @@ export async function renewLease(
   vault: Requester,
   lease_id: string,
   incrementMs: number | undefined,
-  signal: AbortSignal,
+  call: CallOptions,
 ): Promise<Pick<Envelope, 'lease_duration' | 'renewable' | 'warnings'>> {
   const body =
     incrementMs === undefined ? { lease_id } : { lease_id, increment: Math.round(incrementMs / 1000) };
-  return await vault.request('POST /sys/leases/renew', uncached({ body, repeat: 'safe', signal }));
+  return await vault.request('POST /sys/leases/renew', uncached({ ...call, body, repeat: 'safe' }));
 }
 
 /** Whether the server responded to a renewal or a lookup that the lease has expired or does not exist. */

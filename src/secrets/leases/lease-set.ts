@@ -102,7 +102,8 @@ export class LeaseSet implements AsyncDisposable {
    * function that sends the request.
    *
    * A static role of any engine, such as `database/static-creds/reports`, gets the same handle. It is read
-   * again when its rotation is due and after `reissue`, and its last password is kept during an outage.
+   * again when its rotation is due, every five minutes and after `reissue`. Its last password is kept during an
+   * outage.
    *
    * Throws the error of the first request, or `PROTOCOL` if its response has no lease and is not from a static
    * role. Later failures are reported as events.

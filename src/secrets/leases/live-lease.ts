@@ -3,10 +3,10 @@ import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
-import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
+import { Operation } from '../../renewal/operation.ts';
 import {
   type Grant,
   initialRenewal,
@@ -45,7 +45,10 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   readonly #replacementWait = new ReplacementWait();
   #state: RenewalState = initialRenewal;
   #issued: LeaseVersions<Data> | undefined;
-  #controller: AbortController | undefined;
+  /** The last renewal or request for credentials. It may still be queued. */
+  #operation = new Operation('renewal');
+  /** Whether a request for credentials was in flight when the lease was stopped. */
+  #wasIssuing = false;
   #verifying: Promise<void> | undefined;
   #hasHadTtl = false;
   #problem: unknown;
@@ -143,13 +146,20 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#controller?.abort();
+    this.#wasIssuing = this.#state.work?.kind === 'login' && this.#operation.isInFlight;
+    this.#operation.abort();
     this.#left = this.#versions.close();
     this.wakeWaiting();
   }
 
   /** Revokes the versions that remain after `stop`. */
   async revokeLeft(): Promise<void> {
+    if (this.#wasIssuing) {
+      this.#wasIssuing = false;
+      const message = `${this.#name}: closed during a request for credentials; if the server has created them, they stay valid until they or their token expire`;
+      const error = new VaultError('ABORTED', message);
+      this.#inContext(() => this.#host.emit('revoke-failed', this.#name, never, { code: error.code, error }));
+    }
     for (const { leaseId } of this.#left) await this.#inContext(() => this.#revoke(leaseId));
   }
 
@@ -182,7 +192,11 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   get #lastFailure(): unknown {
-    return this.#problem ?? loginFailure(sessionOf(this.#host.vault));
+    return this.#problem ?? this.#loginFailure ?? (this.#state.work && this.#operation.problem);
+  }
+
+  get #loginFailure(): VaultError | undefined {
+    return loginFailure(sessionOf(this.#issue) ?? sessionOf(this.#host.vault));
   }
 
   get #tokenExpiresMs(): number {
@@ -226,13 +240,13 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     switch (effect.type) {
       case 'login':
         // The first credentials are passed to the constructor.
-        if (effect.reason !== 'open') this.#host.run(() => this.#issueAgain(effect.work));
+        if (effect.reason !== 'open') this.#start(effect.work, () => this.#issueAgain(effect.work));
         break;
       case 'renew':
-        this.#host.run(() => this.#renew(effect.work));
+        this.#start(effect.work, () => this.#renew(effect.work));
         break;
       case 'abort':
-        this.#controller?.abort();
+        this.#operation.abort();
         break;
       case 'adopt':
         this.#adopt(arrived as LeaseVersion<Data>);
@@ -243,7 +257,10 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       case 'timedOut':
         this.#failed(
           effect.kind === 'login' ? 'issue-failed' : 'renewal-failed',
-          new VaultError('TIMEOUT', `${this.#name}: no response within ${this.#host.config.operationMs} ms`),
+          this.#operation.timeoutError(
+            `${this.#name}: no response within ${this.#host.config.operationMs} ms`,
+            this.#loginFailure,
+          ),
           'TIMEOUT',
         );
         break;
@@ -291,17 +308,22 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     return this.#state.token?.expiresMs ?? never;
   }
 
+  #start(work: number, send: () => Promise<void>): void {
+    this.#operation = new Operation('renewal');
+    this.#host.run(async () => {
+      if (!this.#stopped && this.#state.work?.id === work) await send();
+    });
+  }
+
   async #issueAgain(work: number): Promise<void> {
-    if (this.#stopped || this.#state.work?.id !== work) return;
-    this.#controller = priorityController('renewal');
-    const { signal } = this.#controller;
+    const { call } = this.#operation;
     try {
-      const { version, grant } = this.#accept(await requestCredentials(this.#host, this.#issue, { signal }));
+      const { version, grant } = this.#accept(await requestCredentials(this.#host, this.#issue, call));
       if (this.#stopped) return await this.#discard(version);
       this.#step({ type: 'loginDone', work, grant }, version);
       this.followToken(); // The token may have changed during the request.
     } catch (error) {
-      if (this.#stopped || signal.aborted) return;
+      if (this.#stopped || call.signal.aborted) return;
       const failure = classifyLogin(error);
       this.#step({ type: 'loginFailed', work, failure });
       this.#failed('issue-failed', error, failure.code);
@@ -309,13 +331,11 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   async #renew(work: number): Promise<void> {
-    if (this.#stopped || this.#state.work?.id !== work) return;
-    this.#controller = priorityController('renewal');
-    const { signal } = this.#controller;
+    const { call } = this.#operation;
     const { config, vault } = this.#host;
     const sentMs = this.#host.nowMs();
     try {
-      const response = await renewLease(vault, this.leaseId, config.incrementMs, signal);
+      const response = await renewLease(vault, this.leaseId, config.incrementMs, call);
       // The response to an aborted renewal is ignored, because the next renewal is already scheduled.
       if (this.#stopped || this.#state.work?.id !== work) return;
       this.#step({ type: 'renewDone', work, grant: leaseGrant(this.#name, response, sentMs) });
@@ -323,7 +343,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       this.#host.emit('renewed', this.#name, this.#expiresMs);
       if (this.#state.plan.reason !== 'changed') this.followToken();
     } catch (error) {
-      if (this.#stopped || signal.aborted) return;
+      if (this.#stopped || call.signal.aborted) return;
       const failure = classifyRenewal(error);
       this.#step({ type: 'renewFailed', work, failure });
       this.#failed('renewal-failed', error, failure.code);

@@ -2,23 +2,19 @@ import { captureContext } from '#platform';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
-import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import { classifyLogin } from '../../renewal/classify-failure.ts';
+import { Operation } from '../../renewal/operation.ts';
 import { never } from '../../renewal/state.ts';
 import { noBinding } from '../../renewal/token-follower.ts';
 import type { IssuedLease, LeaseEvent, LeaseIssue, RenewingLease } from './lease.ts';
 import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 import { ReadyWaiters } from './ready-waiters.ts';
-import {
-  hasSameCredentials,
-  isStaticResponse,
-  untilRotationMs,
-  wasRotatedBefore,
-} from './static-response.ts';
+import { hasSameCredentials, isStaticResponse, rotationOf, wasRotatedBefore } from './static-response.ts';
 import { StaticSchedule } from './static-schedule.ts';
 
 /** How long after the start of a read `ready` waits for it, if it could return the last password instead. */
@@ -32,10 +28,14 @@ const confirmAfterMs = 3000;
 const lateRejectionMs = 2000;
 
 interface Reading {
-  readonly controller: AbortController;
+  readonly operation: Operation;
   readonly sinceMs: number;
   /** Whether `reissue` or `verify` has caused it. */
   readonly isCheck: boolean;
+  /** Whether it only looks for a rotation that the server has not announced. */
+  readonly isRoutine: boolean;
+  /** Whether `ready` waits for it. */
+  readonly isAwaited: boolean;
 }
 
 /**
@@ -66,8 +66,12 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#name = name;
     this.#issue = issue;
     this.#versions = new LeaseVersions(versionOf(data), { name, clock, revokeAfterMs: 0, onUnused() {} });
-    this.#waiting = new ReadyWaiters(name, clock, () => this.#problem ?? loginFailure(sessionOf(host.vault)));
-    this.#schedule.responded(host.nowMs(), untilRotationMs(data, clock.nowMs()));
+    this.#waiting = new ReadyWaiters(
+      name,
+      clock,
+      () => this.#problem ?? this.#loginFailure ?? this.#reading?.operation.problem,
+    );
+    this.#schedule.responded(host.nowMs(), rotationOf(data, clock.nowMs()));
     this.#emit('issued');
     this.wake();
   }
@@ -136,7 +140,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   stop(): void {
     this.#stopped = true;
-    this.#reading?.controller.abort();
+    this.#reading?.operation.abort();
     this.#versions.close();
     this.wakeWaiting();
   }
@@ -149,7 +153,9 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     const readMs = Math.min(this.#schedule.pollMs, isCheck ? this.#schedule.checkMs : never);
     this.#host.plan(this, readMs > nowMs ? readMs : never);
     if (readMs > nowMs) return;
-    const reading = { controller: priorityController('renewal'), sinceMs: nowMs, isCheck };
+    const isRoutine = !isCheck && this.#schedule.isBeforeRotation(nowMs);
+    const isAwaited = !isRoutine || nowMs - readMs > patienceMs;
+    const reading = { operation: new Operation('renewal'), sinceMs: nowMs, isCheck, isRoutine, isAwaited };
     this.#reading = reading;
     this.#inContext(() => this.#host.run(() => this.#read(reading)));
   }
@@ -164,6 +170,10 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   release(): void {}
 
+  get #loginFailure(): VaultError | undefined {
+    return loginFailure(sessionOf(this.#host.vault));
+  }
+
   get #isRejected(): boolean {
     return this.#rejectedMs !== never;
   }
@@ -175,13 +185,14 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   /** A process that was frozen through a rotation must not get the old password from a healthy server. */
   #waitForReadMs(): number {
-    if (this.#reading === undefined || this.#problem !== undefined) return 0;
+    if (!this.#reading?.isAwaited || this.#problem !== undefined) return 0;
     return this.#reading.sinceMs + patienceMs - this.#host.nowMs();
   }
 
-  async #read({ controller, sinceMs, isCheck }: Reading): Promise<void> {
+  async #read(reading: Reading): Promise<void> {
+    const { sinceMs, isCheck } = reading;
     if (this.#stopped) return;
-    const [result] = await Promise.allSettled([this.#request(controller)]);
+    const [result] = await Promise.allSettled([this.#request(reading)]);
     if (this.#stopped) return;
     if (isCheck) {
       this.#schedule.checked(sinceMs, this.#host.nowMs());
@@ -194,15 +205,18 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     this.wakeWaiting();
   }
 
-  async #request(controller: AbortController): Promise<Data> {
-    const { signal } = controller;
+  async #request({ operation, isRoutine }: Reading): Promise<Data> {
+    const { signal } = operation.call;
     const { config, vault } = this.#host;
     const issue = this.#issue;
-    const request = Promise.resolve(issue(uncached({ signal })));
+    const request = Promise.resolve(issue(isRoutine ? addedCheck(operation.call) : uncached(operation.call)));
     const response = await waitAtMost(config.operationMs, request, { clock: vault.clock, signal });
     if (response === undefined) {
-      controller.abort();
-      throw new VaultError('TIMEOUT', `${this.#name}: no response within ${config.operationMs} ms`);
+      operation.abort();
+      throw operation.timeoutError(
+        `${this.#name}: no response within ${config.operationMs} ms`,
+        this.#loginFailure,
+      );
     }
     if (isStaticResponse(this.#name, response.value)) return response.value.data;
     throw new VaultError('PROTOCOL', `${this.#name}: the response has no credentials of a static role`);
@@ -221,7 +235,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#problem = undefined;
     if (isNew || isConfirmed || isLate) this.#rejectedMs = never;
     if (isNew) this.#schedule = new StaticSchedule();
-    this.#schedule.responded(nowMs, untilRotationMs(data, this.#host.vault.clock.nowMs()));
+    this.#schedule.responded(nowMs, rotationOf(data, this.#host.vault.clock.nowMs()));
     if (isNew) {
       this.#changedMs = nowMs;
       this.#versions.add(versionOf(data));

@@ -1,6 +1,7 @@
 /** Interprets the response of a static role, whose fields differ between engines. */
 import type { Envelope } from '../../core/envelope.ts';
 import { isRecord } from '../../core/json.ts';
+import { never } from '../../renewal/state.ts';
 import { isSame } from '../kv/compare-data.ts';
 
 /** The LDAP engine has `static-cred`, and the others have `static-creds`. */
@@ -15,11 +16,28 @@ export function isStaticResponse(name: string, response: Envelope<unknown> | und
   return isStaticPath(name) || 'last_vault_rotation' in data;
 }
 
-/** The time until the next rotation, by period or by schedule, or `undefined` if the engine does not say. */
-export function untilRotationMs(data: unknown, wallClockMs: number): number | undefined {
-  const { ttl, expiration } = Object(data);
+/** What a response says about the next rotation. */
+export interface Rotation {
+  /** The time until it is due, or `never` if the engine does not say. */
+  readonly leftMs: number;
+  /** For a role with a schedule, a text that stays the same until a rotation or another schedule. */
+  readonly cycle: string | undefined;
+  /** Whether a scheduled time may have passed since the last rotation, which the response would not show. */
+  readonly mayBeOverdue: boolean;
+}
+
+export function rotationOf(data: unknown, wallClockMs: number): Rotation {
+  const { ttl, expiration, rotation_schedule, last_vault_rotation } = Object(data);
   const leftMs = typeof ttl === 'number' ? ttl * 1000 : Date.parse(expiration) - wallClockMs;
-  return Number.isNaN(leftMs) ? undefined : leftMs;
+  const cycle = rotation_schedule ? `${rotation_schedule} ${last_vault_rotation}` : undefined;
+  // A schedule is in the server's time zone, which is unknown. In every zone, its times are whole minutes.
+  const isThisMinute =
+    Math.floor(Date.parse(last_vault_rotation) / 60_000) === Math.floor(wallClockMs / 60_000);
+  return {
+    leftMs: Number.isNaN(leftMs) ? never : leftMs,
+    cycle,
+    mayBeOverdue: cycle !== undefined && !isThisMinute,
+  };
 }
 
 export function hasSameCredentials(one: unknown, other: unknown): boolean {

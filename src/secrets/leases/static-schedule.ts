@@ -1,12 +1,17 @@
 import { never } from '../../renewal/state.ts';
+import type { Rotation } from './static-response.ts';
 
 /** The server rounds `ttl` to seconds. */
 const roundingMs = 500;
 /** Servers look for due rotations every 5 s, which takes up to four polls at this interval. */
 const minPollMs = 1500;
 const maxPollMs = 60_000;
-/** The interval for an engine that does not say when it rotates. */
-const blindPollMs = 300_000;
+/** Nothing announces a manual rotation. This finds it within five minutes, including the read. */
+const routinePollMs = 295_000;
+/** By this time, a rotation that was due at the first read has normally happened. */
+const firstFollowUpMs = 6000;
+/** Scheduled times are at least a minute apart. */
+const minJumpMs = 55_000;
 const maxRetryMs = 20_000;
 const firstCheckGapMs = 250;
 const maxCheckGapMs = 5000;
@@ -24,21 +29,37 @@ export class StaticSchedule {
   /** The number of checks in close succession that have found no new password. */
   #checks = 0;
   #failures = 0;
+  #cycle: string | undefined;
+  /** When the next rotation is due, according to the last response. */
+  #announcedMs: number = never;
+  /** The time of the first response, if a rotation may have been overdue then. */
+  #unsureSinceMs: number = -never;
 
-  /** Plans the next poll after a response, by which the rotation is due in `leftMs`. */
-  responded(nowMs: number, leftMs: number | undefined): void {
-    this.#failures = 0;
-    if (leftMs === undefined) {
-      this.dueMs = never;
-      this.pollMs = nowMs + blindPollMs;
-    } else if (leftMs > 0) {
-      this.dueMs = nowMs + leftMs;
-      this.pollMs = this.dueMs + roundingMs;
+  /** Whether the server has announced a rotation, and that is not due yet. */
+  isBeforeRotation(nowMs: number): boolean {
+    return nowMs < this.dueMs && this.dueMs !== never;
+  }
+
+  /** Plans the next poll after a response. */
+  responded(nowMs: number, { leftMs, cycle, mayBeOverdue }: Rotation): void {
+    const announcedMs = nowMs + leftMs;
+    if (cycle !== this.#cycle) this.#unsureSinceMs = mayBeOverdue ? nowMs : -never;
+    if (cycle === undefined || cycle !== this.#cycle) {
+      this.dueMs = leftMs > 0 ? announcedMs : Math.min(this.dueMs, nowMs);
     } else {
-      // A rotation stays overdue for as long as the server cannot reach the database.
-      this.dueMs = Math.min(this.dueMs, nowMs);
-      this.pollMs = nowMs + Math.min(Math.max((nowMs - this.dueMs) / 2, minPollMs), maxPollMs);
+      // At a scheduled time, `ttl` jumps to the next one, whether or not the password has changed.
+      const hasJumped = announcedMs - this.#announcedMs > minJumpMs;
+      this.dueMs = hasJumped ? Math.min(this.#announcedMs, nowMs) : Math.min(this.dueMs, announcedMs);
     }
+    this.#failures = 0;
+    this.#cycle = cycle;
+    this.#announcedMs = announcedMs;
+    // A rotation stays overdue for as long as the server cannot reach the database.
+    const delayMs =
+      this.dueMs <= nowMs
+        ? Math.min(Math.max((nowMs - this.dueMs) / 2, minPollMs), maxPollMs)
+        : Math.min(Math.max(nowMs - this.#unsureSinceMs, firstFollowUpMs), routinePollMs);
+    this.pollMs = nowMs + Math.min(delayMs, leftMs > 0 ? leftMs + roundingMs : never);
   }
 
   failed(nowMs: number, jitter: number): void {

@@ -10,7 +10,7 @@ export class PausingClock implements Clock {
   readonly #timers = new Set<{ readonly dueMs: number; readonly callback: () => void }>();
   #steadyMs = 0;
 
-  constructor(fake: FakeVault) {
+  constructor(fake: Pick<FakeVault, 'clock'>) {
     this.#server = fake.clock;
     this.#server.freeze();
   }

@@ -88,6 +88,20 @@ describe.each(['batch', 'given'])('closing a session with a batch or caller-owne
     expect([users.size, events]).toEqual([1, ['PERMISSION_DENIED']]);
   });
 
+  it.each([
+    [read, [expect.stringMatching(/a lease of database.creds.app was not revoked: .*permission denied/)]],
+    [`${read}\n${revoke}`, []],
+  ])(
+    "reports each lease that it leaves behind in the session's events too (%#)",
+    async (policy, messages) => {
+      const { session } = await setUp(kind, { policy });
+      const seen: string[] = [];
+      session.onEvent(event => event.type === 'revoke-failed' && seen.push(event.message));
+      await session.close();
+      expect(seen).toEqual(messages);
+    },
+  );
+
   it('resolves within timeoutMs while the server is sealed', async () => {
     const { clock, events, fake, session } = await setUp(kind);
     fake.faults.on({ path: '*' }).respond(503, { errors: ['Vault is sealed'] });
@@ -124,3 +138,20 @@ it('lease.revoke() revokes credentials that LeaseSet.close() failed to revoke du
   await user.revoke();
   expect([...users]).toEqual([]);
 });
+
+it.each([
+  ['is in flight', { latencyMs: 3000 }, ['ABORTED']],
+  ['cannot be sent', { isDown: true }, []],
+])(
+  'closing a lease set while a request for credentials %s reports what it may leave behind',
+  async (_, state, codes) => {
+    const { clock, server, leases, user, events, timed } = await leasedUser();
+    await clock.advance(30_000);
+    Object.assign(server, state);
+    user.reissue();
+    await clock.advance(10);
+    Object.assign(server, { latencyMs: 0, isDown: false });
+    await timed(leases.close());
+    expect(events.filter(({ type }) => type === 'revoke-failed').map(({ code }) => code)).toEqual(codes);
+  },
+);

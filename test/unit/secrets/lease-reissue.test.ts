@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { LeaseSet } from '../../../src/secrets/index.ts';
 import { leasedUser } from '../../support/leased-user.ts';
 
 describe('lease.reissue()', () => {
@@ -53,6 +54,35 @@ describe('lease.reissue()', () => {
     server.isDown = false;
     await clock.advance(30_000);
     expect([user.data.username, user.usable]).toEqual(['user-2', true]);
+  });
+
+  describe.each(['creds', 'static-creds'])('of %s keeps the cause in each timeout', kind => {
+    it.each([
+      ['is down', { isDown: true }, /ECONNREFUSED/],
+      ['hangs', { latencyMs: 100_000 }, /http\S+ has not responded/],
+    ])('if the server %s', async (_, failure, cause) => {
+      const { fake, clock, server, session } = await leasedUser();
+      fake.stubEngine('engine', () => ({
+        data: { password: 'a' },
+        ...(kind === 'creds' && { lease: { ttl: '1h' } }),
+      }));
+      const messages: unknown[] = [];
+      const leases = new LeaseSet(session.vault.withToken(fake.keys.root), {
+        onEvent: ({ type, message }) => type === 'issue-failed' && messages.push(message),
+      });
+      const user = await leases.issue(`engine/${kind}/app`);
+      await clock.advance(30_000);
+      Object.assign(server, failure);
+      user.reissue();
+      const ready = user.ready({ timeoutMs: 5000 }).catch(error => error);
+      await clock.advance(61_000);
+      await leases.close({ revoke: false });
+      const message = expect.stringMatching(cause);
+      expect([await ready, messages[0]]).toMatchObject([
+        { code: 'TIMEOUT', message, cause: { message } },
+        message,
+      ]);
+    });
   });
 
   it('does nothing after revoke()', async () => {

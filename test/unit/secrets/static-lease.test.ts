@@ -4,12 +4,14 @@ import type { Envelope } from '../../../src/core/envelope.ts';
 import { VaultError } from '../../../src/core/errors.ts';
 import type { DatabaseCredentials } from '../../../src/engines/database/index.ts';
 import { createPgPool } from '../../../src/engines/database/pg-pool.ts';
+import { VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
 import { leasedUser } from '../../support/leased-user.ts';
 import { MemoryPostgres } from '../../support/memory-postgres.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
 const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
 const sealed = new VaultError('SEALED', 'sealed');
 const denied = new VaultError('PERMISSION_DENIED', 'denied');
 
@@ -19,6 +21,20 @@ const byTtl: Timing = (rotatedMs, nowMs) => ({
   last_vault_rotation: new Date(rotatedMs).toISOString(),
   ttl: Math.max(0, Math.round((rotatedMs + hourMs - nowMs) / 1000)),
 });
+
+/** Vault computes the `ttl` of a schedule from the time alone. The first scheduled time is `firstMs` after the start. */
+function bySchedule(firstMs: number, schedule = { text: '0 2 * * *', shiftMs: 0 }): Timing {
+  let startMs: number | undefined;
+  return (rotatedMs, nowMs) => {
+    startMs ??= nowMs;
+    const sinceMs = (nowMs - startMs - firstMs - schedule.shiftMs + dayMs) % dayMs;
+    return {
+      rotation_schedule: schedule.text,
+      last_vault_rotation: new Date(rotatedMs === startMs ? startMs - hourMs : rotatedMs).toISOString(),
+      ttl: Math.round((dayMs - sinceMs) / 1000),
+    };
+  };
+}
 
 /** A role that is due after an hour. The test rotates it, because real servers are up to 5 s late. */
 async function staticRole(timing = byTtl, name = 'engine/static-creds/reports') {
@@ -54,17 +70,17 @@ describe('a static role in a LeaseSet', () => {
   it.each<[string, Timing]>([
     ['ttl', byTtl],
     ['expiration', rotatedMs => ({ expiration: new Date(rotatedMs + hourMs).toISOString() })],
-  ])('is read only when its %s is due, until the server has rotated it', async (_, timing) => {
+  ])('is read often once its %s is due, until the server has rotated it', async (_, timing) => {
     const { clock, role, user, rotate, changes, events } = await staticRole(timing);
     expect(user.expiresAt).toEqual(new Date(clock.nowMs() + hourMs));
     await clock.advance(hourMs);
-    expect(role.reads).toBe(0);
+    expect(role.reads).toBe(12);
     await clock.advance(4900);
     rotate('second');
     await clock.advance(2000);
     expect(changes).toEqual(['second']);
     await clock.advance(hourMs / 2);
-    expect([role.reads, events]).toEqual([4, ['issued']]);
+    expect([role.reads, events]).toEqual([12 + 4 + 6, ['issued']]);
   });
 
   it('is read every five minutes if its engine names no time', async () => {
@@ -72,6 +88,52 @@ describe('a static role in a LeaseSet', () => {
     rotate('second');
     await clock.advance(hourMs);
     expect([role.reads, changes]).toEqual([12, ['second']]);
+  });
+
+  it.each<[string, Timing]>([
+    ['a period', byTtl],
+    ['a schedule', bySchedule(2 * hourMs)],
+    ['an expiration', rotatedMs => ({ expiration: new Date(rotatedMs + hourMs).toISOString() })],
+  ])('passes a manual rotation to onChange within five minutes, with %s', async (_, timing) => {
+    const { clock, role, changes, rotate } = await staticRole(timing);
+    while (role.reads < 9 && clock.monotonicMs() < hourMs - 600_000) await clock.advance(1000);
+    rotate('second').latencyMs = 2000;
+    await clock.advance(299_000);
+    expect(changes).toEqual(['second']);
+  });
+
+  it('makes ready() wait for a routine read only after a freeze', async () => {
+    const { clock, role, ready, rotate } = await staticRole();
+    role.latencyMs = 1000;
+    await clock.advance(295_000);
+    expect([await ready(), role.reads]).toEqual([['first', 0], 1]);
+    await clock.advance(1000);
+    clock.freeze(600_000);
+    rotate('second');
+    expect(await ready()).toEqual(['second', 1000]);
+  });
+
+  it("bypasses an agent's cache, and its routine reads shift no seeded ID", async () => {
+    async function nextAccessor(isFollowed: boolean) {
+      const { fake, clock, session } = await leasedUser();
+      await session.close();
+      fake.stubEngine('engine', () => ({ data: { password: 'first', ttl: 3600 } }));
+      const markers = new Set<unknown>();
+      const transport: typeof fake.transport = request => {
+        if (request.path.includes('static'))
+          markers.add(new Headers(request.headers).get('x-requested-with'));
+        return fake.transport(request);
+      };
+      const root = new VaultClient({ address: fake.url, transport, token: fake.keys.root, clock });
+      await using leases = new LeaseSet(root);
+      const user = await leases.issue('engine/static-creds/reports');
+      await user.ready({ verify: true });
+      if (!isFollowed) await user.revoke();
+      await clock.advance(900_000);
+      expect([markers.size, markers.has(null)]).toEqual([isFollowed ? 5 : 2, false]);
+      return (await root.auth.token.create({})).accessor;
+    }
+    expect(await nextAccessor(true)).toBe(await nextAccessor(false));
   });
 
   it('is recognized under any name, unlike a stored secret that has a ttl', async () => {
@@ -105,8 +167,9 @@ describe('a static role in a LeaseSet', () => {
     ['TIMEOUT', { latencyMs: hourMs }],
   ])('keeps its last password while reads fail with %s, and recovers', async (code, failure) => {
     const { clock, role, user, ready, rotate, changes, events } = await staticRole();
-    Object.assign(role, failure);
-    await clock.advance(hourMs + 600_000);
+    await clock.advance(hourMs);
+    Object.assign(role, failure, { reads: 0 });
+    await clock.advance(600_000);
     expect([await ready(), user.usable, user.problem]).toMatchObject([['first', 0], true, { code }]);
     expect(new Set(events)).toEqual(new Set(['issue-failed']));
     expect(role.reads).toBeLessThan(50);
@@ -149,7 +212,7 @@ describe('a static role in a LeaseSet', () => {
     const { fake, clock, session, role } = await staticRole();
     const tokens = fake.inspect.tokens().length;
     await session.login();
-    await clock.advance(600_000);
+    await clock.advance(240_000);
     expect([fake.inspect.tokens().length, role.reads]).toEqual([tokens, 0]);
   });
 
@@ -160,6 +223,44 @@ describe('a static role in a LeaseSet', () => {
     await (how === 'revoke' ? user.revoke() : leases.close());
     await clock.advance(2 * hourMs);
     expect([await ready(), role.reads, events, leases.size]).toEqual([['SESSION_CLOSED', 0], 1, ['lost'], 0]);
+  });
+});
+
+describe('a static role with a rotation_schedule', () => {
+  it.each([
+    ['on time', hourMs, 4900, 3000],
+    ['on time, just after a routine read', 384_000 + 295_000 - 400, 4900, 3000],
+    ['hours late', hourMs, 3 * hourMs, 60_000],
+    ['on time, after one that was missed', hourMs, dayMs + 4900, 3000],
+    ['pending at the start', -1000, 4900, 6000],
+    ['pending at the start, and late', -1000, 30_000, 30_000],
+  ])('gets a rotation that is %s', async (_, firstMs, lateMs, withinMs) => {
+    const { clock, rotate, changes } = await staticRole(bySchedule(firstMs));
+    await clock.advance(firstMs + lateMs);
+    rotate('second');
+    await clock.advance(withinMs);
+    expect(changes).toEqual(['second']);
+  });
+
+  it('does not take a manual rotation shortly before for the scheduled one', async () => {
+    const { clock, rotate, changes } = await staticRole(bySchedule(hourMs));
+    await clock.advance(hourMs - 61_000);
+    rotate('manual');
+    await clock.advance(65_000);
+    rotate('scheduled');
+    await clock.advance(6000);
+    expect(changes).toEqual(['manual', 'scheduled']);
+  });
+
+  it('is not overdue if its schedule was moved', async () => {
+    const schedule = { text: '0 2 * * *', shiftMs: 0 };
+    const { clock, role, user } = await staticRole(bySchedule(hourMs, schedule));
+    await clock.advance(hourMs - 1000);
+    Object.assign(schedule, { text: '0 5 * * *', shiftMs: 3 * hourMs });
+    role.reads = 0;
+    await clock.advance(hourMs);
+    expect(role.reads).toBeLessThan(20);
+    expect((Number(user.expiresAt) - clock.nowMs()) / hourMs).toBeCloseTo(2);
   });
 });
 

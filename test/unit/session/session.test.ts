@@ -227,7 +227,11 @@ describe('a session', () => {
     await clock.advance(2000);
     expect(session.health()).toMatchObject({
       state: 'degraded',
-      reason: { code: 'TIMEOUT', message: 'session: the renewal did not finish within 2000 ms' },
+      reason: {
+        code: 'TIMEOUT',
+        message:
+          'session: the renewal did not finish within 2000 ms: http://127.0.0.1:8200 has not responded',
+      },
     });
     server.fault = () => undefined;
     await session.close();

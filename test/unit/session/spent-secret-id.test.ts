@@ -26,6 +26,9 @@ it.each([
   const options = { openWithinMs: 0, onEvent: (event: SessionEvent) => events.push(event) };
   await using _session = await openSession(vault, appRole({ roleId: 'app', secretId: 'canary' }), options);
   await clock.advance(60_000);
+  expect(events[0]).toMatchObject({
+    message: expect.stringContaining(first ? 'login' : 'http://node1:8200 has not responded'),
+  });
   const rejections = events.flatMap(event => (event.type === 'login-failed' && event.refused ? event : []));
   expect(rejections.map(({ message, nextAt }) => [message.includes('may have used up'), nextAt])).toEqual([
     [mentions, undefined],
