@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { clearUnfinished, findUnfinished } from '../../../examples/07-operator/restore-undo.ts';
 import { VaultClient } from '../../../src/index.ts';
 import {
   backupSchedule,
@@ -133,3 +134,15 @@ testSamples('leases', 'the lease for backups passes on with the next fence', asy
   if (record.state === 'free') expect(saved?.afterMs).toBeLessThan(10_000);
   else expect(saved?.afterMs).toBeGreaterThanOrEqual(record.ttlMs);
 });
+
+testSamples(
+  'unfinishedRestores',
+  'the operator example finds and clears its marker',
+  ({ path, ...point }, { at }) => {
+    expect(findUnfinished(at(path), ['node1@other.example:8201'])).toBeUndefined();
+    const found = findUnfinished(at(path), point.members.slice(-1));
+    expect(found).toMatchObject(point);
+    clearUnfinished(at(path), found!);
+    expect(findUnfinished(at(path), point.members)).toBeUndefined();
+  },
+);

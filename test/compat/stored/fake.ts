@@ -85,7 +85,7 @@ testSamples('fakeSnapshots', 'is decrypted, and restored into a fake', async (sa
   expect((await vault.withToken(rootToken).kv('secret').get('app/db')).data).toEqual(secret);
 });
 
-const seededCluster = (options: FakeClusterOptions) =>
+export const seededCluster = (options: FakeClusterOptions): UnsealedCluster =>
   unsealedCluster(
     { now: () => Date.UTC(2030, 0, 1), timing: { restoreMs: 0 }, ...options },
     { shares: 3, threshold: 2 },
@@ -103,6 +103,10 @@ async function createTwoIssuers({ vault }: UnsealedCluster) {
   await vault.write('pki/config/issuers', { default: 'second' });
 }
 
+export async function restoreWithRestart({ vault, fake, shares }: UnsealedCluster): Promise<void> {
+  await restoreSnapshot(vault, await snapshotOf(vault), { shares, restart: ({ id }) => fake.restart(id) });
+}
+
 const clusterTasks: Readonly<Record<string, (cluster: UnsealedCluster) => Promise<void>>> = {
   'two PKI keys': createTwoIssuers,
   'the new PKI routes': async cluster => {
@@ -113,9 +117,7 @@ const clusterTasks: Readonly<Record<string, (cluster: UnsealedCluster) => Promis
     await vault.delete('pki/root');
     await snapshotOf(vault);
   },
-  'a restore with restart': async ({ vault, fake, shares }) => {
-    await restoreSnapshot(vault, await snapshotOf(vault), { shares, restart: ({ id }) => fake.restart(id) });
-  },
+  'a restore with restart': restoreWithRestart,
 };
 
 testSamples(

@@ -4,6 +4,7 @@ import './cli-token.ts';
 import './fake.ts';
 import './keys.ts';
 import './operations.ts';
+import './seed-files.ts';
 import { kinds } from './samples.ts';
 
 test('each kind of sample has a test, and each test has a sample', () => {
