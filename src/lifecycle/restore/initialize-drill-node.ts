@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf } from '../../cluster/cluster-node.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
+import { withoutAbort } from '../../cluster/report-silence.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
@@ -26,6 +27,7 @@ export async function initializeDrillNode(
   const shamir = isShamir(await vault.sys.sealStatus({ signal }));
   const initResult = await vault.sys.init(
     shamir ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 },
+    { signal: withoutAbort(signal) },
   );
   if (shamir) await unsealNode(vault, initResult.keys, { signal });
   const root = vault.withToken(initResult.root_token);

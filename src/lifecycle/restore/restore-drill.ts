@@ -231,7 +231,7 @@ class Drill {
   /** Polls the canary, because a node that has just joined may not have its data yet. */
   async #checkCanary(node: VaultClient, canary: (node: VaultClient) => Promise<boolean>): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
-    const missing = `the canary did not succeed on ${node.nodes[0]}`;
+    const missing = `the canary did not succeed on ${node.nodes[0]} in a quarter of the drill's "timeoutMs"`;
     // Waiting does not correct a wrong value, so a quarter of the time limit is enough.
     await untilProbed(node, canary, { where, timeoutMs: timeoutMs / 4, signal, missing }).catch(
       (error: unknown) => {

@@ -141,7 +141,10 @@ async function save(
     }
     if (attempt < attempts) await sleep(vault.clock, 250 * attempt, { signal, where }).catch(withLastFailure);
   }
-  const reasons = [suspectSeal(nodes, errors) ?? [], failures].flat();
+  const limit = errors.some(error => isVaultError(error, 'TIMEOUT'))
+    ? 'the timeout of the download itself is "idleTimeoutMs"'
+    : [];
+  const reasons = [suspectSeal(nodes, errors) ?? [], failures, limit].flat();
   throw new VaultError('SNAPSHOT_NOT_TAKEN', `${where}: nothing was stored; ${reasons.join('; ')}`, {
     cause: errors.at(-1),
     retryable: true,

@@ -244,7 +244,7 @@ function declareAudit({ servers }: Cluster, name: string, file: string) {
   }
 }
 
-async function movedAuditFile(cluster: Cluster) {
+async function movedAuditFile(cluster: Cluster, hasDeadVoter = false) {
   const { flavor, kms, servers, vault, backUp, restore } = cluster;
   const pathOf = (file: string) => join(dirname(servers.first.configPath), file);
   const devices = async () => Object.keys(await vault.withReads('leader').sys.audit.list());
@@ -270,7 +270,14 @@ async function movedAuditFile(cluster: Cluster) {
       for (const node of servers.nodes) await cluster.restart(node);
       return;
     }
-    await expect(restore(backup)).rejects.toThrow("even if the block already has the snapshot's settings");
+    await expect(restore(backup)).rejects.toThrow('set "allowAuditMismatch"');
+    if (hasDeadVoter) {
+      const dead = await cluster.standby();
+      await dead.kill();
+      const { nodes } = await restore(backup, { allowAuditMismatch: true, allowDowntime: true });
+      expect(nodes.filter(({ state }) => state === 'applied')).toHaveLength(2);
+      return await cluster.replace(dead);
+    }
     await auditTo('renamed', 'old.log');
   }
   expect(await restore(backup)).toMatchObject(finished);
@@ -387,7 +394,11 @@ async function changedRoles({ vault, standby, backUp, restore }: Cluster) {
 describeOnServers('restoreSnapshot with "restart"', flavor => {
   const table = Object.entries({
     ...rows,
-    ...(flavor.product === 'openbao' && { 'changed roles': changedRoles }),
+    ...(flavor.product === 'openbao' && {
+      'changed roles': changedRoles,
+      'an audit file that was moved back, with a dead voter': (cluster: Cluster) =>
+        movedAuditFile(cluster, true),
+    }),
   });
   describe.each(['shamir', 'transit'])('and a %s seal', seal => {
     it.for(table)('leaves the cluster ready after %s', { timeout: 600_000, retry: 0 }, async ([, run]) => {

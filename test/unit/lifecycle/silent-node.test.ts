@@ -8,6 +8,7 @@ import type { Transport } from '../../../src/http/transport.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import { type UnsealedCluster, unsealedCluster } from '../../support/fake-cluster.ts';
 import { memoryStore } from '../seal/memory-store.ts';
+import { MemoryStore } from './memory-store.ts';
 import { snapshotOf } from './snapshot-reader/random-tree.ts';
 
 beforeEach(() => {
@@ -85,6 +86,39 @@ const procedures: readonly (readonly [name: string, slowPath: string, run: Run])
     ({ fake, vault, shares }, options) =>
       lifecycle.upgradeCluster(vault, { shares, restart: ({ id }) => fake.restart(id) }, options),
   ],
+  [
+    'takeBackup',
+    'sys/storage/raft/snapshot',
+    ({ vault }, options) => lifecycle.takeBackup(vault, new MemoryStore(), options),
+  ],
+  [
+    'restoreSnapshot',
+    'sys/storage/raft/snapshot-force',
+    async ({ vault }, options) =>
+      lifecycle.restoreSnapshot(vault, await snapshotOf(vault), { force: true, ...options }),
+  ],
+  [
+    'restoreDrill',
+    'sys/init',
+    async ({ fake, vault, allNodes, shares }, options) => {
+      const source = await snapshotOf(vault);
+      for (const { id } of fake.nodes) fake.wipe(id);
+      const nodes = [{ ...allNodes()[0]!, restart: async () => fake.restart('node1') }];
+      const start = async () => ({ nodes, stop: async () => {} });
+      await lifecycle.restoreDrill(
+        { source, shares, start, login: node => node, canary: async () => true },
+        options,
+      );
+    },
+  ],
+  [
+    'unsealNode',
+    'sys/unseal',
+    ({ fake, vault, shares }, options) => {
+      fake.restart('node1');
+      return lifecycle.unsealNode(vault.withNode(leader), shares, options);
+    },
+  ],
   ['migrateSeal', 'sys/step-down', migrate],
   ['rekeyCluster', 'sys/rotate/root/update', rekey],
   ['rekeyCluster', 'sys/rotate/root/verify', rekey],
@@ -118,7 +152,7 @@ const procedures: readonly (readonly [name: string, slowPath: string, run: Run])
 
 /** Delays the first request for a path, on the system clock. The clients' own clock advances with each timer. */
 function slowCluster(path: string, delayMs: number): UnsealedCluster {
-  const cluster = unsealedCluster();
+  const cluster = unsealedCluster({ timing: { restoreMs: 0 } });
   let count = 0;
   const transport: Transport = async request => {
     if (request.path === `/v1/${path}` && count++ === 0) await vi.advanceTimersByTimeAsync(delayMs);

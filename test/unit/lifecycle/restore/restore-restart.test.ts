@@ -420,6 +420,12 @@ describe('restoreSnapshot with "restart"', () => {
     );
   });
 
+  it('fails if someone else has stopped a restarted node by the end', async () => {
+    const { fake, restore, restartAnd } = await setup();
+    const restoring = restore({ probe: undefined, restart: restartAnd('node1', () => fake.kill('node2')) });
+    await expect(restoring).rejects.toThrow('every restarted node must reach raft index');
+  });
+
   it('fails if the last node applies no entry after its restart', async () => {
     const { fake, restore, restartAnd, urls } = await setup();
     const restart = restartAnd('node1', () => fake.partition(['node1'], ['node2', 'node3']));
