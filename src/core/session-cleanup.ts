@@ -10,11 +10,9 @@ const key = Symbol.for('@org/vault-lifecycle/session-cleanups');
  *
  * @param onLeft - Called for each thing that was not revoked. An older copy of the package does not pass it.
  */
-export type SessionCleanup = (
-  token: string,
-  signal: AbortSignal,
-  onLeft?: (failure: Pick<VaultError, 'code' | 'message'>) => void,
-) => Promise<void>;
+export type SessionCleanup = (token: string, signal: AbortSignal, onLeft?: OnLeft) => Promise<void>;
+
+export type OnLeft = (failure: Pick<VaultError, 'code' | 'message'>) => void;
 
 /** Returns a set for the cleanups of `session`, which {@link addCleanup} adds to. */
 export function acceptCleanups(session: object): ReadonlySet<SessionCleanup> {

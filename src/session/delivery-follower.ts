@@ -1,3 +1,4 @@
+import { awaitedNode, whileWaitingFor } from '../core/awaited-node.ts';
 import { backgroundController } from '../core/background.ts';
 import type { Clock, Random } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
@@ -99,7 +100,9 @@ export class DeliveryFollower {
         const delayMs = backoffMs(count, config.baseDelayMs, maxDelayMs, random());
         this.#cancel[step] = clock.schedule(delayMs, () => void this.#attempt(step, count + 1));
       }
-      const why = signal.aborted ? `no response within ${config.operationMs} ms` : messageOf(error);
+      const why = signal.aborted
+        ? `no response within ${config.operationMs} ms${whileWaitingFor(awaitedNode(signal))}`
+        : messageOf(error);
       const message = isFinal ? why : `no new secret_id yet, still trying: ${why}`;
       if (message === this.#lastMessage) return;
       this.#lastMessage = message;

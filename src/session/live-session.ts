@@ -5,7 +5,7 @@ import { InvalidInputError } from '../core/errors.ts';
 import { abortedError, onAbort } from '../core/on-abort.ts';
 import { explainAbort } from '../core/poll.ts';
 import { Secret } from '../core/secret.ts';
-import { acceptCleanups, type SessionCleanup } from '../core/session-cleanup.ts';
+import { acceptCleanups, type OnLeft, type SessionCleanup } from '../core/session-cleanup.ts';
 import { linkSession } from '../core/session-link.ts';
 import { waitAtMost, waitForBackground } from '../core/wait.ts';
 import { PermissionDeniedError, type ResponseError } from '../http/errors/error-from-response.ts';
@@ -229,18 +229,9 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   async #cleanUp(signal: AbortSignal): Promise<void> {
     const { live, tokens, report } = this.#renewal;
     if (live === undefined || tokens.allRevocable) return;
-    await Promise.all(
-      [...this.#cleanups].map(cleanup =>
-        cleanup(live.text, signal, ({ code, message }) =>
-          report.emit({
-            type: 'revoke-failed',
-            accessor: live.accessor,
-            code,
-            message: `session: ${message}`,
-          }),
-        ),
-      ),
-    );
+    const onLeft: OnLeft = failure =>
+      report.emit({ type: 'revoke-failed', accessor: live.accessor, ...failure });
+    await Promise.all([...this.#cleanups].map(cleanup => cleanup(live.text, signal, onLeft)));
   }
 
   /** Returns the token for a request. */

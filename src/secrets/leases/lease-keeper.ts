@@ -85,7 +85,7 @@ export class LeaseKeeper implements LeaseHost {
       this.#removeCleanup = addCleanup(this.#holder, (token, timeout, onLeft) => {
         this.feed.listen(({ type, name, code = 'TIMEOUT', message = 'there was no time left' }) => {
           if (type === 'revoke-failed')
-            onLeft?.({ code, message: `a lease of ${name} was not revoked: ${message}` });
+            onLeft?.({ code, message: `session: a lease of ${name} was not revoked: ${message}` });
         });
         this.#lastToken = token;
         onAbort(timeout, () => this.#giveUp.abort());

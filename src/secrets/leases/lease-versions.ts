@@ -31,7 +31,6 @@ interface LeaseVersionsOptions<Data> {
 /** The newest credentials of a lease, the replaced ones that are still in use, and who uses them. */
 export class LeaseVersions<Data> {
   newest: LeaseVersion<Data>;
-  /** A failed listener is retried from a timer, and a custom clock may run that in any context. */
   readonly #inContext = captureContext();
   readonly #options: LeaseVersionsOptions<Data>;
   /** Maps each replaced version to the function that cancels its revocation, once that is scheduled. */
@@ -82,9 +81,14 @@ export class LeaseVersions<Data> {
     // The warning leaves out the listener's error, which may quote the credentials.
     const warn = (): void =>
       printWarning(`${name}: a listener failed and will be called again; see lease.problem`);
-    const options = { clock, onError: onError ?? warn, onSettled: () => this.#dropUnused() };
-    const call = ({ data }: LeaseVersion<Data>): unknown => this.#inContext(() => listener(data));
-    const handover = this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, call, options);
+    const options = {
+      clock,
+      onError: onError ?? warn,
+      onSettled: () => this.#dropUnused(),
+      inContext: this.#inContext,
+    };
+    const handover =
+      this.#listeners.get(listener) ?? new ChangeNotifier(this.newest, ({ data }) => listener(data), options);
     this.#listeners.set(listener, handover);
     this.#handovers.add(handover);
     return () => {
