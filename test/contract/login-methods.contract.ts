@@ -80,6 +80,12 @@ it.skipIf(target().line === 'openbao-2.7' || target().id === 'vault-1.21.0')(
     setDown(false);
     expect(await loginAfter('15m')).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     expect(await loginAfter('2m')).toMatchObject({ type: 'login' });
+
+    // A shorter outage does not cost the token.
+    setDown(true);
+    expect(await loginAfter('8m')).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    setDown(false);
+    expect(await skipToEvent(session, clock, '1m', 'renewed', 'login')).toMatchObject({ type: 'renewed' });
   },
 );
 
