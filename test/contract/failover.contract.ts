@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { isVaultError } from '../../src/core/errors.ts';
+import { findRootTokens } from '../../src/seal/root-token/find-root-tokens.ts';
 import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
@@ -194,4 +195,24 @@ describe('a cluster without a quorum', () => {
     await responseError('NOT_FOUND', (await leader()).kv1(mount).read('lost'));
     expect(fact('rootToken').test(subject.rootToken)).toBe(true);
   });
+});
+
+it('a procedure reports a frozen leader through onProgress, and ends at its signal', async () => {
+  await healthy();
+  const node = await subject.active();
+  const controller = new AbortController();
+  await node.pause();
+  try {
+    const search = findRootTokens(subject.root.withNode(node.address), {
+      signal: controller.signal,
+      onProgress: ({ problem }) => controller.abort(problem),
+    });
+    expect(await failure(search)).toMatchObject({
+      code: 'ABORTED',
+      cause: `${node.address} has not responded for 3 s`,
+    });
+  } finally {
+    await node.resume();
+  }
+  await healthy();
 });
