@@ -7,7 +7,7 @@ import { restartNode, unsealRestarted } from '../../seal/restart-node.ts';
 import { isUpgraded } from './check-nodes.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
-import { changesEdition, matchesVersion } from './versions.ts';
+import { changesEdition, isEnterpriseVariant, matchesVersion } from './versions.ts';
 
 export async function restartMember(run: UpgradeRun, member: MemberState): Promise<void> {
   const { plan } = run;
@@ -47,7 +47,8 @@ async function unexpectedChange(
   const expected = plan.to ?? oldest.version;
   const otherSeal = 'with another seal; use migrateSeal to change the seal';
   if (status.version === undefined) return otherSeal;
-  if (!matchesVersion(status.version, expected))
+  const isOtherBuild = plan.to === undefined && isEnterpriseVariant(status.version, expected);
+  if (isOtherBuild || !matchesVersion(status.version, expected))
     return `with ${status.version} instead of ${expected}, and got no share`;
   if (changesEdition(oldest.version, status.version, expected))
     return `with ${status.version}, another edition than ${oldest.version}, and got no share`;

@@ -48,6 +48,7 @@ export interface UpgradePlan {
 }
 
 export interface UpgradeOptions {
+  /** The overall deadline, which `timeoutMs` is not. */
   readonly signal?: AbortSignal | undefined;
   /** Called when a step begins or is held up, and at the end. */
   readonly onProgress?: ((progress: UpgradeProgress) => void) | undefined;
@@ -64,7 +65,7 @@ export interface UpgradeOptions {
   readonly pauseMs?: number | undefined;
   /**
    * Cleans up after an interrupted run: cancels a rekey in progress, and restarts one node that is down or
-   * sealed.
+   * sealed. A dry run does neither.
    *
    * Once a node has the new version, that restart happens without this option too, except in a dry run.
    */

@@ -114,6 +114,20 @@ describe('upgradeCluster on Vault Enterprise', () => {
     expect(unchecked).toEqual([expect.stringContaining('2.0.1+ent.hsm is the build')]);
   });
 
+  it('stops a rolling restart at a node that comes back as the HSM build', async () => {
+    const old = await oldFake({ product: 'vault' });
+    const builds = rewriting(old.fake.transport, text =>
+      text.replace(/(?<="version":"\d+\.\d+\.\d+)"/, text.includes('"sealed":true') ? '+ent.hsm"' : '+ent"'),
+    );
+    await expect(
+      old.upgrade(
+        { to: undefined, restart: ({ id }) => old.fake.restart(id) },
+        {},
+        enterprise(old, [], false, builds),
+      ),
+    ).rejects.toThrow(/\+ent\.hsm instead of .* got no share/);
+  });
+
   it('upgrades from the community edition if the target version in "to" ends in +ent', async () => {
     const old = await oldFake({ product: 'vault' });
     await old.upgrade({ to: '2.0.1+ent' }, {}, enterprise(old, ['2.0.1']));
