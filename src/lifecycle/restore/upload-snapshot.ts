@@ -1,6 +1,5 @@
 import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
-import { withUnfinished } from '../../cluster/interrupted.ts';
 import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
@@ -54,9 +53,7 @@ export async function upload(
     await leader.raft.restore(counted, { force, signal, timeoutMs: uploadIdleMs });
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    if (error.code === 'ABORTED')
-      throw withUnfinished(error, 'A server that has received the whole snapshot still restores it');
-    if (sourceError !== undefined) throw sourceError;
+    if (sourceError !== undefined && error.code !== 'ABORTED') throw sourceError;
     if (isSelfExplanatory(error)) throw error;
     // A server restores nothing before it has verified the last byte.
     const mayBeApplied = isComplete && error.code !== 'REDIRECT_REFUSED' && !isRejectedByServer(error);
@@ -99,7 +96,7 @@ function isRejectedByServer(error: VaultError): boolean {
 
 /** Returns whether an error needs no further explanation. */
 function isSelfExplanatory(error: VaultError): boolean {
-  return error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
+  return error.code === 'ABORTED' || error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_INPUT';
 }
 
 /**

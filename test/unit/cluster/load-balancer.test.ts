@@ -91,6 +91,21 @@ describe('restoreSnapshot', () => {
     expect([leader, await isRestored()]).toEqual([fake.node('node2').url, true]);
   });
 
+  it('fails if a node that was unreachable leads with the old data, and the others are sealed', async () => {
+    const { fake, connect, snapshot } = await setup(roundRobin);
+    let isUploaded = false;
+    const transport: Transport = async request => {
+      if (isUpload(request)) fake.elect('node2');
+      isUploaded ||= isUpload(request);
+      return isUploaded || request.origin === fake.node('node1').url
+        ? await fake.transport(request)
+        : responseOf(502, '');
+    };
+    expect((await failure(restoreSnapshot(connect({ transport }), snapshot))).code).toBe(
+      'RESTORE_NOT_APPLIED',
+    );
+  });
+
   it('works if the sample is rate-limited', async () => {
     const { fake, connect, snapshot, isRestored } = await setup(roundRobin);
     const transport: Transport = async request =>
