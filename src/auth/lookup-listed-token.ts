@@ -17,8 +17,16 @@ export async function pauseAfterListing(
 ): Promise<void> {
   const pauseMs = Math.min(1000, Math.ceil(limitMs));
   // The server needs real time, so the pause also ends if the clock stands still, as it does under fake timers.
-  const elapsed = new Promise(resolve => AbortSignal.timeout?.(pauseMs).addEventListener('abort', resolve));
-  await waitAtMost(pauseMs, elapsed, { clock, signal, where: 'token lookup' });
+  // Those may include one of these two timers: Jest with jsdom fakes `AbortSignal.timeout`.
+  const timers = globalThis.process?.getBuiltinModule?.('node:timers');
+  let timer: NodeJS.Timeout | undefined;
+  const elapsed = new Promise(resolve => {
+    AbortSignal.timeout?.(pauseMs).addEventListener('abort', resolve);
+    timer = timers?.setTimeout(resolve, pauseMs);
+  });
+  await waitAtMost(pauseMs, elapsed, { clock, signal, where: 'token lookup' }).finally(() =>
+    timers?.clearTimeout(timer),
+  );
 }
 
 /**

@@ -1,8 +1,11 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import timers from 'node:timers';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { findRootTokens, surveyCluster } from '../../../../src/lifecycle/index.ts';
 import { type UnsealedCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
+
+afterEach(() => void vi.restoreAllMocks());
 
 async function withSecondRootToken(): Promise<UnsealedCluster> {
   const cluster = unsealedCluster({ nodes: 1 });
@@ -10,9 +13,18 @@ async function withSecondRootToken(): Promise<UnsealedCluster> {
   return cluster;
 }
 
+function stopSignalTimeouts(): void {
+  vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => new AbortController().signal);
+}
+
+function stopNodeTimers(): void {
+  vi.spyOn(timers, 'setTimeout').mockReturnValue(undefined as never);
+}
+
 /** Returns a clock that alone ends the pause, however slow this machine is. */
 function onlyClock(): VirtualClock {
-  vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => new AbortController().signal);
+  stopSignalTimeouts();
+  stopNodeTimers();
   return new VirtualClock();
 }
 
@@ -21,9 +33,13 @@ function useFakeTimers(): void {
   onTestFinished(() => void vi.useRealTimers());
 }
 
-it('findRootTokens finishes under fake timers that nobody advances', async () => {
+it.each([
+  ['node:timers', stopNodeTimers],
+  ['AbortSignal.timeout', stopSignalTimeouts],
+])('findRootTokens finishes under fake timers that nobody advances, and that include %s', async (_, stop) => {
   const { connect } = await withSecondRootToken();
   useFakeTimers();
+  stop();
   expect(await findRootTokens(connect({ clock: systemClock }))).toHaveLength(1);
 });
 
@@ -64,8 +80,8 @@ it.each([
   ],
 ])('a survey %s', async (_, passTime, token) => {
   const { connect } = unsealedCluster({ nodes: 1 });
-  const clock = onlyClock();
   useFakeTimers();
+  const clock = onlyClock();
   const survey = surveyCluster(connect({ clock }), { lookUpTokens: true, timeoutMs: 800 });
   while (clock.timers === 0) await clock.settle();
   await passTime(clock);
