@@ -97,15 +97,17 @@ export function checkLimits(limits: Limits, request: unknown, options?: unknown)
  * They may be that role's own limits, which only the server knows.
  */
 export function withRoleLimits<Request>(limits: Limits, request: Request, options?: unknown): Request {
-  let renamed = request;
+  const rest: Record<string, unknown> = { ...Object(request) };
+  const renamed: Record<string, unknown> = {};
   for (const { field, inRole = [] } of limits) {
-    for (const name of inRole) {
-      const { [name]: value, ...rest } = Object(renamed);
-      if (restricts(name, value) && !isSet(rest[field])) renamed = { ...rest, [field]: value };
+    for (const name of inRole.filter(each => restricts(each, rest[each]) && !isSet(rest[field]))) {
+      renamed[field] ??= rest[name];
+      delete rest[name];
     }
   }
-  checkLimits(limits, renamed, options);
-  return renamed;
+  // A renamed limit must not hide a misnamed one, which may be stricter.
+  checkLimits(limits, rest, options);
+  return Object.keys(renamed).length === 0 ? request : ({ ...rest, ...renamed } as Request);
 }
 
 /** Rejects CIDR blocks for a token without a role, because only a role can bind a token to addresses. */

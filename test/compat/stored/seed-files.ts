@@ -71,7 +71,7 @@ testSamples(
       await tasks[name]!(cluster);
       const { accessor } = await cluster.vault.auth.token.create({});
       const { data } = await cluster.vault.read(staticRole);
-      expect([data.password, accessor], `after ${name}`).toEqual(expected);
+      expect([Object(data).password, accessor], `after ${name}`).toEqual(expected);
     }
   },
 );
@@ -94,7 +94,7 @@ testSamples(
     };
     const root = await restore();
     expect((await root.read(staticRole)).data).toMatchObject({ password });
-    expect(Object.keys((await root.read('sys/audit')).data)).toEqual(['file-1/']);
+    expect(Object.keys(Object((await root.read('sys/audit')).data))).toEqual(['file-1/']);
     await expectContents(root);
     if (flavor.startsWith('openbao'))
       await expect(restore('stdout')).rejects.toMatchObject({ code: 'RESTORE_NOT_APPLIED' });

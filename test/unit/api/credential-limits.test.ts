@@ -113,3 +113,10 @@ test.for<[object, object]>([
     where: `options.${Object.keys(options)}`,
   });
 });
+
+test("a role's translated limit does not hide a stricter one that is misnamed", async () => {
+  const request: object = { allowed_policies: ['root', 'a'], token_policies: ['a'] };
+  expect(await failure(token.create(request, { role: 'a' }))).toMatchObject({
+    where: 'request.token_policies',
+  });
+});

@@ -33,7 +33,7 @@ function frozenClient(options: Partial<VaultClientOptions>, connects = true) {
 type Call = (vault: VaultClient, signal: AbortSignal) => Promise<unknown>;
 const write: Call = (vault, signal) => vault.write('a/b', {}, { signal });
 
-test.for<[string, Call, Partial<VaultClientOptions>, string]>([
+test.for<[string, Call, object, string]>([
   ['a response', write, {}, `${named}; the server may still apply it`],
   ['a connection', write, {}, ` before it was sent${named}`],
   ['a probe', write, { namespace: 'team' }, named],
@@ -47,7 +47,7 @@ test.for<[string, Call, Partial<VaultClientOptions>, string]>([
     {},
     named,
   ],
-  ['its own headers', write, { headers: () => new Promise(() => {}) }, ''],
+  ['its own headers', write, { headers: () => new Promise<never>(() => {}) }, ''],
 ])(
   'a deadline names only the nodes that held up a call that waits for %s',
   async ([what, call, options, text]) => {
