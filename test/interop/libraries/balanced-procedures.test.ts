@@ -130,21 +130,16 @@ async function expectUnharmed({ cluster, members, token, direct, shares }: Site)
   expect((await lifecycle.rehearseShares(direct, shares)).wrong).toEqual([]);
 }
 
-const needLeader = [
-  'findLeader',
-  'readKeyAges',
-  'rotateKeyring',
-  'withRootToken',
-  'rehearseShares',
-  'rekeyCluster',
-];
+const needLeader = ['findLeader', 'rotateKeyring', 'withRootToken', 'rehearseShares'];
+/** These cancel a download of the snapshot, which can close their connection to the leader. */
+const mayReconnect = ['readKeyAges', 'rekeyCluster'];
 const needOwnAddress = ['upgradeCluster', 'migrateSeal', 'restoreSnapshot'];
 
 describe.each([
   ['openbao-2.7.2', 'http', ['unsealNode', 'rehearseShares', 'rekeyCluster']],
-  ['openbao-2.7.2', 'tcp', []],
+  ['openbao-2.7.2', 'tcp', mayReconnect],
   ['vault-2.0.1', 'http', ['unsealNode']],
-  ['vault-2.0.1', 'tcp', []],
+  ['vault-2.0.1', 'tcp', mayReconnect],
 ] as const)('on %s behind HAProxy in mode %s,', (flavor, mode, failing) => {
   let site: Site;
   beforeAll(async () => {
