@@ -12,7 +12,7 @@ import {
   type RenewalState,
   usable,
 } from './state.ts';
-import { lockoutResetMs } from './wrong-password.ts';
+import { passwordDelayMs } from './wrong-password.ts';
 
 const defaultFraction = 2 / 3;
 
@@ -61,6 +61,11 @@ function confirmationMs({ shortened, sentMs, ttlMs }: HeldToken): number {
   return shortened ? sentMs + Math.max(ttlMs * 0.4, 1100) : never;
 }
 
+/** Returns when to replace a token whose shortened TTL may be the maximum, if renewals fail or hang until then. */
+export function confirmationDeadlineMs({ sentMs, ttlMs }: HeldToken): number {
+  return sentMs + ttlMs * defaultFraction;
+}
+
 /** Plans the next renewal of a token, or the login that replaces it if it cannot be renewed. */
 export function planNext(context: Context, token: HeldToken, earliestMs = 0): void {
   const { draft } = context;
@@ -95,12 +100,19 @@ export function planInterimRenewal(context: Context): void {
   }
 }
 
+const lastProbeMs = 2000;
+
 /** Returns how long before the expiry, which is `leftMs` away, to retry a rejected renewal. 0 means never. */
-export function retryLeftMsAfter({ code, declined, wrongPassword }: Failure, leftMs: number): number {
-  if (wrongPassword) {
-    // The server does not count these failures, but the directory may. Only the last ones decide about the token.
-    const lastChanceMs = [60_000, 1500].find(ms => ms * 1.5 < leftMs) ?? 0;
-    return Math.max(leftMs - lockoutResetMs, lastChanceMs);
+export function retryLeftMsAfter(
+  { code, declined }: Failure,
+  leftMs: number,
+  passwordRejections: number,
+): number {
+  if (passwordRejections > 0) {
+    // The server does not count these failures, but the directory may. Only the last one decides about the token.
+    const afterDelayMs = leftMs - passwordDelayMs(passwordRejections);
+    if (afterDelayMs >= passwordDelayMs(1)) return afterDelayMs;
+    return leftMs > 1.5 * lastProbeMs ? lastProbeMs : 0;
   }
   return (code === 'PERMISSION_DENIED' || declined) && leftMs / 2 >= shortestHalfMs ? leftMs / 2 : 0;
 }
@@ -138,7 +150,8 @@ export const shortestHalfMs = 500;
 export function interimRenewalDelayMs(context: Context): number {
   const { draft, config, event, nowMs } = context;
   const { lastFailure, token, failures } = draft;
-  if (lastFailure?.retryAfterMs !== undefined) return nextDelayMs(context);
+  const isRateLimited = draft.notBeforeMs > nowMs && lastFailure?.kind !== 'denied' && !lastFailure?.declined;
+  if (isRateLimited) return nextDelayMs(context);
   const halfMs = Math.max(((token?.expiresMs ?? never) - nowMs) / 2, shortestHalfMs);
   return Math.min(halfMs, backoffMs(failures, config.baseDelayMs, config.maxDelayMs, event.jitter));
 }

@@ -52,9 +52,13 @@ export interface HeldToken extends Grant {
   readonly obtainedMs: number;
   /** The initial TTL. */
   readonly fullTtlMs: number;
+  /** The TTL of the last renewal. A lookup changes only `ttlMs`. */
+  readonly renewedTtlMs?: number;
   readonly expiresMs: number;
   /** Whether the last renewal granted less than before: the maximum TTL is near, or the role has changed. */
   readonly shortened?: boolean;
+  /** Whether a renewal has been sent to find out which, and has not succeeded yet. */
+  readonly confirming?: boolean;
   /** Whether the token is known to expire at its maximum TTL. */
   readonly capped: boolean;
   /**
@@ -62,8 +66,8 @@ export interface HeldToken extends Grant {
    * long before the expiry, because a limit may be raised, a policy corrected or a directory back by then.
    */
   readonly retryLeftMs?: number | undefined;
-  /** Whether the directory has rejected the token's password since the last successful renewal. */
-  readonly wrongPassword?: boolean | undefined;
+  /** How often the directory has rejected the token's password since the last successful renewal. */
+  readonly passwordRejections?: number;
   /** A low `renewalFraction` cannot bring the next renewal or replacement forward beyond this time. */
   readonly earlyLimitMs: number;
   /**

@@ -1,6 +1,12 @@
 import type { RenewalConfig } from './config.ts';
 import type { Context, EventOf, RenewalEvent, Step } from './event.ts';
-import { loginDeadlineMs, planInterimRenewal, planLogin, timeoutMsOf } from './plan.ts';
+import {
+  confirmationDeadlineMs,
+  loginDeadlineMs,
+  planInterimRenewal,
+  planLogin,
+  timeoutMsOf,
+} from './plan.ts';
 import {
   conditionOf,
   type Failure,
@@ -100,6 +106,11 @@ function decide(context: Context): void {
     draft.lastFailure ??= { kind: 'refused', code: 'SESSION_EXPIRED' };
     if (draft.plan.action === 'renew' || draft.plan.atMs === never) planLogin(context, nowMs, 'expired');
   }
+  if (draft.token?.confirming && nowMs >= confirmationDeadlineMs(draft.token)) {
+    draft.token = { ...draft.token, confirming: false };
+    abortRenewal(context);
+    planLogin(context, nowMs, 'expiring');
+  }
   const idle = draft.work === undefined && draft.plan.atMs === never;
   if (idle && !draft.loginsRejected && !usable(draft.token, nowMs)) {
     planLogin(context, nowMs, draft.token === undefined ? 'expired' : 'uses');
@@ -107,7 +118,7 @@ function decide(context: Context): void {
   if (draft.work === undefined && nowMs >= Math.min(draft.plan.atMs, draft.renewAtMs)) startWork(context);
   planInterimRenewal(context);
   draft.wakeMs = Math.min(
-    draft.token?.expiresMs ?? never,
+    draft.token?.confirming ? confirmationDeadlineMs(draft.token) : (draft.token?.expiresMs ?? never),
     draft.work?.untilMs ?? Math.min(draft.plan.atMs, draft.renewAtMs),
     draft.probe?.untilMs ?? never,
   );
@@ -140,6 +151,11 @@ function startWork(context: Context): void {
     return;
   }
   if (!interim) draft.plan = noPlan;
+  if (token?.shortened && token.replaceable && !draft.loginsRejected)
+    draft.token = {
+      ...token,
+      confirming: action === 'renew' && !interim && nowMs < confirmationDeadlineMs(token),
+    };
   const id = ++draft.lastWork;
   draft.work = { id, kind: action, reason, untilMs: nowMs + timeoutMsOf(action, config), interim };
   if (action === 'login') effects.push({ type: 'login', work: id, reason });

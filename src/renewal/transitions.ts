@@ -125,7 +125,8 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
   // A TTL of 0 means "never expires" after a login, but "the maximum TTL is reached" after a renewal.
   const expiresMs = grant.sentMs + Math.max(grant.ttlMs, 1);
   const isLastSecond = grant.ttlMs <= 1000;
-  const shortened = grant.ttlMs < Math.min(token.fullTtlMs, token.ttlMs, config.incrementMs ?? never);
+  const shortened =
+    grant.ttlMs < Math.min(token.fullTtlMs, token.renewedTtlMs ?? never, config.incrementMs ?? never);
   // An administrator can shorten the TTL too, and by chance so that the expiry stays the same once.
   const isConfirmed =
     token.shortened === true && Math.abs(expiresMs - token.expiresMs) < roundingMs + nowMs - grant.sentMs;
@@ -136,10 +137,12 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     ttlMs: grant.ttlMs,
     renewable: grant.renewable && !(capped && isLastSecond),
     expiresMs,
+    renewedTtlMs: grant.ttlMs,
     shortened,
+    confirming: false,
     capped,
     retryLeftMs: capped ? grant.ttlMs / 4 : undefined,
-    wrongPassword: false,
+    passwordRejections: 0,
     earlyLimitMs: shortened && token.earlyLimitMs === never ? never : earlyLimitMs(context),
     unconfirmedSuspendMs: 0,
   };
@@ -182,8 +185,9 @@ export function renewFailed(context: Context, event: EventOf<'renewFailed'>): vo
     if (interim) draft.renewAtMs = atMs + 1;
     return;
   }
-  const retryLeftMs = retryLeftMsAfter(failure, token.expiresMs - nowMs);
-  draft.token = { ...token, renewable: retryLeftMs > 0, retryLeftMs, wrongPassword: failure.wrongPassword };
+  const passwordRejections = failure.wrongPassword ? (token.passwordRejections ?? 0) + 1 : 0;
+  const retryLeftMs = retryLeftMsAfter(failure, token.expiresMs - nowMs, passwordRejections);
+  draft.token = { ...token, renewable: retryLeftMs > 0, retryLeftMs, passwordRejections };
   if (failure.code === 'APPROVAL_PENDING') draft.renewalNeedsApproval = true;
   if (token.replaceable) {
     if (!interim) planLogin(context, nowMs, 'renewal-refused');

@@ -12,5 +12,12 @@ export const wrongPassword: Readonly<Record<PasswordType, RegExp>> = {
 
 export type PasswordType = 'userpass' | 'ldap' | 'radius' | 'okta';
 
-/** By default, a server forgets a user's failed logins after 15 minutes without one. This is a minute more. */
-export const lockoutResetMs = 960_000;
+/**
+ * Returns the delay after a password's rejections in a row: 16, 32 and then 64 minutes.
+ *
+ * By default, a server locks a user at the fifth failure, from any client, without a pause of 15 minutes. For that, two
+ * replicas would need two delays of at most 30 minutes in a row, and four replicas one of at most 60.
+ */
+export function passwordDelayMs(rejections: number): number {
+  return 960_000 * 2 ** Math.min(rejections - 1, 2);
+}

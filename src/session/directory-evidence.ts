@@ -12,7 +12,7 @@ export class DirectoryEvidence {
   /** Call this for a successful renewal, with the state before it. */
   renewed({ token, loginsRejected, lastSerial }: RenewalState): void {
     // If renewals keep succeeding while logins fail, they do not check that password.
-    if (!token?.wrongPassword && (!loginsRejected || lastSerial === this.#lastSerial)) return;
+    if (!token?.passwordRejections && (!loginsRejected || lastSerial === this.#lastSerial)) return;
     this.#hasRecovered = true;
     this.#lastSerial = lastSerial;
   }
@@ -20,6 +20,6 @@ export class DirectoryEvidence {
   forLogin({ token }: RenewalState, nowMs: number): DirectoryStatus {
     const hasRecovered = this.#hasRecovered;
     this.#hasRecovered = false;
-    return { hasRecovered, probedForMs: token?.wrongPassword ? token.expiresMs - nowMs : 0 };
+    return { hasRecovered, probedForMs: token?.passwordRejections ? token.expiresMs - nowMs : 0 };
   }
 }

@@ -85,7 +85,11 @@ it.skipIf(target().line === 'openbao-2.7' || target().id === 'vault-1.21.0')(
     setDown(true);
     expect(await loginAfter('8m')).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     setDown(false);
-    expect(await skipToEvent(session, clock, '1m', 'renewed', 'login')).toMatchObject({ type: 'renewed' });
+    clock.freeze();
+    const almostAll = `${Math.round(Number(session.expiresAt) - clock.now()) - 1500}ms`;
+    expect(await skipToEvent(session, clock, almostAll, 'renewed', 'login')).toMatchObject({
+      type: 'renewed',
+    });
   },
 );
 

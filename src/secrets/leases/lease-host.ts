@@ -3,6 +3,8 @@ import type { RenewalConfig } from '../../renewal/config.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
 
+export type InContext = <Result>(work: () => Result) => Result;
+
 /** What a `LeaseSet` needs from each of its leases. */
 export interface HostedLease {
   wake(): void;
@@ -31,8 +33,12 @@ export interface LeaseHost {
   /** Calls `wake` of the lease at this time. */
   plan(lease: HostedLease, wakeMs: number): void;
   remove(lease: HostedLease): void;
-  /** Revokes a lease in the background. A closing set aborts that when its time is up. */
-  revoke(leaseId: string): Promise<void>;
+  /**
+   * Revokes a lease in the background. A closing set aborts that when its time is up.
+   *
+   * @param asCaller - The async context of `close` or `revoke`, whose token may be allowed what the lease's own is not.
+   */
+  revoke(leaseId: string, asCaller?: InContext): Promise<void>;
   /** Runs `work` in the caller's async context, as soon as the concurrency limit allows. */
   run(work: () => Promise<void>): void;
   /** Like `run`, but closing the set waits for `work`. */

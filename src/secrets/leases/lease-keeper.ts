@@ -9,6 +9,7 @@ import { priorityController } from '../../core/priority.ts';
 import { addCleanup } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { approvalOf } from '../../http/errors/approval-pending.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import { never } from '../../renewal/state.ts';
@@ -16,7 +17,7 @@ import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token
 import { type ObservedSession, renewingTokenLeftMs } from '../../renewal/wait-for-replacement.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
-import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
+import type { HostedLease, InContext, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { revokeLease } from './lease-requests.ts';
 
 export interface LeaseKeeperOptions {
@@ -190,9 +191,17 @@ export class LeaseKeeper implements LeaseHost {
     this.#arm();
   }
 
-  async revoke(leaseId: string): Promise<void> {
+  async revoke(leaseId: string, asCaller?: InContext): Promise<void> {
     const { signal } = this.#hasEnded ? priorityController('revocation') : this.#giveUp;
-    await revokeLease(this.vault, leaseId, signal, this.#lastToken);
+    try {
+      await revokeLease(this.vault, leaseId, { signal }, this.#lastToken);
+    } catch (error) {
+      // A session has the same token in every context.
+      if (!asCaller || this.#holder || !isVaultError(error, 'PERMISSION_DENIED')) throw error;
+      await asCaller(() => revokeLease(this.vault, leaseId, addedCheck({ signal }))).catch(() =>
+        Promise.reject(error),
+      );
+    }
     this.#onRevoked?.();
   }
 

@@ -83,11 +83,11 @@ export function isLeaseInvalid(vault: Requester, lease_id: string): Promise<bool
 export async function revokeLease(
   vault: Requester,
   lease_id: string,
-  signal: AbortSignal,
-  token: string | undefined,
+  options: CallOptions,
+  token?: string,
 ): Promise<void> {
   const route = 'POST /sys/leases/revoke';
-  const call = { body: { lease_id }, repeat: 'safe', timeoutMs: 10_000, signal } as const;
+  const call = { ...options, body: { lease_id }, repeat: 'safe', timeoutMs: 10_000 } as const;
   if (token === undefined) await vault.request(route, call);
   else await vault.send({ ...call, route, authority: { current: () => token } });
 }

@@ -17,7 +17,7 @@ import {
 import { step } from '../../renewal/step.ts';
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
 import type { IssuedLease, LeaseIssue, RenewingLease } from './lease.ts';
-import type { HostedLease, LeaseHost } from './lease-host.ts';
+import type { HostedLease, InContext, LeaseHost } from './lease-host.ts';
 import {
   type Issuance,
   isInvalidLeaseError,
@@ -160,7 +160,8 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       const error = new VaultError('ABORTED', message);
       this.#inContext(() => this.#host.emit('revoke-failed', this.#name, never, { code: error.code, error }));
     }
-    for (const { leaseId } of this.#left) await this.#inContext(() => this.#revoke(leaseId));
+    const asCaller = captureContext();
+    for (const { leaseId } of this.#left) await this.#inContext(() => this.#revoke(leaseId, asCaller));
   }
 
   /** After `stop`, releases the holds on the tokens that created the credentials. */
@@ -399,9 +400,9 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     binding.release();
   }
 
-  async #revoke(leaseId: string): Promise<void> {
+  async #revoke(leaseId: string, asCaller?: InContext): Promise<void> {
     try {
-      await this.#host.revoke(leaseId);
+      await this.#host.revoke(leaseId, asCaller);
       this.#host.emit('revoked', this.#name, never);
     } catch (error) {
       // Only a closing set aborts a revocation, when its time is up.

@@ -147,13 +147,19 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   /** Starts the next read if it is due, and otherwise plans it. */
   wake(): void {
-    if (this.#stopped || this.#reading || this.#awaitsApproval) return;
+    if (this.#stopped || this.#awaitsApproval) return;
     const nowMs = this.#host.nowMs();
     const isCheck = this.#isRejected || this.#isVerifying;
+    const isRoutine = !isCheck && this.#schedule.isBeforeRotation(nowMs);
+    if (this.#reading !== undefined) {
+      if (isRoutine || !this.#reading.isRoutine) return;
+      // A routine read that hangs, or that a freeze has interrupted, would return the previous password.
+      this.#reading.operation.abort();
+    }
     const readMs = Math.min(this.#schedule.pollMs, isCheck ? this.#schedule.checkMs : never);
     this.#host.plan(this, readMs > nowMs ? readMs : never);
     if (readMs > nowMs) return;
-    const isRoutine = !isCheck && this.#schedule.isBeforeRotation(nowMs);
+    if (isRoutine) this.#host.plan(this, this.#schedule.dueMs);
     const isAwaited = !isRoutine || nowMs - readMs > patienceMs;
     const reading = { operation: new Operation('renewal'), sinceMs: nowMs, isCheck, isRoutine, isAwaited };
     this.#reading = reading;
@@ -191,14 +197,15 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   async #read(reading: Reading): Promise<void> {
     const { sinceMs, isCheck } = reading;
-    if (this.#stopped) return;
+    if (reading.operation.call.signal.aborted) return;
     const [result] = await Promise.allSettled([this.#request(reading)]);
-    if (this.#stopped) return;
+    this.wake();
+    if (this.#stopped || this.#reading !== reading) return;
     if (isCheck) {
       this.#schedule.checked(sinceMs, this.#host.nowMs());
       this.#isVerifying = false;
     }
-    if (result.status === 'fulfilled') this.#receive(result.value, sinceMs);
+    if (result.status === 'fulfilled') this.#receive(result.value, reading);
     else this.#fail(result.reason);
     this.#reading = undefined;
     this.wake();
@@ -222,7 +229,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     throw new VaultError('PROTOCOL', `${this.#name}: the response has no credentials of a static role`);
   }
 
-  #receive(data: Data, sinceMs: number): void {
+  #receive(data: Data, { sinceMs, isRoutine }: Reading): void {
     const nowMs = this.#host.nowMs();
     const current = this.#versions.newest.data;
     const wasTroubled = this.#isRejected || this.#problem !== undefined;
@@ -235,7 +242,12 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#problem = undefined;
     if (isNew || isConfirmed || isLate) this.#rejectedMs = never;
     if (isNew) this.#schedule = new StaticSchedule();
-    this.#schedule.responded(nowMs, rotationOf(data, this.#host.vault.clock.nowMs()));
+    const rotation = rotationOf(data, this.#host.vault.clock.nowMs());
+    // After a freeze, the response is old, and must not postpone the rotation.
+    this.#schedule.responded(nowMs, {
+      ...rotation,
+      leftMs: rotation.leftMs - (isRoutine ? nowMs - sinceMs : 0),
+    });
     if (isNew) {
       this.#changedMs = nowMs;
       this.#versions.add(versionOf(data));

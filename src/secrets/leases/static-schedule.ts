@@ -48,7 +48,7 @@ export class StaticSchedule {
       this.dueMs = leftMs > 0 ? announcedMs : Math.min(this.dueMs, nowMs);
     } else {
       // At a scheduled time, `ttl` jumps to the next one, whether or not the password has changed.
-      const hasJumped = announcedMs - this.#announcedMs > minJumpMs;
+      const hasJumped = announcedMs - this.#announcedMs > minJumpMs && this.#announcedMs < nowMs + minPollMs;
       this.dueMs = hasJumped ? Math.min(this.#announcedMs, nowMs) : Math.min(this.dueMs, announcedMs);
     }
     this.#failures = 0;

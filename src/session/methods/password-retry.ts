@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { ElapsedTime } from '../../renewal/elapsed-time.ts';
-import { lockoutResetMs } from '../../renewal/wrong-password.ts';
+import { passwordDelayMs } from '../../renewal/wrong-password.ts';
 
 /** What the renewals of a session's token show about its LDAP or RADIUS directory. */
 export interface DirectoryStatus {
@@ -13,10 +13,6 @@ export interface DirectoryStatus {
 /**
  * Decides when to resend a password that has worked and is now rejected. Nothing tells a changed password from
  * an outage of the directory, so the attempts must be too rare to lock the account.
- *
- * A server locks it at the fifth failure, from any client, without a pause of 15 minutes. The delays are 16, 32 and
- * then 64 minutes. Two replicas would need two delays of at most 30 minutes in a row, and four replicas one of at
- * most 60.
  */
 export class PasswordRetry {
   readonly #time: ElapsedTime;
@@ -34,7 +30,7 @@ export class PasswordRetry {
 
   /** Call this after each rejection. */
   postpone(): void {
-    this.#dueMs = this.#time.nowMs() + lockoutResetMs * 2 ** Math.min(this.#rejections++, 2);
+    this.#dueMs = this.#time.nowMs() + passwordDelayMs(++this.#rejections);
   }
 }
 

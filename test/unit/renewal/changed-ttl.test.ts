@@ -10,7 +10,8 @@ describe.each([true, false])('with warnings in responses: %s', hasWarnings => {
   async function opened(role: object, isGiven = false) {
     const fake = createFakeVault({ seed: 1 });
     const clock = new PausingClock(fake);
-    const server = { isDown: false, logins: 0 };
+    fake.clock.advance(1000 - (fake.clock.now() % 1000)); // The server rounds to seconds.
+    const server = { isDown: false, logins: 0, renewalMs: 0 };
     const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
     fake.seed({
       auth: { approle: 'approle' },
@@ -26,6 +27,7 @@ describe.each([true, false])('with warnings in responses: %s', hasWarnings => {
       async transport(request) {
         if (server.isDown) throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
         if (request.path.endsWith('/login')) server.logins++;
+        if (server.renewalMs && request.path.endsWith('renew-self')) await clock.sleep(server.renewalMs);
         const response = await fake.transport(request);
         const text = (await response.text()).replace('"warnings"', hasWarnings ? '$&' : '"dropped"');
         return { ...response, header: name => response.header(name), text: async () => text };
@@ -36,7 +38,7 @@ describe.each([true, false])('with warnings in responses: %s', hasWarnings => {
     onTestFinished(() => session.close());
     const events: string[] = [];
     session.onEvent(event => events.push(Object(event).capped ? 'capped' : event.type));
-    return { clock, root, server, session, events, change };
+    return { fake, clock, root, server, session, events, change };
   }
 
   it.each([
@@ -62,6 +64,36 @@ describe.each([true, false])('with warnings in responses: %s', hasWarnings => {
     expect(events.splice(0)).toEqual(hasWarnings ? ['capped'] : ['renewed', 'capped']);
     await clock.advance(4000);
     expect(events).toEqual(['login', 'token-revoked']);
+  });
+
+  it.each(['fail', 'hang', 'are slow'])('a token is replaced in time if the last renewals %s', async how => {
+    const { fake, clock, server, events } = await opened({ token_ttl: 60, token_max_ttl: 70 });
+    await clock.advance(41_000);
+    if (how === 'fail')
+      fake.faults.on({ path: 'auth/token/renew-self' }).respond(503, { errors: ['Vault is sealed'] });
+    else server.renewalMs = how === 'hang' ? 60_000 : 4000;
+    await clock.advance(19_500);
+    expect(events).toContain('login');
+  });
+
+  it('a suspend does not hide the maximum TTL', async () => {
+    const { clock, session, events } = await opened({ token_ttl: '1h', token_max_ttl: '90m' });
+    clock.suspend(39 * minute);
+    session.health();
+    await clock.advance(40 * minute);
+    expect(events).toContain('login');
+  });
+
+  it('renewals obey Retry-After while logins are rejected', async () => {
+    const { fake, clock, session, events } = await opened({ token_period: '1h', secret_id_num_uses: 1 });
+    fake.faults.on({ path: 'auth/token/renew-self' }).respond(503, { errors: ['Vault is sealed'] });
+    await clock.advance(53 * minute);
+    expect(session.health()).toMatchObject({ reason: { code: 'CREDENTIALS_REJECTED' } });
+    fake.faults.clear();
+    fake.faults.on({ path: 'auth/token/renew-self' }).respond(429, { errors: [] }, { 'retry-after': '300' });
+    events.length = 0;
+    await clock.advance(4 * minute);
+    expect(events).toEqual(['renewal-failed']);
   });
 
   it('a lease is renewed after its TTL was shortened, and replaced before its maximum TTL', async () => {
@@ -108,6 +140,18 @@ describe.each([true, false])('with warnings in responses: %s', hasWarnings => {
       expect(events).toContain('token-expired');
       expect(events.filter(type => /renew|capped/.test(type)).length).toBeLessThan(isDown ? 40 : 10);
       expect(server.logins).toBe(isGiven ? 1 : 2);
+    });
+
+    it('reports its rejected login through renewals that gain no time, and is not renewed past its maximum', async () => {
+      const { clock, session, events } = await opened(role, isGiven);
+      await clock.advance(54 * minute);
+      const states = new Set<string>();
+      session.onEvent(({ type }) => type === 'renewed' && states.add(session.health().state));
+      await clock.advance(7 * minute);
+      expect([[...states], events.includes('renewal-failed')]).toEqual([
+        [isGiven ? 'fresh' : 'degraded'],
+        false,
+      ]);
     });
 
     it('is kept if an outage ends in its last second', async () => {

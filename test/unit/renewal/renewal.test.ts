@@ -117,6 +117,14 @@ describe('the renewal state machine', () => {
     ]);
   });
 
+  it('confirms a TTL of two seconds only after a full second, because servers count in seconds', () => {
+    const run = new Run();
+    run.open({ ttlMs: 9000 });
+    run.at(6001, { type: 'tick' });
+    run.at(6001, { type: 'renewDone', work: 2, grant: granted(6001, { ttlMs: 2000 }) });
+    expect(run.state.wakeMs).toBe(7101);
+  });
+
   it('treats a renewal of 0 seconds as expiry, not as a token that never expires', () => {
     const run = new Run();
     run.open({});

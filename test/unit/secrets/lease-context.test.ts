@@ -57,3 +57,23 @@ it.each([
   });
   expect([...seen].sort()).toEqual(steps.flatMap(step => tenants.map(one => `${step} of ${one} as ${one}`)));
 });
+
+it.each([
+  ['an administrator', 'revoked'],
+  ['another tenant', 'revoke-failed'],
+])('if a tenant may not revoke its lease, close() by %s emits %s', async (caller, type) => {
+  const context = new AsyncLocalStorage<string>();
+  onTestFinished(() => context.disable());
+  const fake = createFakeVault({ seed: 1 });
+  fake.stubEngine('database', () => ({ data: {}, lease: { ttl: '1h' } }));
+  fake.seed({ policies: { app: 'path "database/*" { capabilities = ["read"] }' } });
+  const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+  const newTenant = async () => (await root.auth.token.create({ policies: ['app'] })).client_token;
+  const events: string[] = [];
+  const leases = new LeaseSet(root.withAuthority({ current: () => context.getStore() }), {
+    onEvent: event => events.push(event.type),
+  });
+  await context.run(await newTenant(), () => leases.issue('database/creds/app'));
+  await context.run(caller === 'an administrator' ? fake.keys.root : await newTenant(), () => leases.close());
+  expect(events).toEqual(['issued', type]);
+});

@@ -113,6 +113,36 @@ describe('a static role in a LeaseSet', () => {
     expect(await ready()).toEqual(['second', 1000]);
   });
 
+  it.each(['hangs', 'is frozen through it', 'is frozen until just before it'])(
+    'gets a rotation on time although a routine read %s',
+    async how => {
+      const { clock, role, rotate, changes } = await staticRole();
+      await clock.advance(12 * 295_000 - 1);
+      role.latencyMs = how === 'hangs' ? hourMs : 100;
+      await clock.advance(1);
+      role.latencyMs = 0;
+      if (how === 'hangs') await clock.advance(59_999);
+      else clock.freeze(how.includes('through') ? 60_000 : 59_000);
+      rotate('second');
+      await clock.advance(how.includes('before') ? 2000 : 100);
+      expect(changes).toEqual(['second']);
+    },
+  );
+
+  it("is not read for every five minutes when the fake's clock advances by months", async () => {
+    const { fake } = hookedFake();
+    let reads = 0;
+    fake.stubEngine('engine', () => ({ data: { password: String(reads++), ttl: 86_400 } }));
+    const { url: address, transport, keys, clock } = fake;
+    await using leases = new LeaseSet(
+      new VaultClient({ address, transport, token: keys.root, clock: clock.forClient }),
+    );
+    const user = await leases.issue('engine/static-creds/reports');
+    clock.advance(90 * dayMs);
+    expect((await user.ready())['password']).not.toBe('0');
+    expect(reads).toBeLessThan(5);
+  });
+
   it("bypasses an agent's cache, and its routine reads shift no seeded ID", async () => {
     async function nextAccessor(isFollowed: boolean) {
       const { fake, clock, session } = await leasedUser();
@@ -250,6 +280,14 @@ describe('a static role with a rotation_schedule', () => {
     rotate('scheduled');
     await clock.advance(6000);
     expect(changes).toEqual(['manual', 'scheduled']);
+  });
+
+  it("is not overdue if this machine's clock is set ahead", async () => {
+    const schedule = { text: '0 2 * * *', shiftMs: 0 };
+    const { clock, role } = await staticRole(bySchedule(10 * hourMs, schedule));
+    clock.aheadMs = schedule.shiftMs = 90_000;
+    await clock.advance(hourMs);
+    expect(role.reads).toBeLessThan(20);
   });
 
   it('is not overdue if its schedule was moved', async () => {

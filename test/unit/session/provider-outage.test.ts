@@ -82,7 +82,7 @@ describe('a session whose identity provider is down', () => {
 
 it.each([
   ['a policy denies it', 10, listed(403, 'permission denied')],
-  ['the password is wrong', 3, noBind.renewal],
+  ['the password is wrong', 2, noBind.renewal],
   ['the token is not renewable', 1, error(400, 'lease is not renewable')],
   ['a person denied its push', 1, error(400, 'multi-factor authentication denied')],
 ])('if %s, a renewal between denied logins gets %i attempts', async (_, count, renewal) => {
@@ -110,7 +110,7 @@ describe('a rejected password', () => {
     const lease = await new LeaseSet(session).issue('database/creds/app');
     server.errors = errors;
     await clock.advance(45 * minute);
-    expect([failed.renewal.length, failed.login.slice(1)]).toEqual([3, [26]]);
+    expect([failed.renewal.length, failed.login.slice(1)]).toEqual([2, [26]]);
     await expect(session.currentToken()).rejects.toThrow(
       /directory is down; it is sent again in 14 min; for now/,
     );
@@ -138,7 +138,7 @@ describe('a rejected password', () => {
     const { clock, server, failed } = await opened(ldap(ada), 3 * 3600 + 30);
     server.errors = noBind;
     await clock.advance(190 * minute);
-    expect(failed).toEqual({ renewal: [120, 136, 152, 168, 179, 180], login: [120, 180] });
+    expect(failed).toEqual({ renewal: [120, 136, 180], login: [120, 180] });
   });
 
   it('starts its backoff anew once a renewal has succeeded', async () => {
@@ -149,7 +149,7 @@ describe('a rejected password', () => {
     await clock.advanceUntil(() => events.includes('renewed'), 5 * minute, 10_000);
     server.errors = noBind;
     await clock.advance(30 * minute);
-    expect(failed.login).toEqual([10, 24, 40]);
+    expect(failed.login).toEqual([10, 25, 41]);
   });
 
   it.each([ldap(ada), firstOf(ldap(ada))])(
