@@ -54,7 +54,7 @@ it.each(Array.from({ length: runs }, (_, index) => first + index))(
     const all = changesOn(hasSchedules);
     for (const change of chance.some(all, all.length)) {
       await administrator.apply(change);
-      const [changed] = changes[change];
+      const [changed] = changes[change]!;
       changedMs.set(changed, [...(changedMs.get(changed) ?? []), clock.nowMs()]);
       for (let seconds = chance.below(chance.pick([20, 600])); seconds > 0; seconds--) {
         await clock.advance(1000);

@@ -3,8 +3,10 @@ import { createUserSql } from '../../servers/start-postgres.ts';
 
 type Role = 'periodic' | 'limited' | 'dynamic' | 'period' | 'schedule';
 
+export type Change = string;
+
 /** The role that each change applies to, and its new settings. A change without settings is a manual rotation. */
-export const changes = {
+export const changes: Readonly<Record<Change, readonly [Role, object?]>> = {
   'a shorter token_period': ['periodic', { token_period: 20 }],
   'a longer token_period': ['periodic', { token_period: 90 }],
   'a shorter token_ttl': ['limited', { token_ttl: 20 }],
@@ -17,13 +19,11 @@ export const changes = {
   'a more frequent schedule': ['schedule', { rotation_schedule: '* * * * *' }],
   'a daily schedule': ['schedule', { rotation_schedule: '0 2 * * *' }],
   'a manual rotation beside a schedule': ['schedule'],
-} as const satisfies Record<string, readonly [Role, object?]>;
-
-export type Change = keyof typeof changes;
+};
 
 /** Only Vault has `rotation_schedule`. */
 export const changesOn = (hasSchedules: boolean): Change[] =>
-  (Object.keys(changes) as Change[]).filter(change => hasSchedules || changes[change][0] !== 'schedule');
+  Object.keys(changes).filter(change => hasSchedules || changes[change]![0] !== 'schedule');
 
 /** Creates the roles of one service, and changes them while it runs. The database connection is called `shop`. */
 export class Administrator {
@@ -57,7 +57,7 @@ export class Administrator {
   }
 
   async apply(change: Change): Promise<void> {
-    const [role, settings] = changes[change];
+    const [role, settings] = changes[change]!;
     if (settings) await this.#write(role, settings);
     else await this.#root.write(`database/rotate-role/${this.nameOf(role)}`, {});
   }
