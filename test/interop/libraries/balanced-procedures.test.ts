@@ -130,9 +130,9 @@ async function expectUnharmed({ cluster, members, token, direct, shares }: Site)
   expect((await lifecycle.rehearseShares(direct, shares)).wrong).toEqual([]);
 }
 
-const needLeader = ['findLeader', 'rotateKeyring', 'withRootToken', 'rehearseShares'];
-/** These cancel a download of the snapshot, which can close their connection to the leader. */
-const mayReconnect = ['readKeyAges', 'rekeyCluster'];
+const needLeader = ['findLeader', 'readKeyAges', 'rotateKeyring', 'withRootToken', 'rehearseShares'];
+/** A rekey reads only the start of a snapshot, which can close its connection to the leader. */
+const mayReconnect = ['rekeyCluster'];
 const needOwnAddress = ['upgradeCluster', 'migrateSeal', 'restoreSnapshot'];
 
 describe.each([
