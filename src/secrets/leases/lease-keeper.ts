@@ -196,8 +196,7 @@ export class LeaseKeeper implements LeaseHost {
     try {
       await revokeLease(this.vault, leaseId, { signal }, this.#lastToken);
     } catch (error) {
-      // A session has the same token in every context.
-      if (!asCaller || this.#holder || !isVaultError(error, 'PERMISSION_DENIED')) throw error;
+      if (!asCaller || !this.vault.hasCallerTokens || !isVaultError(error, 'PERMISSION_DENIED')) throw error;
       await asCaller(() => revokeLease(this.vault, leaseId, addedCheck({ signal }))).catch(() =>
         Promise.reject(error),
       );

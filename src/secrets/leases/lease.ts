@@ -9,6 +9,8 @@ import type { SecretData } from '../routes.ts';
 export interface LeaseClient extends Requester {
   readonly clock: Clock;
   readonly random: Random;
+  /** @internal */
+  readonly hasCallerTokens?: boolean;
 }
 
 /**
