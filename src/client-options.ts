@@ -118,8 +118,6 @@ export interface VaultClientOptions<Headers = Readonly<Record<string, string | S
 
 /** What a client adds to each of its requests, and the pipeline that sends them. */
 export interface Scope {
-  /** Whether the token comes from `withAuthority`. */
-  readonly hasAuthority?: boolean;
   readonly pipeline: Pipeline;
   readonly authority: TokenAuthority | undefined;
   readonly namespace: string | undefined;

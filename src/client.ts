@@ -216,10 +216,7 @@ export class VaultClient implements Requester {
 
   /** Returns a client that sends another token, or none for `undefined`. */
   withToken(token: string | Secret | undefined): VaultClient {
-    return this.#derive({
-      authority: token === undefined ? undefined : fixedToken(token),
-      hasAuthority: false,
-    });
+    return this.#derive({ authority: token === undefined ? undefined : fixedToken(token) });
   }
 
   /**
@@ -231,12 +228,13 @@ export class VaultClient implements Requester {
    * `secretCache` shares its secrets too, so never put one cache in front of several users.
    */
   withAuthority(authority: TokenAuthority): VaultClient {
-    return this.#derive({ authority, hasAuthority: true });
+    return this.#derive({ authority });
   }
 
   /** @internal Whether the token may depend on the caller's async context. */
   get hasCallerTokens(): boolean {
-    return this.#scope.hasAuthority === true && linkedSession(this) === undefined;
+    const { authority } = this.#scope;
+    return authority !== undefined && !authority.isFixed && linkedSession(this) === undefined;
   }
 
   /** Returns a client whose requests go to a namespace. `''` and `'root'` are the root namespace. */

@@ -32,8 +32,15 @@ export function reportSilence<Options extends Observed<never>, Result>(
   return watchSilence(
     options.signal,
     problem => notify(listener, { ...last, problem }),
-    // A spread alone would drop an inherited `planOnly`.
-    signal => work({ __proto__: options, ...options, signal, onProgress }),
+    signal => work(overriding(options, { signal, onProgress })),
+  );
+}
+
+/** Replaces some options. A spread would drop the getters and methods of a class, such as its `planOnly`. */
+export function overriding<Options extends object>(options: Options, changes: object): Options {
+  return new Proxy(
+    { ...options, ...changes },
+    { get: (own, key) => Reflect.get(key in own ? own : options, key) },
   );
 }
 

@@ -8,7 +8,7 @@ import { isLeaderUnavailable } from './find-leader.ts';
 import { isActive } from './leader-search.ts';
 import { mainFailure } from './node-failure.ts';
 import { graceMs, type NodeWaits } from './poll-nodes.ts';
-import { queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
+import { defaultNodeTimeoutMs, longerNodeTimeoutMs, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 import { runWithRetries } from './run-check.ts';
 import { setupAdvice } from './standby-setup.ts';
 
@@ -55,13 +55,15 @@ export async function transferLeadership(
   let requestedAtMs = Number.NEGATIVE_INFINITY;
   let rejection: VaultError | undefined;
   let cause: VaultError | undefined;
+  // A node that hangs must not hold up every poll, and a slow successor must still be found.
+  let othersMs = defaultNodeTimeoutMs;
 
   const poll = async (failed: RecordFailure): Promise<Outcome> => {
     const views = await Promise.all(
       [leader, ...others].map(({ vault }) =>
         queryNode(vault, (node, options) => node.sys.leader(options), {
           signal,
-          nodeTimeoutMs: slowNodeTimeoutMs,
+          nodeTimeoutMs: vault === leader.vault ? slowNodeTimeoutMs : othersMs,
         }),
       ),
     );
@@ -71,6 +73,7 @@ export async function transferLeadership(
     const named = views[0]?.response?.leader_address;
     const isOverdue = clock.monotonicMs() - requestedAtMs >= stepDownAgainMs;
     if (active === undefined) {
+      othersMs = longerNodeTimeoutMs(othersMs);
       if (named && named !== ownAddress && named !== elected.at(-1)) elected.push(named);
       return isOverdue && elected.length > new Set(elected).size ? 'looping' : 'no-leader';
     }

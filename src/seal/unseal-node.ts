@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { withUnfinished } from '../cluster/interrupted.ts';
 import { sampleAddress } from '../cluster/load-balancer.ts';
 import { optionalRequest } from '../cluster/optional-request.ts';
-import { watchSilence } from '../cluster/report-silence.ts';
+import { overriding, watchSilence } from '../cluster/report-silence.ts';
 import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
@@ -93,7 +93,7 @@ export async function unsealNode(
     options.signal,
     onProgress &&
       ((problem, node) => notify(onProgress, { node, progress: 0, threshold: 0, sealed: true, problem })),
-    signal => unsealOnce(vault, shares, { ...options, signal }),
+    signal => unsealOnce(vault, shares, overriding(options, { signal })),
   );
 }
 
@@ -111,7 +111,10 @@ export async function unsealOnce(
 ): Promise<UnsealedNode> {
   const node = singleNodeAddress(vault, 'unsealNode');
   const before = await readStatus(vault, options.signal);
-  if (!before.sealed) return { ...before, wrongShares: [] };
+  if (!before.sealed) {
+    await expectSameNode(vault, options.signal);
+    return { ...before, wrongShares: [] };
+  }
   checkCanUnseal(before, node);
   const { t: threshold } = before;
   const intake = unsealIntake(vault, shares, threshold, options);

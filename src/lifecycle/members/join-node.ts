@@ -3,7 +3,7 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
-import { watchSilence } from '../../cluster/report-silence.ts';
+import { overriding, watchSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
@@ -53,7 +53,7 @@ export async function joinNode(
   const report = (problem: string): void =>
     notify(options.onProgress, { node: addressOf(node), progress: 0, threshold: 0, sealed: true, problem });
   const { server, nextSteps } = await watchSilence(options.signal, options.onProgress && report, signal =>
-    joinMember(node, plan, { ...options, signal }, ({ message }) => report(message)),
+    joinMember(node, plan, overriding(options, { signal }), ({ message }) => report(message)),
   );
   for (const step of nextSteps) printWarning(`joinNode: ${step}`);
   return server;

@@ -1,11 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { sessionOf } from '../../core/session-link.ts';
+import { linkSession, sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
 import { forkSession } from '../../session/fork-session.ts';
 import { openSession } from '../../session/open-session.ts';
-import type { Session } from '../../session/session.ts';
+import type { OpenedSession, Session } from '../../session/session.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 
 /** A token that may write policies can grant itself every other permission. */
@@ -33,8 +33,15 @@ export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Prom
     if (fork === undefined) session?.hold();
     const admin = fork ?? session;
     if (admin !== undefined) await withLoginError(waitFor(admin.login(), call));
-    await checkToken(run, fork?.vault.withNamespace('') ?? vault, rootNeedsToken);
+    await checkToken(run, fork ? withTokenOf(fork, vault) : vault, rootNeedsToken);
   }
+}
+
+/** The session's own client may know fewer nodes than the one that was passed. */
+function withTokenOf(session: OpenedSession, vault: VaultClient): VaultClient {
+  const current = async (signal?: AbortSignal): Promise<string> =>
+    (await session.currentToken({ signal })).reveal();
+  return vault.withAuthority(linkSession({ current }, session));
 }
 
 async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: boolean): Promise<void> {

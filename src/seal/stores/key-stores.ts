@@ -253,7 +253,7 @@ export function keyStores(
         holding = stores.filter(({ name }) => stored.includes(name));
         for (const name of stored) haveSaved.add(name);
         if (findEncryptingStore(stores) !== undefined)
-          await loadAll(holding.filter(({ init }) => init === undefined));
+          await loadAll(holding.filter(({ init, asksPeople }) => init === undefined && !asksPeople));
         for (const warning of plaintextWarnings()) warn(`keyStores: ${warning}`);
         noteCopies(stored, failuresOf(results, 'could not save the keys'));
         return report(problems);

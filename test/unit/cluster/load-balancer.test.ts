@@ -177,3 +177,10 @@ it.each([
   }
   await expect(unsealNode(balanced, source === 'list' ? shares : prompt())).rejects.toThrow('load balancer');
 });
+
+it('unsealNode does not take one unsealed node behind a load balancer for all', async () => {
+  const { fake, balanced, shares } = await setup(turn => turn % 2);
+  expect(await unsealNode(balanced, shares)).toMatchObject({ sealed: false });
+  fake.restart('node1');
+  await expect(unsealNode(balanced, shares)).rejects.toThrow('load balancer');
+});

@@ -238,6 +238,24 @@ it('a procedure with onProgress obeys a planOnly that its options inherit', asyn
   expect((await lifecycle.removeNode(unsealedCluster().vault, 'node3', options)).changed).toBe(false);
 });
 
+it('procedures read options that are a class with private fields', async () => {
+  class Options {
+    readonly #isDry = true;
+    get planOnly() {
+      return this.#isDry;
+    }
+    onProgress() {}
+  }
+  const { vault, shares } = unsealedCluster();
+  expect((await lifecycle.removeNode(vault, 'node3', new Options())).changed).toBe(false);
+  const joining = lifecycle.joinNode(
+    { id: 'node3', vault: vault.withNode(vault.nodes[2]!) },
+    { member: vault, shares },
+    new Options(),
+  );
+  await expect(joining).rejects.toThrow('planOnly');
+});
+
 describe('watchSilence', () => {
   async function problemsOf(work: (signal: AbortSignal | undefined) => Promise<unknown>): Promise<string[]> {
     vi.setTimerTickMode('nextTimerAsync');

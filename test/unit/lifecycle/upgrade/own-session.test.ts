@@ -31,6 +31,17 @@ describe("upgradeCluster, when it tests the login of the caller's session,", () 
     await expect(upgrade({ admin: undefined }, {}, session.vault)).rejects.toThrow('may not write policies');
   });
 
+  it('uses the nodes of the client, if the session knows only a standby', async () => {
+    const { root, plan, upgrade } = await oldFake();
+    await using session = await openSession(root.withNode(root.nodes[1]!), plan.admin);
+    const report = await upgrade(
+      { admin: undefined },
+      { planOnly: true },
+      session.vault.withNodes(root.nodes),
+    );
+    expect(report.changed).toBe(false);
+  });
+
   it('holds the token of a session from an earlier release', async () => {
     const { root, rootToken, upgrade } = await oldFake();
     const calls: string[] = [];

@@ -39,6 +39,7 @@ it.each<[string, KeyStore[]]>([
     'the server encrypts them with PGP',
     [{ ...envelopes(), init: { ...init, pgp_keys: ['a', 'b', 'c'] } }, file()],
   ],
+  ['reading the other store would prompt', [envelopes(), Object.assign(file(), { asksPeople: true })]],
   ['the other store cannot be read', [envelopes(), envelopeStore()]],
   [
     'the other store keeps only the root token',
