@@ -253,7 +253,7 @@ function checkCanUnseal(status: SealStatus, node: string): void {
   if (!status.initialized) {
     throw new VaultError(
       'NOT_INITIALIZED',
-      `unsealNode: ${node} is not initialized; initialize it, or join it to a cluster`,
+      `unsealNode: ${node} is not initialized; initialize it, or join it to a cluster, unless this is a load balancer`,
     );
   }
   if (status.removed_from_cluster === true) {

@@ -2,7 +2,7 @@ import { AuthMountMissingError } from '../auth/auth-mount-missing-error.ts';
 import { MfaRequiredError } from '../auth/mfa.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { isUnrouted } from '../http/errors/intermediary.ts';
-import type { RenewalState } from '../renewal/state.ts';
+import { never, type RenewalState } from '../renewal/state.ts';
 
 /** Returns the error for a request that gets no token. `cause` is the last failure. */
 export function noTokenError(
@@ -37,11 +37,15 @@ export function noTokenError(
     const message = `${where}: the server denies logins: ${why}${lock}${then}`;
     return new VaultError('LOGIN_FAILED', message, { cause, retryable: true });
   }
+  const code = lastFailure?.code ?? 'LOGIN_FAILED';
+  // The method's own message says when it resends the credentials.
+  if (lastFailure?.withheldMs && lastFailure.withheldMs < never)
+    return new VaultError(code, `${where}: ${why}`, { cause });
   const wait =
     next === undefined && work?.kind !== 'login'
       ? 'the session does not try again by itself'
       : 'for now, a login needs other credentials';
-  return new VaultError(lastFailure?.code ?? 'LOGIN_FAILED', `${where}: ${why}; ${wait}`, { cause });
+  return new VaultError(code, `${where}: ${why}; ${wait}`, { cause });
 }
 
 /**

@@ -89,6 +89,13 @@ it.for(['the same limits', 'no limits'])(
   },
 );
 
+it('"token_policies: []" causes a warning if the token inherits root', async () => {
+  const warnings = captureWarnings();
+  const { client_token } = await root.auth.token.create({ token_policies: [], ttl: '1m' } as object);
+  await root.auth.token.revoke(client_token);
+  expect(warnings).toContainEqual(expect.stringContaining('is a root token'));
+});
+
 it('"policies: []" causes a warning if the token inherits root, or is wrapped', async () => {
   const policy = unique('creator');
   await root.sys.policies.write(policy, 'path "auth/token/create" { capabilities = ["update"] }');

@@ -2,12 +2,17 @@ import { describeRequest } from '../errors/describe-request.ts';
 import type { Call } from '../request/call.ts';
 import { warnOnce } from './warn-once.ts';
 
-/** Warns if `policies: []` has created a root token, or a wrapped token, whose policies cannot be seen. */
+/** Warns if an empty list of policies has created a root token, or a wrapped token, whose policies cannot be seen. */
 export function warnOfInheritedRoot(call: Call, response: unknown): void {
-  if ((call.body as { readonly policies?: readonly string[] } | undefined)?.policies?.length !== 0) return;
+  if (call.body === undefined) return;
+  const { policies, token_policies, allowed_policies } = Object(call.body);
+  if ((policies ?? token_policies ?? allowed_policies)?.length !== 0) return;
   const { auth, wrap_info } = Object(response);
   const isRoot = auth?.policies?.includes?.('root');
   if (!isRoot && !/auth\/token\/create(?:-orphan)?$/.test(wrap_info?.creation_path)) return;
-  const problem = `the new token ${isRoot ? 'is' : 'may be'} a root token, because "policies: []" inherits all of yours`;
-  warnOnce(problem, `${describeRequest(call)}: ${problem}; for the fewest permissions, pass ["default"]`);
+  const problem = `the new token ${isRoot ? 'is' : 'may be'} a root token, because an empty list of policies inherits all of yours`;
+  warnOnce(
+    problem,
+    `${describeRequest(call)}: ${problem}; for the fewest permissions, pass policies: ["default"]`,
+  );
 }

@@ -21,7 +21,7 @@ export function expectAllNodes(vault: VaultClient, leader: string): void {
   if (vault.nodes.length > 1) return;
   throw new InvalidInputError(
     'vault',
-    `must know all nodes of the cluster: ${leader} leads, and the next leader could not be found. Nothing was changed`,
+    `must know all nodes of the cluster (not a load balancer): ${leader} leads, and the next leader could not be found. Nothing was changed`,
   );
 }
 

@@ -58,7 +58,7 @@ export class SecretChanges {
   constructor(watched: Watched) {
     this.#watched = watched;
     this.#kv2 = new Kv2(watched.vault, watched.mount);
-    this.#history = new SecretHistory(watched.reader?.isStaticRole);
+    this.#history = new SecretHistory(watched.reader?.clockField);
   }
 
   get last(): SecretState {

@@ -26,10 +26,10 @@ export class SecretHistory {
   #version: Version | undefined;
   /** Identifies the states that were reported, without keeping replaced secrets in memory. */
   #keys: readonly string[] = [];
-  readonly #ignoresTtl: () => boolean;
+  readonly #ignoredField: () => string | undefined;
 
-  constructor(ignoresTtl: () => boolean = () => false) {
-    this.#ignoresTtl = ignoresTtl;
+  constructor(ignoredField: () => string | undefined = () => undefined) {
+    this.#ignoredField = ignoredField;
   }
 
   /** An upgrade of the engine to KV v2 is not a change. */
@@ -66,7 +66,8 @@ export class SecretHistory {
   }
 
   #jsonOf(state: SecretState): string | undefined {
-    return state && stringifyJson(this.#ignoresTtl() ? { ...state.data, ttl: 0 } : state.data);
+    const ignored = this.#ignoredField();
+    return state && stringifyJson(ignored ? { ...state.data, [ignored]: 0 } : state.data);
   }
 }
 

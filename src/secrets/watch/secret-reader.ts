@@ -14,8 +14,8 @@ const issuingPaths =
 export interface SecretReader {
   /** Throws `INVALID_INPUT` if each read would create a lease. */
   read(): Promise<AnyKvSecret>;
-  /** Whether `ttl` counts down to a rotation. */
-  isStaticRole(): boolean;
+  /** The field that only shows the passing of time: a static role's countdown, or when OpenBao computed a TOTP code. */
+  clockField(): string | undefined;
 }
 
 /** Reads a watched path of any engine. The mount counts as KV until its version lookup has named another type. */
@@ -43,7 +43,10 @@ export function secretReader(vault: Requester, mount: string, path: string, call
   }
 
   return {
-    isStaticRole: () => isStaticPath(joined) && !isKv(),
+    clockField() {
+      if (type() === 'totp') return 'generated';
+      return isStaticPath(joined) && !isKv() ? 'ttl' : undefined;
+    },
     async read() {
       check();
       const secret = await get();

@@ -109,7 +109,7 @@ async function watch(
       }
     }
     // The countdown is no change, but it stays up to date.
-    if (reader.isStaticRole() && !poller.closed) current = changes.last;
+    if (reader.clockField() && !poller.closed) current = changes.last;
   }
 
   void inForeground(poller.poll(check));

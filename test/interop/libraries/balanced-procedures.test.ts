@@ -95,6 +95,14 @@ const procedures: Readonly<Record<string, Procedure>> = {
     mkdirSync(data);
     await node.start();
   },
+  async 'removeNode of the leader'(vault, { direct }) {
+    const { servers } = await direct.raft.configuration();
+    await lifecycle.removeNode(vault, servers.find(({ leader }) => leader)!.node_id, { stepDown: true });
+  },
+  async revokeRootToken(vault, { direct }) {
+    const { client_token } = await direct.auth.token.create({ policies: ['root'] });
+    await lifecycle.revokeRootToken(vault.withToken(client_token));
+  },
   async unsealNode(vault, { members, shares }) {
     await Promise.all(members.map(node => node.restart()));
     try {
@@ -130,10 +138,13 @@ async function expectUnharmed({ cluster, members, token, direct, shares }: Site)
   expect((await lifecycle.rehearseShares(direct, shares)).wrong).toEqual([]);
 }
 
+/** Without the HTTP health check, sealed nodes stay in the pool. */
+const withSealedNodes = (config: string): string => config.replace(/ *option httpchk.*\n/, '');
+
 const needLeader = ['findLeader', 'readKeyAges', 'rotateKeyring', 'withRootToken', 'rehearseShares'];
 /** A rekey reads only the start of a snapshot, which can close its connection to the leader. */
 const mayReconnect = ['rekeyCluster'];
-const needOwnAddress = ['upgradeCluster', 'migrateSeal', 'restoreSnapshot'];
+const needOwnAddress = ['upgradeCluster', 'migrateSeal', 'restoreSnapshot', 'removeNode of the leader'];
 
 describe.each([
   ['openbao-2.7.2', 'http', ['unsealNode', 'rehearseShares', 'rekeyCluster']],
@@ -153,10 +164,8 @@ describe.each([
     async ([name, run]) => {
       // The procedure begins once at each node, the last time at the leader.
       for (const turns of [0, 1, 2]) {
-        // Without the HTTP health check, sealed nodes stay in the pool. A new proxy has no connections to reuse.
-        await using proxy = await startHaproxy(site.cluster, mode, text =>
-          text.replace(/ *option httpchk.*\n/, ''),
-        );
+        // A new proxy has no connections to reuse.
+        await using proxy = await startHaproxy(site.cluster, mode, withSealedNodes);
         const isLeaderTurn = async () =>
           (await plainRequest(proxy, 'GET', 'sys/leader')).body?.['is_self'] === true;
         await waitUntil('the balancer reaches the leader', isLeaderTurn);
@@ -168,6 +177,45 @@ describe.each([
       }
     },
   );
+
+  it.for(['initCluster', 'bootstrapCluster', 'restoreDrill'] as const)(
+    '%s of empty nodes initializes only one, and works or names the balancer',
+    async name => {
+      await using cluster = await startCluster({ flavor, nodes: 3, timing: 'restore' });
+      await using proxy = await startHaproxy(cluster, mode, withSealedNodes);
+      const restart = async () => void (await Promise.all(cluster.nodes.map(one => one.restart())));
+      const node = { id: 'node1', vault: new VaultClient({ address: proxy.address }), restart };
+      const [keyStore, options] = [memoryStore(), { timeoutMs: 15_000 }];
+      const drill = {
+        source: await damagedSince(site),
+        shares: site.shares,
+        start: async () => ({ nodes: [node], stop: async () => {} }),
+        login: (vault: VaultClient) => vault.withToken(site.token),
+        canary: async (vault: VaultClient) => Boolean(await vault.read('plain/app')),
+      };
+      const running: Promise<unknown> = {
+        initCluster: () => lifecycle.initCluster(node, init, { onKeys: keys => keyStore.save(keys) }),
+        bootstrapCluster: () =>
+          lifecycle.bootstrapCluster([node], { init, keyStore, revokeRootToken: false }, options),
+        restoreDrill: () => lifecycle.restoreDrill(drill, options),
+      }[name]();
+      expect(await running.then(() => 'works', String)).toMatch(/^works$|load balancer/);
+      const states = await Promise.all(cluster.nodes.map(one => plainRequest(one, 'GET', 'sys/init')));
+      expect(states.filter(({ body }) => body?.['initialized'])).toHaveLength(1);
+      if (name !== 'restoreDrill') expect(keyStore.keys?.keys).toHaveLength(3);
+    },
+  );
+
+  // This is the last test, because it changes the members.
+  it('replaceNode of a standby works', async () => {
+    const { cluster, direct, spare, shares } = site;
+    await using proxy = await startHaproxy(cluster, mode);
+    const members = async () => (await direct.raft.configuration()).servers;
+    const oldId = (await members()).find(({ leader }) => !leader)!.node_id;
+    await lifecycle.replaceNode(site.connect(proxy.address), { oldId, node: spare, join: { shares } });
+    const voters = (await members()).filter(({ voter }) => voter).map(({ node_id }) => node_id);
+    expect(voters.sort()).toEqual(cluster.nodes.map(({ id }) => id).filter(id => id !== oldId));
+  });
 });
 
 it.for(['http', 'tcp'] as const)(

@@ -251,3 +251,17 @@ it('watchSecret follows a secret that is named like a dynamic role if the mount 
   await using watch = await watchSecret(vault, 'secret', 'creds/app', () => {});
   expect(watch.current?.data).toEqual({ n: 1 });
 });
+
+it.each([
+  ['totp', 1],
+  ['kv', 2],
+])('watchSecret ignores the field generated only in a TOTP code: %s', async (type, count) => {
+  const { vault, response } = mountOfType(type);
+  const seen: unknown[] = [];
+  await using watch = await watchSecret(vault, 'team', 'code/app', secret => seen.push(secret));
+  for (const generated of [1, 2]) {
+    response.data = { code: '123456', generated };
+    await watch.check();
+  }
+  expect(seen).toHaveLength(count);
+});

@@ -111,9 +111,7 @@ describe('a rejected password', () => {
     server.errors = errors;
     await clock.advance(45 * minute);
     expect([failed.renewal.length, failed.login.slice(1)]).toEqual([2, [26]]);
-    await expect(session.currentToken()).rejects.toThrow(
-      /directory is down; it is sent again in 14 min; for now/,
-    );
+    await expect(session.currentToken()).rejects.toThrow(/directory is down; it is sent again in 14 min$/);
     expect(lease.usable).toBe(false);
     server.errors = {};
     await clock.advance(15 * minute);
