@@ -76,6 +76,20 @@ export async function expectSilence<Result>(
   return await work().finally(() => watch?.excuse(address, false));
 }
 
+/** Runs `work`, during which it is normal for nodes not to respond for some seconds. */
+export async function expectPause<Result>(
+  signal: AbortSignal | undefined,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const watch = watchOf<SilenceWatch>(signal) ?? { expectsPause: false };
+  watch.expectsPause = true;
+  try {
+    return await work();
+  } finally {
+    watch.expectsPause = false;
+  }
+}
+
 /** Returns the signal for requests that must outlast an abort, but whose silence is still reported. */
 export function withoutAbort(signal: AbortSignal | undefined): AbortSignal | undefined {
   return watchOf(signal) && controllerLike(signal).signal;

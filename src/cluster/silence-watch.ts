@@ -28,6 +28,8 @@ export class SilenceWatch implements RequestWatch {
   readonly #nodes = new Map<string, Silence>();
   readonly #report: OnSilence;
   #isStopped = false;
+  /** While this is set, a silence is first reported at the time of the second report. */
+  expectsPause = false;
 
   constructor(report: OnSilence) {
     this.#report = report;
@@ -103,6 +105,7 @@ export class SilenceWatch implements RequestWatch {
     node.cancel = systemClock.schedule(tickMs, () => {
       node.elapsedMs = node.isExcused ? 0 : node.elapsedMs + tickMs;
       this.#tick(address, node);
+      if (this.expectsPause && node.elapsedMs === firstReportMs) return;
       if (node.elapsedMs % reportIntervalMs === firstReportMs)
         this.#report(`${address} has not responded for ${node.elapsedMs / 1000} s`, address);
     });

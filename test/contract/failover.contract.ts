@@ -137,7 +137,7 @@ describe('when a node hangs', () => {
         unsent: false,
       });
       expect(late.message).toBe(
-        `GET /sys/seal-status: ${node.address}: no response within 300 ms; check the server and the network, or raise "timeoutMs" of this request`,
+        `GET /sys/seal-status: ${node.address}: no response within 300 ms; check the server and the network, or raise "timeoutMs" of this request, unless a procedure has set it`,
       );
 
       const reason = new Error('the caller changed its mind');

@@ -55,7 +55,10 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
   if (isVaultError(error)) return error;
   const code = transportErrorCode(error);
   if (code === 'TRANSPORT_TIMEOUT') {
-    const limit = `"timeoutMs" of ${exchange.timeoutOf ?? 'the client'}`;
+    const limit =
+      exchange.timeoutOf === 'this request'
+        ? '"timeoutMs" of this request, unless a procedure has set it'
+        : '"timeoutMs" of the client';
     const note = cause.name === 'TransportAbandoned' ? '' : ` (the limit comes from ${limit})`;
     const ifSent = isRead
       ? `check the server and the network, or raise ${limit}`

@@ -1,8 +1,9 @@
 import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
+import { expectPause } from '../../cluster/report-silence.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { pollUntil, type RecordFailure } from '../../core/poll.ts';
 import type { ApplyStatus, ApplyWatcher } from './apply-watcher.ts';
 
 /**
@@ -54,8 +55,10 @@ export async function untilRestored(
       (candidate !== undefined && clock.monotonicMs() - candidate.sinceMs >= stableMs)
     );
   };
+  const poll = (_: AbortSignal, failed: RecordFailure): Promise<ApplyStatus> =>
+    expectPause(signal, () => watcher.poll(failed));
   try {
-    const view = await pollUntil((_, failed) => watcher.poll(failed), isCertain, {
+    const view = await pollUntil(poll, isCertain, {
       clock,
       where,
       timeoutMs: Math.max(timeoutMs, 1000),

@@ -101,7 +101,11 @@ const procedures: Readonly<Record<string, Procedure>> = {
   },
   async revokeRootToken(vault, { direct }) {
     const { client_token } = await direct.auth.token.create({ policies: ['root'] });
-    await lifecycle.revokeRootToken(vault.withToken(client_token));
+    await direct.sys.policies.write('admin', 'path "*" { capabilities = ["read", "update"] }');
+    const admin = await direct.auth.token.create({ policies: ['admin'] }, { orphan: true });
+    await lifecycle.revokeRootToken(vault.withToken(client_token), {
+      successor: vault.withToken(admin.client_token),
+    });
   },
   async unsealNode(vault, { members, shares }) {
     await Promise.all(members.map(node => node.restart()));

@@ -191,6 +191,26 @@ describe('a node that keeps a procedure waiting', () => {
     expect(warn.mock.calls).toEqual([[`migrateSeal: ${silent(3)}`]]);
   });
 
+  it.each([
+    [6000, []],
+    [20_000, [silent(13)]],
+  ])('while it applies a snapshot for %i ms causes the reports %j', async (pauseMs, expected) => {
+    const { fake, vault, connect } = unsealedCluster({ nodes: 1, timing: { restoreMs: 0 } });
+    const snapshot = await snapshotOf(vault);
+    vi.setTimerTickMode('nextTimerAsync');
+    let applied: Promise<void> | undefined;
+    const transport: Transport = async request => {
+      await applied;
+      const response = await fake.transport(request);
+      if (request.method === 'POST' && request.path.includes('snapshot'))
+        applied = sleep(systemClock, pauseMs);
+      return response;
+    };
+    const { problems, options } = observer();
+    await lifecycle.restoreSnapshot(connect({ transport }), snapshot, options);
+    expect(problems).toEqual(expected);
+  });
+
   it('does not prevent an abort', async () => {
     const controller = new AbortController();
     const search = lifecycle.findRootTokens(slowCluster('auth/token/lookup-self', 50_000).vault, {
