@@ -70,7 +70,7 @@ function expectListed(run: BootstrapRun, active: ClusterNode, configuration: Raf
   if (run.memberOf(active, configuration) !== undefined) return;
   throw new NotConvergedError('bootstrapCluster', [
     `the member ${active.id}: the cluster of ${addressOf(active)} lists ${describeMembers(configuration.servers)}. ` +
-      'Pass the node_id of each server as its "id", or the host in its cluster_addr if it has no node_id, and run this again. ' +
+      'Use no load balancer. Pass the node_id of each server as its "id", or the host in its cluster_addr if it has no node_id, and run this again. ' +
       'Servers that share a host each need a node_id, and an initialized one must keep the id that it has',
   ]);
 }

@@ -71,6 +71,8 @@ export async function upload(
 function adviceFor(error: VaultError, { provesKmsKey }: UploadOptions): string {
   if (error.code === 'REDIRECT_REFUSED')
     return "the upload was redirected, as by a standby behind a load balancer; nothing was changed. Give the client each node's own address";
+  if (error.code === 'SEALED')
+    return 'the leader was sealed, or a load balancer sent the upload to another node; nothing was changed';
   const hasOtherKeys = /could not verify hash file/.test(error.message);
   if (hasOtherKeys && provesKmsKey)
     return 'the snapshot needs another KMS key than this cluster has, and recovery shares cannot replace it; nothing was changed. If you have that key, take a backup, and restore with "force" and without "restart"';
