@@ -53,7 +53,7 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
     const problem = `is an option, not a field; pass it in the third argument, as in ${verb}(path, {}, { signal })`;
     if (fieldsIn === 'query') throw new InvalidInputError('signal', problem);
     // Servers ignore an unknown field in a body, so the write still succeeds.
-    warn(`signal: ${problem}`);
+    warn(`signal: ${problem}`, 'INPUT');
   }
   // Servers ignore these options in the query, and would delete anyway.
   if (verb === 'delete') checkOptions(fields, { rejects: ['planOnly', 'cas'] });

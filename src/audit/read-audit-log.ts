@@ -64,6 +64,7 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
     const what = `line ${skipped.line}: ${skipped.reason}`;
     warn(
       `${where}: entries may be missing (${what}), so results are incomplete; pass onEvent to list all such lines`,
+      'AUDIT',
     );
   });
 

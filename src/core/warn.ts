@@ -2,3 +2,6 @@
 export function printWarning(message: string): void {
   console.warn(message);
 }
+
+/** The subject of a process warning. Hosts filter by its code, which is `VAULT_LIFECYCLE_` and this name. */
+export type WarningTopic = 'AUDIT' | 'CREDENTIALS' | 'INPUT' | 'KEYS' | 'TLS';

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../core/errors.ts';
-import { printWarning } from '../core/warn.ts';
+import { printWarning, type WarningTopic } from '../core/warn.ts';
 import type { TlsOptions, Transport } from './transport.ts';
 
 /** Outside Node there is no special transport, so the client falls back to the platform's `fetch`. */
@@ -20,7 +20,7 @@ export function observed(_channel: string): boolean {
 export function publish(_channel: string, _message: () => object): void {}
 
 /** Other runtimes have no process warnings. */
-export function warn(message: string): void {
+export function warn(message: string, _topic: WarningTopic): void {
   printWarning(message);
 }
 

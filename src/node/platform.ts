@@ -2,6 +2,8 @@ import type { Channel } from 'node:diagnostics_channel';
 import type { TlsOptions, Transport } from '../http/transport.ts';
 import { socketTransport } from './transport/socket-transport.ts';
 
+export { warn } from './warn.ts';
+
 let sharedTransport: Transport | undefined;
 
 /**
@@ -33,11 +35,6 @@ export function observed(name: string): boolean {
 export function publish(name: string, message: () => object): void {
   const listeners = channelNamed(name);
   if (listeners.hasSubscribers) listeners.publish(message());
-}
-
-/** Emits a process warning, which goes to stderr and to `process.on('warning')`. */
-export function warn(message: string): void {
-  process.emitWarning(message);
 }
 
 /** Returns a function that runs work in the current async context, from wherever it is called. */

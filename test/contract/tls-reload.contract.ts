@@ -47,7 +47,9 @@ it('a cert session from fromEnv keeps its token when the file is renewed, and it
     await session.login();
     expect(await renewedName()).toBe('web-2');
   }
-  expect(warnings.mock.calls).toEqual(Array(2).fill([expect.stringContaining('logs in with the previous')]));
+  expect(warnings.mock.calls).toEqual(
+    Array(2).fill([expect.stringContaining('logs in with the previous'), { code: 'VAULT_LIFECYCLE_TLS' }]),
+  );
 
   await vault.withToken(root_token).delete(`auth/${mount}/certs/web`);
   await expect(openSession(vault, cert({ mount }))).rejects.toThrow(/all constraints|invalid certificate/);

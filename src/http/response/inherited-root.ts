@@ -14,5 +14,6 @@ export function warnOfInheritedRoot(call: Call, response: unknown): void {
   warnOnce(
     problem,
     `${describeRequest(call)}: ${problem}; for the fewest permissions, pass policies: ["default"]`,
+    'CREDENTIALS',
   );
 }

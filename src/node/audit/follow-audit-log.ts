@@ -11,6 +11,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { unreadable } from '../files/read-small-file.ts';
 import { redactPath, rejectKeyAsPath } from '../files/redact-path.ts';
+import { warn } from '../warn.ts';
 import { type FileEvent, LogFollower } from './log-follower.ts';
 import { readPosition } from './position-file.ts';
 
@@ -116,5 +117,5 @@ function isLoss(event: FileEvent): boolean {
 function warnOfLoss(event: FileEvent): void {
   if (!isLoss(event)) return;
   const what = event.type === 'skipped' ? `line ${event.line}: ${event.reason}` : event.type;
-  process.emitWarning(`followAuditLog: entries of ${event.file} may be missing (${what})`);
+  warn(`followAuditLog: entries of ${event.file} may be missing (${what})`, 'AUDIT');
 }

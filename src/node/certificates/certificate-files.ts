@@ -12,6 +12,7 @@ import type {
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
+import { warn } from '../warn.ts';
 import { checkCertificate } from './follow-certificate.ts';
 import { writeVersion } from './write-version.ts';
 
@@ -81,7 +82,7 @@ export async function certificateFiles(
     throw new InvalidInputError('folder', 'must be the path of a folder');
   }
   rejectKeyAsPath('folder', options.folder);
-  const { reload, onError = warn, onEvent, retryMs = 5000, signal } = options;
+  const { reload, onError = warnOfFailure, onEvent, retryMs = 5000, signal } = options;
   if (reload !== undefined && typeof reload !== 'function')
     throw new InvalidInputError('reload', 'must be a function');
   checkNumber('retryMs', retryMs, { unit: 'milliseconds' });
@@ -145,6 +146,6 @@ function healthOf(
   return health.ready && failure ? { ...health, state: 'degraded' } : health;
 }
 
-function warn(error: unknown): void {
-  process.emitWarning(`certificateFiles: ${messageOf(error)}`);
+function warnOfFailure(error: unknown): void {
+  warn(`certificateFiles: ${messageOf(error)}`, 'TLS');
 }

@@ -6,6 +6,7 @@ import type {
   CertificateVersion,
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
+import { warn } from '../warn.ts';
 
 /** Node's TLS options, without those that the certificate supplies. */
 export type WithCertificate<Options> = Omit<Options, 'cert' | 'key' | 'pfx' | 'secureContext'> & {
@@ -29,7 +30,7 @@ export function followCertificate(
   checkCertificate(certificate);
   use(certificate.current);
   const onError = (error: unknown): void =>
-    process.emitWarning(`the new certificate cannot be used: ${messageOf(error)}`);
+    warn(`the new certificate cannot be used: ${messageOf(error)}`, 'TLS');
   if ('onChange' in certificate) return certificate.onChange(use, { onError });
   return certificate.onEvent(({ type }) => {
     if (type === 'issued') use(certificate.current);

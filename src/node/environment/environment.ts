@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { strayCharacters, strayProblem } from '../../core/stray-characters.ts';
-import { warn } from '../platform.ts';
+import { warn } from '../warn.ts';
 
 /** Environment variables by name, such as `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -39,5 +39,5 @@ export function rejectStrayCharacters({ variable, value }: Setting): void {
 /** Warns about stray characters that make a setting ineffective. That is no error, because the program may work. */
 export function warnOfStrayCharacters({ variable, value }: Setting, effect: string): void {
   const problem = strayCharacters(value);
-  if (problem !== undefined) warn(`${variable} ${problem}, and ${effect}`);
+  if (problem !== undefined) warn(`${variable} ${problem}, and ${effect}`, 'INPUT');
 }

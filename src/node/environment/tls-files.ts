@@ -4,9 +4,9 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import type { TlsOptions } from '../../http/transport.ts';
 import { unreadable } from '../files/read-small-file.ts';
-import { warn } from '../platform.ts';
 import { reloadingTransport } from '../transport/reload/reloading-transport.ts';
 import { tlsReloaders } from '../transport/tls-reloaders.ts';
+import { warn } from '../warn.ts';
 import { type Environment, readSetting, type Setting } from './environment.ts';
 import { tlsFromEnv } from './tls-from-env.ts';
 
@@ -75,7 +75,7 @@ class TlsFiles {
         warnAtMs ??= performance.now() + renewalMs;
         if (performance.now() >= warnAtMs) {
           warnAtMs = Number.POSITIVE_INFINITY;
-          warn(`${messageOf(error)}; the client keeps what it read before`);
+          warn(`${messageOf(error)}; the client keeps what it read before`, 'TLS');
         }
       }
       return current;

@@ -7,9 +7,9 @@ import { Secret } from '../../core/secret.ts';
 import type { TlsOptions } from '../../http/transport.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync, unreadable } from '../files/read-small-file.ts';
-import { warn } from '../platform.ts';
 import { pemBlocks, splitCertificates } from '../transport/pem.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
+import { warn } from '../warn.ts';
 import { type Environment, readBoolean, readSetting, type Setting } from './environment.ts';
 
 /** Larger than any bundle of certificates. */
@@ -67,7 +67,7 @@ function withCaPath(
   try {
     return { variable: bytes.variable, text: [bytes.text, ...certificatesAt(path)] };
   } catch (error) {
-    warn(`${messageOf(error)}; only ${bytes.variable} is used`);
+    warn(`${messageOf(error)}; only ${bytes.variable} is used`, 'TLS');
     return bytes;
   }
 }
@@ -113,6 +113,7 @@ function certificatesAt({ value: root, variable }: Setting): readonly string[] {
       if (splitCertificates(text).length > certificates.length)
         warn(
           `${variable}: ${name || 'the file'} has a damaged certificate, which is ignored; replace the file`,
+          'TLS',
         );
     }
   } catch (error) {

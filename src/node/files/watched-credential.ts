@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialContext, CredentialSource } from '../../session/methods/credential-source.ts';
-import { warn } from '../platform.ts';
+import { warn } from '../warn.ts';
 import { redactPath } from './redact-path.ts';
 import { readSettledFile } from './settled-file.ts';
 
@@ -58,7 +58,7 @@ export function watchedCredential(
       // A failure must not end a working session.
       await removeUnlessReplaced(what, path, cached).catch((error: { code?: string }) => {
         if (error.code !== 'ENOENT')
-          warn(`removeAfterLogin: ${redactPath(path)} was not deleted: ${messageOf(error)}`);
+          warn(`removeAfterLogin: ${redactPath(path)} was not deleted: ${messageOf(error)}`, 'CREDENTIALS');
       });
     },
   };

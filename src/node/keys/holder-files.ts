@@ -8,7 +8,7 @@ import { messageOf } from '../../core/is-error.ts';
 import { revealAll } from '../../core/json.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
-import { warn } from '../platform.ts';
+import { warn } from '../warn.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
 import { type Envelope, EnvelopeSealer, fileNames } from './envelopes.ts';
 import type { LineInput } from './hidden-input.ts';
@@ -136,7 +136,7 @@ export function holderFiles(
   // The envelopes are usable without the list, so an unreadable one must not stop a save or a resumed rekey.
   const savedList = (): Promise<HolderList | undefined> =>
     readList().catch((error: unknown) => {
-      warn(`${messageOf(error)}. Its mark and check codes are ignored until it can be read`);
+      warn(`${messageOf(error)}. Its mark and check codes are ignored until it can be read`, 'KEYS');
       return undefined;
     });
   const isSaved = async (list: HolderList, contents: readonly EnvelopeWithSecret[]): Promise<boolean> => {

@@ -19,7 +19,7 @@ import { findExisting } from '../files/disk-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
-import { warn } from '../platform.ts';
+import { warn } from '../warn.ts';
 import { publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
 
 /** Enough for 255 PGP-encrypted shares, each in both hex and base64. */
@@ -82,7 +82,7 @@ export async function keyFile(path: string): Promise<KeyFile> {
     const stored = (await readOwnFields(path))?.['mark'];
     const mark = parseMark(stored);
     if (stored && mark === undefined)
-      warn(`${path}: its "mark" is damaged, and is ignored. Restore it from another copy`);
+      warn(`${path}: its "mark" is damaged, and is ignored. Restore it from another copy`, 'KEYS');
     return mark;
   };
   const saveMark = async (mark: KeyMark): Promise<void> => {

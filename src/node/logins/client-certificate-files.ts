@@ -6,6 +6,7 @@ import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
 import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
+import { warn } from '../warn.ts';
 
 export interface ClientCertificateFilesOptions extends NodeTransportOptions {
   readonly certFile: string;
@@ -62,7 +63,7 @@ export function clientCertificateFiles(options: ClientCertificateFilesOptions): 
         const warning = `clientCertificateFiles keeps the previous certificate: ${messageOf(error)}`;
         if (checkedMs - failure.sinceMs >= rotationMs && warning !== failure.warning) {
           failure.warning = warning;
-          process.emitWarning(warning);
+          warn(warning, 'TLS');
         }
       }
     }

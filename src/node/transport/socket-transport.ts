@@ -1,6 +1,7 @@
 import { strayProblem } from '../../core/stray-characters.ts';
 import type { ConnectionWatch } from '../../http/connection-watch.ts';
 import { type TlsOptions, type Transport, transportErrorCode } from '../../http/transport.ts';
+import { warn } from '../warn.ts';
 import { ConnectionExpiry } from './connection-expiry.ts';
 import { ConnectionObserver } from './connection-observer.ts';
 import { http1Transport } from './http1/http1-transport.ts';
@@ -82,7 +83,7 @@ function explainTlsSettings(tls: TlsOptions | undefined, transport: Transport): 
   const stray = strayProblem(tls?.servername);
   if (damage === undefined && stray === undefined) return transport;
   // The damaged CA may be one that the servers only use after their next rotation.
-  if (damage !== undefined) process.emitWarning(damage);
+  if (damage !== undefined) warn(damage, 'TLS');
   return request =>
     transport(request).catch((error: unknown) => {
       const code = transportErrorCode(error) ?? '';

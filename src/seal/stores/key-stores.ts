@@ -169,7 +169,7 @@ export function keyStores(
       plaintext: [...plaintextWarnings(), ...holders.flatMap(stepsForPlaintextCopies)],
     };
     if (options.onProblem === undefined && fresh.length > 0)
-      warn(`keyStores: a copy of the keys is missing: ${listProblems(fresh)}`);
+      warn(`keyStores: a copy of the keys is missing: ${listProblems(fresh)}`, 'KEYS');
   };
 
   /** A store that timed out is not retried, because its first attempt is still running. */
@@ -254,7 +254,7 @@ export function keyStores(
         for (const name of stored) haveSaved.add(name);
         if (findEncryptingStore(stores) !== undefined)
           await loadAll(holding.filter(({ init, asksPeople }) => init === undefined && !asksPeople));
-        for (const warning of plaintextWarnings()) warn(`keyStores: ${warning}`);
+        for (const warning of plaintextWarnings()) warn(`keyStores: ${warning}`, 'KEYS');
         noteCopies(stored, failuresOf(results, 'could not save the keys'));
         return report(problems);
       }

@@ -54,7 +54,7 @@ function warnOfMissingDevice({ facts }: Harness, device: string | undefined): vo
     ? "create the fake with audit: [{ type: 'file', path: 'file', options: { file_path: 'discard' } }]"
     : enableByApi;
   const named = device === undefined ? '' : ` at ${JSON.stringify(device)}`;
-  process.emitWarning(`fake.audit has no entries, because no audit device is enabled${named}; ${advice}`);
+  warn(`fake.audit has no entries, because no audit device is enabled${named}; ${advice}`);
 }
 
 const enableByApi = "write { type: 'file', options: { file_path: 'discard' } } to sys/audit/file";
@@ -64,11 +64,12 @@ export function warnOfIgnoredDevices({ facts, declaredAudit }: Harness): void {
   if (declaredAudit.length === 0) return;
   const paths = new Set(declaredAudit.map(({ path }) => path.replace(/\/$/, '')));
   if (!facts.openbao)
-    process.emitWarning(
-      `the fake ignores "audit", because only OpenBao declares audit devices; on Vault, ${enableByApi}`,
-    );
+    warn(`the fake ignores "audit", because only OpenBao declares audit devices; on Vault, ${enableByApi}`);
   else if (paths.size < declaredAudit.length)
-    process.emitWarning(
-      'the fake enables only the last device of each path in "audit"; give each its own path',
-    );
+    warn('the fake enables only the last device of each path in "audit"; give each its own path');
+}
+
+/** The fake shares no code with the client, so it has its own function. */
+function warn(message: string): void {
+  process.emitWarning(message, { code: 'VAULT_LIFECYCLE_INPUT' });
 }

@@ -134,7 +134,9 @@ it('followAuditLog warns of a gap if the file at the saved position was deleted'
   rmSync(path);
   write(3, 4);
   expect(await follow([], { onEvent: undefined })).toEqual([3, 4]);
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('may be missing (gap)'));
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('may be missing (gap)'), {
+    code: 'VAULT_LIFECYCLE_AUDIT',
+  });
 });
 
 it('followAuditLog redelivers after a restart the entry at which the consumer left its loop', async () => {

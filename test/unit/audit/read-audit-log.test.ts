@@ -212,7 +212,11 @@ it.each([
       );
       expect(policy.startsWith('# Incomplete')).toBe(isIncomplete);
       expect(policy).toContain('can allow more than the one that it replaces');
-      expect(warn.mock.calls).toEqual(isIncomplete ? [[expect.stringMatching(/line 2: .*incomplete/)]] : []);
+      expect(warn.mock.calls).toEqual(
+        isIncomplete
+          ? [[expect.stringMatching(/line 2: .*incomplete/), { code: 'VAULT_LIFECYCLE_AUDIT' }]]
+          : [],
+      );
     }
   },
 );

@@ -87,7 +87,10 @@ describe('fromEnv precedence', () => {
     const both = { VAULT_CACERT_BYTES: other, VAULT_CAPATH: join(folder, 'missing') };
     expect(fromEnv({ ...address, ...both }).tls).toEqual({ ca: other });
     expect(warnings.mock.calls).toEqual([
-      ['VAULT_CAPATH: there is no such file; only VAULT_CACERT_BYTES is used'],
+      [
+        'VAULT_CAPATH: there is no such file; only VAULT_CACERT_BYTES is used',
+        { code: 'VAULT_LIFECYCLE_TLS' },
+      ],
     ]);
   });
 

@@ -120,7 +120,9 @@ it('write warns of a signal among its fields, and still succeeds', async () => {
   await new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' }).write('sys/rotate', {
     signal,
   });
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('third argument'));
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('third argument'), {
+    code: 'VAULT_LIFECYCLE_INPUT',
+  });
 });
 
 it('read sends a field that is only named signal', async () => {

@@ -172,7 +172,7 @@ test.each([
 ])('fromEnv warns of a carriage return in VAULT_TOKEN_PATH or quotes in NO_PROXY (%#)', (env, warning) => {
   const warnings = silenceWarnings();
   expect(fromEnv({ VAULT_ADDR, ...env }).token).toBeUndefined();
-  expect(warnings.mock.calls).toEqual([[expect.stringMatching(warning)]]);
+  expect(warnings.mock.calls).toEqual([[expect.stringMatching(warning), { code: 'VAULT_LIFECYCLE_INPUT' }]]);
 });
 
 test('fromEnv emits no warning for a missing token file or a NO_PROXY with spaces', () => {
@@ -189,7 +189,10 @@ test('fromEnv emits a warning for a truncated file in VAULT_CAPATH', () => {
   const warnings = silenceWarnings();
   expect(fromEnv({ VAULT_ADDR, VAULT_CAPATH }).tls?.ca).toHaveLength(1);
   expect(warnings.mock.calls).toEqual([
-    [expect.stringContaining('VAULT_CAPATH: new.pem has a damaged certificate')],
+    [
+      expect.stringContaining('VAULT_CAPATH: new.pem has a damaged certificate'),
+      { code: 'VAULT_LIFECYCLE_TLS' },
+    ],
   ]);
 });
 

@@ -156,7 +156,9 @@ describe.each([{}, { useNodeHttp: true }])('a client from fromEnv with the optio
       expect(await nameOf(vault)).toBe(name);
       vi.advanceTimersByTime(60_000);
     }
-    expect(warnings.mock.calls).toEqual([[expect.stringContaining(warning)]]);
+    expect(warnings.mock.calls).toEqual([
+      [expect.stringContaining(warning), { code: 'VAULT_LIFECYCLE_TLS' }],
+    ]);
     write({ ca: oldCa.caPem, ...pair('third') });
     expect(await nameOf(vault)).toBe('third');
   });

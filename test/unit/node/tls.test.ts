@@ -298,7 +298,9 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
         const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
         const warnings = silenceWarnings();
         expect(await read(origin, { ca: stranger.caPem + damaged + caPem })).toBe('ok');
-        expect(warnings.mock.calls).toEqual([[expect.stringContaining(report)]]);
+        expect(warnings.mock.calls).toEqual([
+          [expect.stringContaining(report), { code: 'VAULT_LIFECYCLE_TLS' }],
+        ]);
       });
 
       test('is named in the error if the server is not trusted', async () => {

@@ -4,6 +4,7 @@ import {
   type TransportRequest,
   type TransportResponse,
 } from '../../../http/transport.ts';
+import { warn } from '../../warn.ts';
 
 /** How the `cert` auth method rejects a certificate at a login or a renewal. */
 const rejections =
@@ -51,8 +52,9 @@ export class CertLogins {
     if (second.status >= 400 && rejections.test(secondText)) return first;
     if (second.status === 200 && isLogin && this.#warned !== identity) {
       this.#warned = identity;
-      process.emitWarning(
+      warn(
         'the server denies logins with the changed VAULT_CLIENT_CERT, so the client logs in with the previous certificate; check the file and the role',
+        'TLS',
       );
     }
     return withText(second, secondText);

@@ -1,4 +1,5 @@
 import type { TlsOptions, Transport, TransportRequest } from '../../../http/transport.ts';
+import { warn } from '../../warn.ts';
 import { probeTls } from './probe-tls.ts';
 
 /** The two parts of the TLS settings that are renewed independently. They are compared by reference. */
@@ -70,8 +71,9 @@ export class ServerTls {
       if (outcome === 'unreachable') break;
       if (this.#warned === version) continue;
       this.#warned = version;
-      process.emitWarning(
+      warn(
         `the changed TLS files do not work with ${request.origin} (${outcome.rejection}), so the client keeps the previous CA or certificate; check VAULT_CACERT, VAULT_CAPATH and VAULT_CLIENT_CERT`,
+        'TLS',
       );
     }
     return accepted;

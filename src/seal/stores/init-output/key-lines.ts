@@ -89,6 +89,7 @@ export class KeyLines {
     if (found === 0 || found >= made) return;
     warn(
       `${this.where}: has only ${found} of ${made} key shares (line ${index + 1}). Look for a complete copy. If the others were removed on purpose, correct the number in that line`,
+      'KEYS',
     );
   }
 

@@ -80,6 +80,8 @@ it("serveCertificate emits a warning and retries if the server's setSecureContex
   });
   const { ca, serialNumber } = await tls.renew();
   await clock.advance(1000);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('key too small')]]);
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining('key too small'), { code: 'VAULT_LIFECYCLE_TLS' }],
+  ]);
   expect((await visit({ port: await listen(server), ca })).serial).toBe(serialNumber);
 });

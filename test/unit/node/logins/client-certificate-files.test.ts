@@ -28,5 +28,7 @@ it('clientCertificateFiles warns once if the new files stay unusable, but not du
     await vault.send({ route: 'GET /any' });
     expect(warn).toHaveBeenCalledTimes(count);
   }
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('keeps the previous certificate: certFile'));
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('keeps the previous certificate: certFile'), {
+    code: 'VAULT_LIFECYCLE_TLS',
+  });
 });
