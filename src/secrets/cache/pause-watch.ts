@@ -1,18 +1,25 @@
 import { type Clock, systemClock } from '../../core/clock.ts';
 
-const tickMs = 250;
+const minTickMs = 250;
+/** The longer a read has been silent, the less a short pause matters, so a tick grows to this share of that time. */
+const tickShare = 1 / 16;
+/** Outlasts a read with the default limits. A mock may never settle, and `runAllTimers()` must still end. */
+const maxWatchMs = 120_000;
 /** A timer that is less late than this shows only a busy process. */
 const minPauseMs = 1000;
 
 /**
  * Detects time in which the process did not run: a frozen serverless function, a throttled container or a
- * blocked event loop. The clocks keep running then, so only a late timer shows it.
+ * blocked event loop. The clocks keep running then, so only a late timer shows it. After the last timer, nothing
+ * proves that the process is running, so a long gap between checks counts as a pause.
  */
 export class PauseWatch {
   readonly #clock: Clock;
   readonly #onPause: (pausedMs: number) => void;
   #seenMs: number;
   #seenRealMs = systemClock.monotonicMs();
+  #tickMs = minTickMs;
+  #watchedMs = 0;
   #wasPaused = false;
   #cancel: (() => void) | undefined;
 
@@ -27,7 +34,7 @@ export class PauseWatch {
   check(): boolean {
     const [nowMs, realMs] = [this.#clock.monotonicMs(), systemClock.monotonicMs()];
     // An injected clock that is advanced in one step makes timers late too, but takes no real time.
-    const pausedMs = Math.min(nowMs - this.#seenMs, realMs - this.#seenRealMs) - tickMs;
+    const pausedMs = Math.min(nowMs - this.#seenMs, realMs - this.#seenRealMs) - this.#tickMs;
     this.#seenMs = nowMs;
     this.#seenRealMs = realMs;
     if (pausedMs >= minPauseMs) {
@@ -43,6 +50,9 @@ export class PauseWatch {
 
   #tick(): void {
     this.check();
-    this.#cancel = this.#clock.schedule(tickMs, () => this.#tick());
+    if (this.#watchedMs >= maxWatchMs) return;
+    this.#tickMs = Math.max(minTickMs, Math.floor(this.#watchedMs * tickShare));
+    this.#watchedMs += this.#tickMs;
+    this.#cancel = this.#clock.schedule(this.#tickMs, () => this.#tick());
   }
 }

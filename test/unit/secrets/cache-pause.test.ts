@@ -92,3 +92,39 @@ it('a cached read falls back if a test advances its clock by 6 s in one step, wh
   await clock.advance(0);
   expect(read).toEqual({ from: 'fallback' });
 });
+
+it.each([30_000, 600_000])(
+  'a request that hung for %i ms before a pause shows no outage after it',
+  async ms => {
+    const { server, healthy, get, pause } = setUp();
+    server.respond = hang;
+    await get(ms);
+    pause(40_000);
+    server.respond = healthy;
+    expect(await get(20)).toEqual({ from: 'server' });
+  },
+);
+
+describe.each(['fetch', 'transport'])('with a %s that never settles, a cached read', option => {
+  it.each(['runAllTimersAsync', 'runOnlyPendingTimersAsync'] as const)('falls back after %s', async run => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    await using cache = secretCache(new VaultClient({ address: 'http://vault.invalid', [option]: hang }));
+    const onRead = vi.fn();
+    void cache.kv('secret').get('app', { fallback: {} }).then(onRead);
+    await vi[run]();
+    expect(onRead).toHaveBeenCalledWith(expect.objectContaining({ from: 'fallback' }));
+  });
+
+  it('falls back at once while that request hangs in a running process', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    await using cache = secretCache(new VaultClient({ address: 'http://vault.invalid', [option]: hang }));
+    const onRead = vi.fn();
+    for (const ms of [55_000, 0]) {
+      void cache.kv('secret').get('app', { fallback: {} }).then(onRead);
+      await vi.advanceTimersByTimeAsync(ms);
+    }
+    expect(onRead).toHaveBeenCalledTimes(2);
+  });
+});
