@@ -28,6 +28,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
     'failover',
     'tls',
     'gateways',
+    'embedding',
     'api',
   ],
   Tests: ['testing', 'testing-clusters', 'transport'],
