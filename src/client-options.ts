@@ -5,6 +5,7 @@ import { InvalidInputError } from './core/errors.ts';
 import { Secret } from './core/secret.ts';
 import type { PipelineOptions } from './http/context.ts';
 import { fetchTransport } from './http/fetch-transport.ts';
+import { warnOfClientOptions } from './http/foreign-options.ts';
 import { Pipeline } from './http/pipeline.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { HttpEvent, Reads, TokenAuthority } from './http/request/call.ts';
@@ -16,10 +17,16 @@ import type { RetryOptions } from './http/retry/backoff.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
 /** The options that the constructor takes. */
-export type AnyClientOptions = VaultClientOptions<VaultClientOptions['headers'] | HeadersFunction>;
+export type AnyClientOptions = VaultClientOptions<
+  VaultClientOptions['headers'] | HeadersFunction,
+  string | Uint8Array
+>;
 
-/** @typeParam Headers - The type of `headers`. The constructor also takes a function there. */
-export interface VaultClientOptions<Headers = Readonly<Record<string, string | Secret>>> {
+/**
+ * @typeParam Headers - The type of `headers`. The constructor also takes a function there.
+ * @typeParam Pem - The type of the PEM text in `tls`. The constructor also takes a `Buffer` there.
+ */
+export interface VaultClientOptions<Headers = Readonly<Record<string, string | Secret>>, Pem = string> {
   /**
    * The address of a node or a load balancer, for example `https://vault.example:8200` or
    * `unix:///run/bao.sock`.
@@ -83,10 +90,11 @@ export interface VaultClientOptions<Headers = Readonly<Record<string, string | S
    * with `transport`. The client gets its own connection pool, so create one client and derive the others
    * from it.
    */
-  readonly tls?: TlsOptions | undefined;
+  readonly tls?: TlsOptions<Pem> | undefined;
   /**
    * The `fetch` function that sends the requests. Cannot be combined with `tls` or `transport`. With it, the
-   * client cannot tell that a request to a frozen node has no connection yet.
+   * client cannot tell that a request to a frozen node has no connection yet. undici, node-fetch and
+   * cross-fetch work too; see `docs/embedding.md`.
    */
   readonly fetch?: typeof globalThis.fetch | undefined;
   /**
@@ -135,6 +143,7 @@ export function createScope(options: AnyClientOptions): Scope {
       'auth',
       'VaultClient: "auth" has no effect; log in with openSession(vault, method), and use session.vault',
     );
+  warnOfClientOptions(Object(options));
   const { address, nodes = [], token, namespace, headers, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),

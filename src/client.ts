@@ -73,7 +73,7 @@ class Derived {
 export class VaultClient implements Requester {
   readonly #scope: Scope;
 
-  constructor(options: VaultClientOptions<AnyClientOptions['headers']>);
+  constructor(options: VaultClientOptions<AnyClientOptions['headers'], string | Uint8Array>);
   constructor(options: AnyClientOptions | Derived) {
     this.#scope = options instanceof Derived ? options.scope : createScope(options);
     shareKvVersions(this, this.#scope);

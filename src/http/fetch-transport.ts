@@ -1,3 +1,4 @@
+import { toNodeStream } from '#platform';
 import { InvalidInputError } from '../core/errors.ts';
 import { pulledStream, streamWithTimeout } from './pulled-stream.ts';
 import { RequestTimer } from './request-timer.ts';
@@ -31,18 +32,14 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
     });
     timer.refresh();
     const streaming = typeof body === 'object' && !(body instanceof Uint8Array);
-    const init: RequestInit & { duplex?: 'half' } = {
-      method,
-      headers: headers as Record<string, string>,
-      redirect: 'manual',
-      signal: controller.signal,
-      body: body === undefined ? null : streaming ? toStream(body, timer) : (body as BodyInit),
-    };
-    if (streaming) init.duplex = 'half';
+    const send = (content: RequestInit): Promise<Response> =>
+      fetch(origin + path, { method, headers, redirect: 'manual', signal: controller.signal, ...content });
     try {
-      const response = await fetch(origin + path, init);
+      const response = await (streaming
+        ? upload(send, body, timer)
+        : send({ body: (body ?? null) as BodyInit | null }));
       timer.refresh();
-      return responseOf(response, timer, request.maxTextBytes);
+      return responseOf(response, controller, timer, request.maxTextBytes);
     } catch (error) {
       timer.stop();
       throw timer.reason ?? error;
@@ -52,6 +49,7 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
 
 function responseOf(
   response: Response,
+  controller: AbortController,
   timer: RequestTimer,
   maxBytes = Number.POSITIVE_INFINITY,
 ): TransportResponse {
@@ -60,9 +58,9 @@ function responseOf(
       'this platform hides the target of a redirect; connect to the active node',
     );
   }
-  const reader = response.body?.getReader();
+  const reader = readerOf(response, controller);
   const header = (name: string) => response.headers.get(name) ?? undefined;
-  const next = async () => (await reader?.read()) ?? ({ done: true, value: undefined } as const);
+  const next = () => reader.read();
   return {
     status: response.status,
     header,
@@ -72,7 +70,7 @@ function responseOf(
       let text = '';
       try {
         // A `Content-Length` that is too large is rejected before the body is read.
-        if (reader !== undefined && Number(header('content-length')) > maxBytes) tooLarge(timer, maxBytes);
+        if (response.body && Number(header('content-length')) > maxBytes) tooLarge(timer, maxBytes);
         for (;;) {
           const { done, value } = await next();
           if (done) return text + decoder.decode();
@@ -87,8 +85,30 @@ function responseOf(
         timer.stop();
       }
     },
-    stream: () => streamWithTimeout(timer, next, reason => reader?.cancel(reason)),
+    stream: () => streamWithTimeout(timer, next, reason => reader.cancel(reason)),
   };
+}
+
+interface BodyReader {
+  read(): Promise<IteratorResult<Uint8Array, unknown> | ReadableStreamReadResult<Uint8Array>>;
+  cancel(reason: unknown): unknown;
+}
+
+/** The body is a Node stream in node-fetch, and is missing in polyfills that use XMLHttpRequest. */
+function readerOf(response: Response, controller: AbortController): BodyReader {
+  if (response.body?.getReader) return response.body.getReader();
+  const body = Object(response.body);
+  const chunks: AsyncIterator<Uint8Array> = body[Symbol.asyncIterator]?.() ?? bufferedBody(response);
+  // node-fetch 2 emits an error without ending the stream, so a later read would never settle.
+  body.on?.('error', (error: Error) => body.destroy(error));
+  return { read: () => chunks.next(), cancel: reason => controller.abort(reason) };
+}
+
+async function* bufferedBody(response: Partial<Response>): AsyncGenerator<Uint8Array> {
+  const bytes = response.arrayBuffer
+    ? new Uint8Array(await response.arrayBuffer())
+    : new TextEncoder().encode(await response.text?.());
+  if (bytes.length > 0) yield bytes;
 }
 
 function tooLarge(timer: RequestTimer, maxTextBytes: number): never {
@@ -97,13 +117,50 @@ function tooLarge(timer: RequestTimer, maxTextBytes: number): never {
   throw reason;
 }
 
-function toStream(body: AsyncIterable<Uint8Array>, timer: RequestTimer): ReadableStream<Uint8Array> {
+/**
+ * Sends a body as a web stream. node-fetch does not know those, and would send "[object ReadableStream]". That
+ * conversion is made to fail before anything is sent, and such a `fetch` is then given a Node stream.
+ */
+async function upload(
+  send: (content: RequestInit & { duplex: 'half' }) => Promise<Response>,
+  body: AsyncIterable<Uint8Array>,
+  timer: RequestTimer,
+): Promise<Response> {
   const iterator = body[Symbol.asyncIterator]();
   const close = async (): Promise<unknown> => iterator.return?.();
-  return pulledStream(async () => {
-    if (timer.refresh()) return await iterator.next();
+  let isRead = false;
+  let unsupported: Error | undefined;
+  const stream = pulledStream(async () => {
+    isRead = true;
+    try {
+      if (timer.refresh()) return await iterator.next();
+    } catch (error) {
+      // node-fetch 2 would wait for the rest of the body.
+      if (unsupported) timer.end(error as Error);
+      throw error;
+    }
     // Otherwise `fetch` would read the body to its end.
     await close();
     throw timer.reason;
   }, close);
+  stream.toString = () => {
+    if (isRead || stream.locked) return '[object ReadableStream]';
+    unsupported = new InvalidInputError(
+      'fetch',
+      'cannot upload a stream; pass the bytes, or use another fetch',
+    );
+    throw unsupported;
+  };
+  try {
+    return await send({ body: stream, duplex: 'half' });
+  } catch (error) {
+    const nodeStream = unsupported && !isRead && toNodeStream(stream);
+    if (!nodeStream) throw error;
+    return await send({ body: nodeStream as unknown as BodyInit, duplex: 'half' }).catch(
+      (failure: unknown) => {
+        nodeStream.destroy();
+        throw failure;
+      },
+    );
+  }
 }

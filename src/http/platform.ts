@@ -1,9 +1,9 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { printWarning, type WarningTopic } from '../core/warn.ts';
-import type { TlsOptions, Transport } from './transport.ts';
+import type { AnyTlsOptions, Transport } from './transport.ts';
 
 /** Outside Node there is no special transport, so the client falls back to the platform's `fetch`. */
-export function defaultTransport(tls?: TlsOptions): Transport | undefined {
+export function defaultTransport(tls?: AnyTlsOptions): Transport | undefined {
   if (tls === undefined) return undefined;
   throw new InvalidInputError(
     'tls',
@@ -27,6 +27,11 @@ export function warn(message: string, _topic: WarningTopic): void {
 /** Other runtimes have no standard way to restore an async context, so work runs in that of its caller. */
 export function captureContext(): <Result>(work: () => Result) => Result {
   return work => work();
+}
+
+/** Other runtimes have only web streams. */
+export function toNodeStream(_body: ReadableStream<Uint8Array>): { destroy(): void } | undefined {
+  return undefined;
 }
 
 /** Outside Node there are no native checksum functions, so the TypeScript implementations are used. */

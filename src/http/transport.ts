@@ -81,18 +81,23 @@ export interface RequestWatch {
 /**
  * Certificates and keys as PEM strings, not paths. The text may be indented, on one line, or have `\n` in place
  * of line breaks. An expired client certificate is only an error if the server rejects it.
+ *
+ * @typeParam Pem - The type of the PEM text. Clients and transports also take a `Buffer`.
  */
-export interface TlsOptions {
+export interface TlsOptions<Pem = string> {
   /** The CA certificates to trust, instead of the public ones. */
-  readonly ca?: string | readonly string[] | undefined;
+  readonly ca?: Pem | readonly Pem[] | undefined;
   /** The client certificate (mTLS). */
-  readonly cert?: string | undefined;
-  readonly key?: string | Secret | undefined;
+  readonly cert?: Pem | undefined;
+  readonly key?: Pem | Secret | undefined;
   /** The name in the server's certificate, if it is not the host of the address. */
   readonly servername?: string | undefined;
   /** Disables all certificate checks. Only for temporary test servers. */
   readonly insecureSkipVerify?: boolean | undefined;
 }
+
+/** The `tls` that clients and transports take. */
+export type AnyTlsOptions = TlsOptions<string | Uint8Array>;
 
 /** A transport throws this after `timeoutMs` or `totalTimeoutMs`. */
 export class TransportTimeout extends Error {

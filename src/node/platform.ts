@@ -1,5 +1,5 @@
 import type { Channel } from 'node:diagnostics_channel';
-import type { TlsOptions, Transport } from '../http/transport.ts';
+import type { AnyTlsOptions, Transport } from '../http/transport.ts';
 import { socketTransport } from './transport/socket-transport.ts';
 
 export { warn } from './warn.ts';
@@ -9,7 +9,7 @@ let sharedTransport: Transport | undefined;
 /**
  * Returns the default transport on Node. Clients without their own TLS settings share one connection pool.
  */
-export function defaultTransport(tls?: TlsOptions): Transport | undefined {
+export function defaultTransport(tls?: AnyTlsOptions): Transport | undefined {
   if (tls !== undefined) return socketTransport({ tls });
   sharedTransport ??= socketTransport({});
   return sharedTransport;
@@ -40,6 +40,16 @@ export function publish(name: string, message: () => object): void {
 /** Returns a function that runs work in the current async context, from wherever it is called. */
 export function captureContext(): <Result>(work: () => Result) => Result {
   return process.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage.snapshot?.() ?? (work => work());
+}
+
+/** Converts a request body for a `fetch` that takes only Node's streams. */
+export function toNodeStream(body: ReadableStream<Uint8Array>): { destroy(): void } | undefined {
+  const { Readable } = process.getBuiltinModule('node:stream');
+  // The transport aborts the request if its body fails.
+  return Readable.from(body as unknown as AsyncIterable<Uint8Array>, { objectMode: false }).on(
+    'error',
+    () => {},
+  );
 }
 
 /**

@@ -1,14 +1,17 @@
 import { statSync } from 'node:fs';
 import { messageOf } from '../../core/is-error.ts';
-import type { Transport } from '../../http/transport.ts';
+import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { requiredText } from '../../session/methods/login-options.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
 import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
+import { reloadingTransport } from '../transport/reload/reloading-transport.ts';
+import type { TlsParts } from '../transport/reload/server-tls.ts';
+import type { OpenTransport } from '../transport/tls-reloaders.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
 import { warn } from '../warn.ts';
 
-export interface ClientCertificateFilesOptions extends NodeTransportOptions {
+export interface ClientCertificateFilesOptions<Pem = string> extends NodeTransportOptions<Pem> {
   readonly certFile: string;
   readonly keyFile: string;
 }
@@ -22,7 +25,8 @@ const rotationMs = 60_000;
  *
  * It checks the files for changes before every login, and otherwise at most once a second. While the files
  * are missing or do not match, for example during a rotation, it keeps using the last valid pair. If that
- * lasts for a minute, it emits a process warning.
+ * lasts for a minute, it emits a process warning. It also keeps that pair, and warns, if the server rejects
+ * the new one.
  *
  * @example
  * ```ts
@@ -32,43 +36,47 @@ const rotationMs = 60_000;
  *
  * @throws {@link InvalidInputError} if the files are not usable when this function is called.
  */
-export function clientCertificateFiles(options: ClientCertificateFilesOptions): Transport {
+export function clientCertificateFiles(
+  options: ClientCertificateFilesOptions<string | Uint8Array>,
+): Transport {
   const paths = {
     certFile: requiredText('certFile', options?.certFile),
     keyFile: requiredText('keyFile', options.keyFile),
   };
   const read = (name: keyof typeof paths): string =>
     decodeText(readSmallFileSync(paths[name], name, 1 << 20), name);
-  const open = (): Transport => {
+  const readPair = (): TlsOptions => {
     const pair = { cert: read('certFile'), key: read('keyFile') };
     tlsSettings(pair, { ca: 'tls.ca', cert: 'certFile', key: 'keyFile' });
-    return nodeTransport({ ...options, tls: { ...options.tls, ...pair } });
+    return pair;
   };
   let version = versionOf(paths.certFile);
-  let current = open();
-  let checkedMs = performance.now();
+  let current: TlsParts = { trust: {}, identity: readPair() };
   let failure: { readonly sinceMs: number; warning?: string } | undefined;
 
-  return request => {
-    if (request.path.endsWith('/login') || performance.now() - checkedMs >= 1000) {
-      checkedMs = performance.now();
-      // Only the certificate file is checked, because a new key always comes with a new certificate.
-      const found = versionOf(paths.certFile);
-      try {
-        if (found !== version) current = open();
-        version = found;
-        failure = undefined;
-      } catch (error) {
-        failure ??= { sinceMs: checkedMs };
-        const warning = `clientCertificateFiles keeps the previous certificate: ${messageOf(error)}`;
-        if (checkedMs - failure.sinceMs >= rotationMs && warning !== failure.warning) {
-          failure.warning = warning;
-          warn(warning, 'TLS');
-        }
+  const readFiles = (): TlsParts => {
+    // Only the certificate file is checked, because a new key always comes with a new certificate.
+    const found = versionOf(paths.certFile);
+    try {
+      if (found !== version) current = { ...current, identity: readPair() };
+      version = found;
+      failure = undefined;
+    } catch (error) {
+      failure ??= { sinceMs: performance.now() };
+      const warning = `clientCertificateFiles keeps the previous certificate: ${messageOf(error)}`;
+      if (performance.now() - failure.sinceMs >= rotationMs && warning !== failure.warning) {
+        failure.warning = warning;
+        warn(warning, 'TLS');
       }
     }
-    return current(request);
+    return current;
   };
+  const open: OpenTransport = pair => nodeTransport({ ...options, tls: { ...options.tls, ...pair } });
+  return reloadingTransport(current, readFiles, open, {
+    certName: 'certFile',
+    fileNames: 'certFile',
+    probeBeforeLogin: true,
+  });
 }
 
 function versionOf(path: string): string | undefined {

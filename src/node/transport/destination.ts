@@ -8,6 +8,8 @@ export interface Destination {
   readonly origin: string;
   readonly address: NodeAddress;
   readonly settings: ConnectionOptions;
+  /** False if `settings` are only the defaults, which a host that replaces the agent may overrule. */
+  readonly hasTls: boolean;
   readonly maxSockets: number;
   readonly proxy: HttpProxy | undefined;
   readonly expiry: ConnectionExpiry;

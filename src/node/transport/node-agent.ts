@@ -1,19 +1,22 @@
 import type { Agent, ClientRequest, RequestOptions } from 'node:http';
 import type { Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { closeWhenIdle } from './close-when-idle.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
 import { explainCertificates } from './explain-certificates.ts';
+import { enforceVerification, requestTls, requestUnixSocket } from './host-agent.ts';
 import { tuneSocket } from './keep-alive.ts';
 
 /** The `node:http` connection pool for one address. */
 export class NodeAgent {
   readonly #module: 'node:http' | 'node:https';
   readonly #agent: Agent;
+  readonly #tls: ConnectionOptions | undefined;
   readonly #expiry: ConnectionExpiry;
   readonly #hasExpired = new WeakMap<Socket, () => boolean>();
 
-  constructor({ address, settings, maxSockets, proxy, expiry }: Destination) {
+  constructor({ address, settings, hasTls, maxSockets, proxy, expiry }: Destination) {
     const { secure, servername } = address;
     const toSecureProxy = !secure && proxy?.protocol === 'https:';
     this.#module = secure || toSecureProxy ? 'node:https' : 'node:http';
@@ -21,14 +24,9 @@ export class NodeAgent {
     const { Agent } = process.getBuiltinModule(this.#module);
     // A proxy for http:// may close a connection after a response without announcing it.
     const keepAlive = secure || proxy === undefined;
-    const options = {
-      keepAlive,
-      servername,
-      maxSockets,
-      maxFreeSockets: maxSockets,
-      ...(secure && settings),
-      ...(toSecureProxy && proxy.settingsFrom(settings)),
-    };
+    const tls = secure ? settings : toSecureProxy ? proxy.settingsFrom(settings) : undefined;
+    this.#tls = hasTls && tls ? requestTls({ servername, ...tls }) : undefined;
+    const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...tls };
     this.#agent = closeWhenIdle(new Agent(options));
     // All connections of this agent are interchangeable. Node's own pool key would contain the certificates.
     this.#agent.getName = () => 'node';
@@ -56,7 +54,11 @@ export class NodeAgent {
     // down all code that reads it.
     const options = { protocol, hostname, port, socketPath, method, path, headers, agent };
     // The module is looked up each time, because a tracer or a mock may have been installed or removed.
-    const outgoing = process.getBuiltinModule(this.#module).request(options);
+    const outgoing =
+      socketPath === undefined
+        ? process.getBuiltinModule(this.#module).request(Object.assign(options, this.#tls))
+        : requestUnixSocket(options);
+    if (this.#tls && Reflect.get(outgoing, 'agent') !== agent) enforceVerification(outgoing, this.#tls);
     return outgoing.on('socket', socket => {
       if (this.#hasExpired.has(socket)) return;
       this.#hasExpired.set(socket, this.#expiry.track());

@@ -1,11 +1,13 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
+import { warnOfTlsOptions } from '../../http/foreign-options.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { type HttpProxy, parseProxy } from './proxy.ts';
 import { socketTransport } from './socket-transport.ts';
 
-export interface NodeTransportOptions {
-  readonly tls?: TlsOptions | undefined;
+/** @typeParam Pem - The type of the PEM text in `tls`. Transports also take a `Buffer` there. */
+export interface NodeTransportOptions<Pem = string> {
+  readonly tls?: TlsOptions<Pem> | undefined;
   /**
    * The maximum number of connections to one node for your requests. Default 256.
    *
@@ -49,7 +51,8 @@ export interface NodeTransportOptions {
  * const client = new VaultClient({ address: 'https://vault.example:8200', transport });
  * ```
  */
-export function nodeTransport(options: NodeTransportOptions = {}): Transport {
+export function nodeTransport(options: NodeTransportOptions<string | Uint8Array> = {}): Transport {
+  warnOfTlsOptions(options.tls);
   const { tls, maxSockets, proxy, useNodeHttp } = options;
   if (maxSockets !== undefined && !(maxSockets >= 1))
     throw new InvalidInputError('maxSockets', 'must be 1 or more');

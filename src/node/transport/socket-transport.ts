@@ -1,6 +1,6 @@
 import { strayProblem } from '../../core/stray-characters.ts';
 import type { ConnectionWatch } from '../../http/connection-watch.ts';
-import { type TlsOptions, type Transport, transportErrorCode } from '../../http/transport.ts';
+import { type AnyTlsOptions, type Transport, transportErrorCode } from '../../http/transport.ts';
 import { warn } from '../warn.ts';
 import { ConnectionExpiry } from './connection-expiry.ts';
 import { ConnectionObserver } from './connection-observer.ts';
@@ -13,7 +13,7 @@ import { tlsReloaders } from './tls-reloaders.ts';
 import { describeDamage, tlsSettings } from './tls-settings.ts';
 
 interface SocketOptions {
-  readonly tls?: TlsOptions | undefined;
+  readonly tls?: AnyTlsOptions | undefined;
   readonly maxSockets?: number | undefined;
   readonly useNodeHttp?: boolean | undefined;
   /** This is a function so that the proxy code is only bundled into programs that can use a proxy. */
@@ -34,7 +34,7 @@ function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOpt
     const address = parseNodeAddress(origin);
     const proxy = proxyOf?.(origin);
     const expiry = new ConnectionExpiry();
-    const destination = { origin, address, settings, maxSockets, proxy, expiry };
+    const destination = { origin, address, settings, hasTls: tls !== undefined, maxSockets, proxy, expiry };
     let nodeHttp: Transport | undefined;
     const viaNodeHttp: Transport = request => {
       nodeHttp ??= nodeHttpTransport(destination, observer);
@@ -78,7 +78,7 @@ function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOpt
  * damaged certificate, and a server name with stray characters. Returns a transport whose handshake errors name
  * them.
  */
-function explainTlsSettings(tls: TlsOptions | undefined, transport: Transport): Transport {
+function explainTlsSettings(tls: AnyTlsOptions | undefined, transport: Transport): Transport {
   const damage = describeDamage(tls?.ca);
   const stray = strayProblem(tls?.servername);
   if (damage === undefined && stray === undefined) return transport;

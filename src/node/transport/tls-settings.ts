@@ -1,9 +1,9 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import type { ConnectionOptions, SecureContext } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { reveal } from '../../core/secret.ts';
-import type { TlsOptions } from '../../http/transport.ts';
+import type { AnyTlsOptions } from '../../http/transport.ts';
 import { describeOther, type PemBlock, pemBlocks, splitCertificates } from './pem.ts';
 
 /** The names to use in errors: those of the options, or of the environment variables that they came from. */
@@ -19,37 +19,61 @@ interface KeyPair {
   readonly key: string;
 }
 
+/** A private key that Node can read, but that a tracer or a logger of request options does not print. */
+class HiddenKey {
+  readonly #pem: string;
+
+  constructor(pem: string) {
+    this.#pem = pem;
+  }
+
+  get pem(): string {
+    return this.#pem;
+  }
+}
+
 const optionNames: TlsNames = { ca: 'tls.ca', cert: 'tls.cert', key: 'tls.key' };
 
 /**
  * Converts the TLS options to Node's, once for all connections, and rejects those that cannot work. Whether
  * the client certificate has expired is left to the server, because most servers do not request one.
  */
-export function tlsSettings(tls: TlsOptions = {}, names: TlsNames = optionNames): ConnectionOptions {
+export function tlsSettings(tls: AnyTlsOptions = {}, names: TlsNames = optionNames): ConnectionOptions {
   const { ca, cert, key, servername, insecureSkipVerify } = tls;
   if ((cert === undefined) !== (key === undefined)) {
     const [missing, given] = cert === undefined ? [names.cert, names.key] : [names.key, names.cert];
     throw new InvalidInputError(missing, `must be set too: ${given} is, and a client certificate needs both`);
   }
-  const trusted = ca === undefined ? undefined : [ca].flat().flatMap(text => trustedIn(text, names.ca));
-  const own = cert === undefined ? undefined : clientCertificate(cert, reveal(key as string), names);
+  const trusted = ca === undefined ? undefined : [ca].flat().flatMap(pem => trustedIn(textOf(pem), names.ca));
+  const own =
+    cert === undefined ? undefined : clientCertificate(textOf(cert), reveal(textOf(key as string)), names);
   return {
-    ...((trusted ?? own) && { secureContext: createContext(trusted, own, names) }),
+    ...((trusted ?? own) && contextSettings(trusted, own, names)),
     ...(servername !== undefined && identitySettings(servername)),
     // This is always set, because Node would otherwise fall back to NODE_TLS_REJECT_UNAUTHORIZED.
     rejectUnauthorized: insecureSkipVerify !== true,
   };
 }
 
-function createContext(
+/** Other values are returned as they are, for {@link checkText} to reject. */
+function textOf(pem: string | Uint8Array): string {
+  return ArrayBuffer.isView(pem) ? new TextDecoder().decode(pem) : pem;
+}
+
+/**
+ * Returns a context together with its inputs. global-agent passes on only the inputs, and VS Code adds the system's
+ * CAs to a context that comes without `ca`.
+ */
+function contextSettings(
   trusted: readonly TrustedCertificate[] | undefined,
   own: KeyPair | undefined,
   names: TlsNames,
-): SecureContext {
+): ConnectionOptions {
   // The CLIs trust every certificate that they are given. By default, OpenSSL trusts only self-signed ones.
   const trust = trusted && { ca: withoutExpiredIntermediates(trusted), allowPartialTrustChain: true };
   try {
-    return process.getBuiltinModule('node:tls').createSecureContext({ ...trust, ...own });
+    const secureContext = process.getBuiltinModule('node:tls').createSecureContext({ ...trust, ...own });
+    return { secureContext, ...trust, ...(own && { cert: own.cert, key: [new HiddenKey(own.key)] }) };
   } catch (cause) {
     const problem = `is rejected by this runtime (${messageOf(cause)}); issue a new certificate`;
     throw new InvalidInputError(own === undefined ? names.ca : names.cert, problem, { cause });
@@ -84,8 +108,8 @@ function identitySettings(servername: string): ConnectionOptions {
 }
 
 /** Describes the certificates of `ca` that {@link tlsSettings} ignores, or returns `undefined` if it uses all. */
-export function describeDamage(ca: TlsOptions['ca'] = []): string | undefined {
-  const certificates = [ca].flat().flatMap(splitCertificates);
+export function describeDamage(ca: AnyTlsOptions['ca'] = []): string | undefined {
+  const certificates = [ca].flat().map(textOf).flatMap(splitCertificates);
   const isDamaged = (text: string): boolean => readCertificate(pemBlocks(text)[0]?.text ?? '') === undefined;
   const positions = certificates.flatMap((text, index) => (isDamaged(text) ? [index + 1] : []));
   if (positions.length === 0) return undefined;
@@ -139,7 +163,12 @@ function certificatesIn(text: string, where: string): readonly string[] {
 }
 
 function checkText(text: unknown, where: string): void {
-  if (typeof text !== 'string') throw new InvalidInputError(where, 'must be a PEM string');
+  if (typeof text !== 'string') throw new InvalidInputError(where, 'must be a PEM string or a Buffer');
+  if (text.trim() === '' && Object.values(optionNames).includes(where))
+    throw new InvalidInputError(
+      where,
+      'is empty; if the input is not set, pass undefined, as in "input || undefined"',
+    );
 }
 
 function readCertificate(pem: string): X509Certificate | undefined {

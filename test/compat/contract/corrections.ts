@@ -40,6 +40,13 @@ export const replacements: readonly {
     changelog: false,
   },
   {
+    file: 'test/contract/tls-reload.contract.ts',
+    from: /expect\(warnings\.mock\.calls\)/,
+    to: 'expect(warnings.mock.calls.map(call => call.slice(0, 1)))',
+    reason: 'It compares all arguments of process.emitWarning, which now include the code.',
+    changelog: 'Process warnings have a code',
+  },
+  {
     file: 'test/contract/oidc-login.contract.ts',
     from: /\.toMatch\(\/\^Not found.*/,
     to: '.toMatch(/^\\S.*\\n\\S.*\\n\\S/);',

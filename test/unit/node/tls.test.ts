@@ -329,7 +329,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
   test.each<[object, string]>([
     [{ ca: btoa('-----BEGIN CERTIFICATE-----\nMIIB') }, 'tls.ca: is PEM text in base64; decode it first'],
     [{ ca: '/etc/ca.pem' }, 'tls.ca: must be a PEM string, not a path'],
-    [{ ca: [caPem, ''] }, 'tls.ca: has no PEM text of a certificate'],
+    [{ ca: [caPem, ''] }, 'tls.ca: is empty'],
     [{ ca: 5 }, 'tls.ca: must be a PEM string'],
     [{ ca: key }, 'tls.ca: has a private key in place of a certificate'],
     [{ ca: caPem.slice(0, 200) }, 'tls.ca: was cut off before the end of its certificate'],

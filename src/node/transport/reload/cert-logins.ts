@@ -23,10 +23,12 @@ export function isLoginOrRenewal({ method, path, streams }: TransportRequest): b
  * default, a listener accepts any certificate, and a token is renewed only with the key that it was issued to.
  */
 export class CertLogins {
+  readonly #certName: string;
   #loggedIn: TlsOptions;
   #warned: TlsOptions | undefined;
 
-  constructor(identity: TlsOptions) {
+  constructor(identity: TlsOptions, certName: string) {
+    this.#certName = certName;
     this.#loggedIn = identity;
   }
 
@@ -53,7 +55,7 @@ export class CertLogins {
     if (second.status === 200 && isLogin && this.#warned !== identity) {
       this.#warned = identity;
       warn(
-        'the server denies logins with the changed VAULT_CLIENT_CERT, so the client logs in with the previous certificate; check the file and the role',
+        `the server denies logins with the changed ${this.#certName}, so the client logs in with the previous certificate; check the file and the role`,
         'TLS',
       );
     }

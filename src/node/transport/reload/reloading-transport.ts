@@ -15,6 +15,15 @@ import { ServerTls, type TlsParts, type TlsVersion } from './server-tls.ts';
 
 const checkEveryMs = 1000;
 
+interface ReloadOptions {
+  /** What warnings call the client certificate's file. */
+  readonly certName?: string;
+  /** What warnings call all of the files. */
+  readonly fileNames?: string;
+  /** Makes every login wait for a probe of files that are not in use yet. */
+  readonly probeBeforeLogin?: boolean;
+}
+
 /**
  * Returns a transport that follows renewed TLS files. Requests trigger the checks, so it needs no timer or watcher.
  *
@@ -25,10 +34,15 @@ export function reloadingTransport(
   initial: TlsParts,
   readFiles: () => TlsParts,
   open: OpenTransport,
+  {
+    certName = 'VAULT_CLIENT_CERT',
+    fileNames = 'VAULT_CACERT, VAULT_CAPATH and VAULT_CLIENT_CERT',
+    probeBeforeLogin,
+  }: ReloadOptions = {},
 ): Transport {
   const versionOf = memoizeVersions(open);
   const servers = new Map<string, ServerTls>();
-  const logins = new CertLogins(initial.identity);
+  const logins = new CertLogins(initial.identity, certName);
   let latest = versionOf(initial);
   let lastUsed: ServerTls | undefined;
   let checkAtMs = 0;
@@ -62,11 +76,18 @@ export function reloadingTransport(
 
   return request => {
     // A node that is new to the client starts with the files that work for another.
-    const server = servers.get(request.origin) ?? new ServerTls(lastUsed?.accepted ?? latest, versionOf);
+    const server =
+      servers.get(request.origin) ?? new ServerTls(lastUsed?.accepted ?? latest, versionOf, fileNames);
     if (server !== lastUsed) servers.set(request.origin, server);
     lastUsed = server;
     const isLogin = request.path.endsWith('/login');
     if (isLogin || performance.now() >= checkAtMs) checkFiles();
+    if (isLogin && probeBeforeLogin) {
+      server.allowProbe();
+      return waitForProbe(server.switchTo(latest, request), request, probeTimeoutMs).then(() =>
+        send(server, request),
+      );
+    }
     const switching = server.switchTo(latest, request);
     if (switching === undefined || server.hasProbed(latest)) return send(server, request);
     // The previous certificate may have expired while the client was idle. The wait is short, because the node may

@@ -21,12 +21,14 @@ const probeEveryMs = 30_000;
 export class ServerTls {
   accepted: TlsVersion;
   readonly #versionOf: (parts: TlsParts) => TlsVersion;
+  readonly #fileNames: string;
   #running: { readonly version: TlsVersion; readonly done: Promise<void> } | undefined;
   #probed: TlsVersion | undefined;
   #warned: TlsVersion | undefined;
   #probeAtMs = 0;
 
-  constructor(accepted: TlsVersion, versionOf: (parts: TlsParts) => TlsVersion) {
+  constructor(accepted: TlsVersion, versionOf: (parts: TlsParts) => TlsVersion, fileNames: string) {
+    this.#fileNames = fileNames;
     this.accepted = accepted;
     this.#versionOf = versionOf;
   }
@@ -72,7 +74,7 @@ export class ServerTls {
       if (this.#warned === version) continue;
       this.#warned = version;
       warn(
-        `the changed TLS files do not work with ${request.origin} (${outcome.rejection}), so the client keeps the previous CA or certificate; check VAULT_CACERT, VAULT_CAPATH and VAULT_CLIENT_CERT`,
+        `the changed TLS files do not work with ${request.origin} (${outcome.rejection}), so the client keeps the previous CA or certificate; check ${this.#fileNames}`,
         'TLS',
       );
     }

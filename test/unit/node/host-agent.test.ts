@@ -1,0 +1,126 @@
+import http from 'node:http';
+import https from 'node:https';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { checkServerIdentity, type TLSSocket } from 'node:tls';
+import { inspect } from 'node:util';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { AnyTlsOptions } from '../../../src/http/transport.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
+import { testFolder } from '../audit/logs.ts';
+import { loopback } from './loopback.ts';
+
+const authority = createCertificateAuthority();
+const ca = authority.caPem;
+const otherCa = createCertificateAuthority('another CA').caPem;
+
+function pair(commonName: string): { cert: string; key: string } {
+  const { certificatePem, keyPem } = authority.issue({ commonName });
+  return { cert: certificatePem, key: keyPem };
+}
+
+/** Returns the options of each request. */
+function replaceAgent(module: typeof http | typeof https, agent: http.Agent, dropped?: object): object[] {
+  const { request } = module;
+  const seen: object[] = [];
+  const spy = vi.spyOn(module, 'request').mockImplementation(((options: object) => {
+    seen.push(options);
+    return request({ ...options, ...dropped, agent });
+  }) as never);
+  onTestFinished(() => {
+    spy.mockRestore();
+    agent.destroy();
+  });
+  return seen;
+}
+
+/** `clients` has the name in the client certificate of each request that arrived. */
+async function serve(): Promise<{ clients: unknown[]; read(tls?: AnyTlsOptions): Promise<unknown> }> {
+  const clients: unknown[] = [];
+  const { origin } = await loopback(
+    (request, response) => {
+      clients.push((request.socket as TLSSocket).getPeerCertificate().subject?.CN);
+      response.end('{"data":{}}');
+    },
+    { tls: { ...pair('server'), ca, requestCert: true, rejectUnauthorized: false } },
+  );
+  return { clients, read: tls => new VaultClient({ address: origin, tls }).read('app') };
+}
+
+describe('under a host that replaces the agent', () => {
+  test.each([
+    ['pools connections', {}, {}],
+    ["trusts the server's CA", { ca }, {}],
+    ['disables verification', { rejectUnauthorized: false }, {}],
+    ['passes on only some options', {}, { secureContext: undefined, checkServerIdentity }],
+  ])('and %s, only a server that tls covers gets a request', async (_, options, dropped) => {
+    replaceAgent(https, new https.Agent({ keepAlive: true, ...options }), dropped);
+    const { clients, read } = await serve();
+    for (const tls of [{ ca }, { ca, servername: '127.0.0.1' }, { insecureSkipVerify: true }])
+      await read(tls);
+    await expect(read({ ca: otherCa })).rejects.toThrow('not trusted');
+    for (const servername of ['other.example', '127.0.0.9'])
+      await expect(read({ ca, servername })).rejects.toThrow('another name');
+    expect(clients).toHaveLength(3);
+  });
+
+  test("clients without tls.ca use the host's CAs, and neither share nor show their keys", async () => {
+    const agent = new https.Agent({ keepAlive: true, ca });
+    const seen = replaceAgent(https, agent);
+    const { clients, read } = await serve();
+    const alice = pair('alice');
+    for (const tls of [alice, pair('bob'), undefined, alice]) await read(tls);
+    expect(clients).toEqual(['alice', 'bob', undefined, 'alice']);
+    expect(Object.keys(agent.freeSockets)).toHaveLength(4);
+    expect(inspect([seen, agent], { depth: 8, showHidden: true }).includes('PRIVATE KEY')).toBe(false);
+  });
+
+  test("a request to a Unix socket does not reach the host's proxy", async () => {
+    const proxied = vi.fn<http.RequestListener>((_, response) => response.end('{"data":{}}'));
+    const { port } = new URL((await loopback(proxied)).origin);
+    replaceAgent(
+      http,
+      Object.assign(new http.Agent(), { createConnection: () => connect(+port, '127.0.0.1') }),
+    );
+    const path = join(testFolder(), 'socket');
+    const { origin } = await loopback((_, response) => response.end('{"a":1}'), { path });
+    expect((await new VaultClient({ address: origin }).read('app')).data).toEqual({ a: 1 });
+    expect(proxied).not.toHaveBeenCalled();
+  });
+});
+
+describe('options in the style of other clients', () => {
+  const address = 'https://vault.example';
+
+  test('tls takes Buffers', async () => {
+    const { clients, read } = await serve();
+    const { cert, key } = pair('alice');
+    await read({ ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) });
+    await read({ ca: [otherCa, Buffer.from(ca)] });
+    expect(clients).toEqual(['alice', undefined]);
+  });
+
+  test.each(['', Buffer.alloc(0)])('an empty tls.ca says what to pass instead (%#)', ca => {
+    expect(() => new VaultClient({ address, tls: { ca } })).toThrow(/tls.ca: is empty.*undefined/);
+  });
+
+  test.each<[object, string?]>([
+    [{ agent: {} }, '"fetch"'],
+    [{ dispatcher: {} }, '"fetch"'],
+    [{ proxy: 'http://proxy.example' }, 'nodeTransport({ proxy })'],
+    [{ ca: 'text' }, '"tls.ca"'],
+    [{ strictSSL: false }, 'tls.insecureSkipVerify'],
+    [{ tls: { rejectUnauthorized: false } }, 'tls.insecureSkipVerify'],
+    [{ tls: { pfx: 'bytes' } }, '"tls.cert"'],
+    [{ tls: { rejectUnauthorized: true } }],
+    [{ tls: { rejectUnauthorized: false, insecureSkipVerify: true } }],
+    [{ agent: 'my-tool', proxy: false, httpsAgent: null, mount: 'secret' }],
+    [{ agent: {}, fetch }],
+  ])('%j causes one warning only if it is ignored and would matter', (options, ours = undefined) => {
+    const warnings = captureWarnings();
+    for (let count = 0; count < 2; count++) new VaultClient({ address, ...options });
+    expect(warnings).toEqual(ours ? [expect.stringContaining(ours)] : []);
+  });
+});
