@@ -90,7 +90,7 @@ function responseOf(
 }
 
 interface BodyReader {
-  read(): Promise<IteratorResult<Uint8Array, unknown> | ReadableStreamReadResult<Uint8Array>>;
+  read(): Promise<IteratorResult<Uint8Array, undefined> | ReadableStreamReadResult<Uint8Array>>;
   cancel(reason: unknown): unknown;
 }
 
@@ -156,11 +156,14 @@ async function upload(
   } catch (error) {
     const nodeStream = unsupported && !isRead && toNodeStream(stream);
     if (!nodeStream) throw error;
-    return await send({ body: nodeStream as unknown as BodyInit, duplex: 'half' }).catch(
-      (failure: unknown) => {
-        nodeStream.destroy();
-        throw failure;
-      },
-    );
+    try {
+      const response = await send({ body: nodeStream as unknown as BodyInit, duplex: 'half' });
+      // node-fetch 2 leaves the source open if the server responds before it has read the body.
+      Object(response.body).once?.('close', () => nodeStream.destroy());
+      return response;
+    } catch (failure) {
+      nodeStream.destroy();
+      throw failure;
+    }
   }
 }

@@ -1,11 +1,11 @@
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
 
 function send(
-  respond: (init: RequestInit) => object,
+  respond: (init: RequestInit) => object | Promise<object | undefined>,
   request?: Partial<TransportRequest>,
 ): Promise<TransportResponse> {
   const transport = fetchTransport(
@@ -51,6 +51,19 @@ describe('with a fetch like node-fetch', () => {
     const response = await send(() => ({ body }));
     body.emit('error', new Error('reset'));
     await expect(response.text()).rejects.toThrow('reset');
+  });
+
+  test.each([
+    ['fails', () => Promise.reject(new Error('reset'))],
+    ['is denied early', () => ({ status: 403, body: Readable.from([]) })],
+  ])('an upload that %s closes its source', async (_, respond) => {
+    const close = vi.fn(async () => ({ done: true, value: undefined }) as const);
+    const body = {
+      [Symbol.asyncIterator]: () => ({ next: async () => ({ value: Buffer.of(1) }), return: close }),
+    };
+    const sent = send(init => (init.body instanceof Readable ? respond() : [String(init.body)]), { body });
+    await Promise.allSettled([sent.then(response => response.text())]);
+    await vi.waitFor(() => expect(close).toHaveBeenCalled());
   });
 
   test('an upload is sent once, as a Node stream', async () => {

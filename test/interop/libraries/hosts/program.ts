@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import net from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import tls from 'node:tls';
+import { inspect } from 'node:util';
 import { openSession, VaultClient } from '../../../../src/index.ts';
 import { cert } from '../../../../src/session/methods/index.ts';
 
@@ -67,7 +68,7 @@ function client(address: string, settings?: Partial<Pair> & { ca?: string }): Va
 const outcome = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => 'ok',
-    error => error.message,
+    error => inspect(error, { depth: 5 }),
   );
 
 const vault = client(address, { ca, ...pairs[0] });
