@@ -13,6 +13,7 @@ import {
 import type { Clock, Random } from './core/clock.ts';
 import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
+import { methodGroup } from './core/method-group.ts';
 import type { Secret } from './core/secret.ts';
 import { linkedSession, linkSession } from './core/session-link.ts';
 import { parseAddress } from './http/request/build-url.ts';
@@ -74,6 +75,8 @@ export class VaultClient implements Requester {
   readonly #scope: Scope;
 
   constructor(options: VaultClientOptions<AnyClientOptions['headers'], string | Uint8Array>);
+  // `ConstructorParameters` takes the last overload, and programs read the fields of that type.
+  constructor(options: VaultClientOptions);
   constructor(options: AnyClientOptions | Derived) {
     this.#scope = options instanceof Derived ? options.scope : createScope(options);
     shareKvVersions(this, this.#scope);
@@ -96,17 +99,17 @@ export class VaultClient implements Requester {
 
   /** The system backend: initialization, sealing, health, mounts, policies and audit devices. */
   get sys(): Sys {
-    return new Sys(this);
+    return methodGroup(Sys, this);
   }
 
   /** Integrated storage: members, autopilot, snapshots. */
   get raft(): Raft {
-    return new Raft(this);
+    return methodGroup(Raft, this);
   }
 
   /** Tokens and AppRole. */
   get auth(): Auth {
-    return new Auth(this);
+    return methodGroup(Auth, this);
   }
 
   /**
@@ -124,7 +127,7 @@ export class VaultClient implements Requester {
   kv(mount: string): Kv2;
   kv(mount: string, extraArgument?: unknown): Kv2 {
     checkOptions(extraArgument, afterLastArgument);
-    return new Kv2(this, mount);
+    return methodGroup(Kv2, this, mount);
   }
 
   /**
@@ -140,7 +143,7 @@ export class VaultClient implements Requester {
   kv1(mount: string): Kv1;
   kv1(mount: string, extraArgument?: unknown): Kv1 {
     checkOptions(extraArgument, afterLastArgument);
-    return new Kv1(this, mount);
+    return methodGroup(Kv1, this, mount);
   }
 
   /**
@@ -155,7 +158,7 @@ export class VaultClient implements Requester {
   secrets(mount: string): AnyKv;
   secrets(mount: string, extraArgument?: unknown): AnyKv {
     checkOptions(extraArgument, afterLastArgument);
-    return new AnyKv(this, mount);
+    return methodGroup(AnyKv, this, mount);
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { AuthInfo } from '../core/envelope.ts';
+import { methodGroup } from '../core/method-group.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AppRoleApi } from './approle.ts';
 import { type MfaCodes, type MfaRequirement, validateMfa } from './mfa.ts';
@@ -14,12 +15,12 @@ export class Auth {
 
   /** The token store, which is always mounted at `auth/token`. */
   get token(): TokenApi {
-    return new TokenApi(this.#requester);
+    return methodGroup(TokenApi, this.#requester);
   }
 
   /** Returns the AppRole auth method that is mounted at `auth/<mount>`. */
   approle(mount = 'approle'): AppRoleApi {
-    return new AppRoleApi(this.#requester, mount);
+    return methodGroup(AppRoleApi, this.#requester, mount);
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { methodGroup } from '../core/method-group.ts';
 import { reveal, type Secret } from '../core/secret.ts';
 import { checkLimits, rejectBoundCidrs, tokenLimits, withRoleLimits } from '../http/request/check-limits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
@@ -34,7 +35,7 @@ export class TokenApi {
 
   /** The token roles, which constrain the tokens that are created with them. */
   get roles(): TokenRolesApi {
-    return new TokenRolesApi(this.#requester);
+    return methodGroup(TokenRolesApi, this.#requester);
   }
 
   /**

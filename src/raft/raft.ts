@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../core/errors.ts';
+import { methodGroup } from '../core/method-group.ts';
 import { protocolError } from '../http/errors/failures.ts';
 import type { RawBody } from '../http/request/call.ts';
 import { checkOptions } from '../http/request/check-options.ts';
@@ -24,7 +25,7 @@ export class Raft {
 
   /** Autopilot: the health of the members, promotion and cleanup. */
   get autopilot(): AutopilotApi {
-    return new AutopilotApi(this.#requester);
+    return methodGroup(AutopilotApi, this.#requester);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { methodGroup } from '../core/method-group.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { KeyringConfig } from './key-routes.ts';
 import { RekeyApi } from './rekey.ts';
@@ -12,12 +13,12 @@ export class RotateApi {
 
   /** OpenBao: creates new unseal keys. On Vault, use `sysKeys(vault).rekey`. */
   get root(): RekeyApi {
-    return new RekeyApi(this.#requester, '/sys/rotate/root');
+    return methodGroup(RekeyApi, this.#requester, '/sys/rotate/root');
   }
 
   /** OpenBao with a KMS seal: creates new recovery keys. On Vault, use `sysKeys(vault).rekeyRecoveryKey`. */
   get recovery(): RekeyApi {
-    return new RekeyApi(this.#requester, '/sys/rotate/recovery');
+    return methodGroup(RekeyApi, this.#requester, '/sys/rotate/recovery');
   }
 
   /**

@@ -1,4 +1,5 @@
 import { InvalidInputError, VaultError } from '../core/errors.ts';
+import { methodGroup } from '../core/method-group.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuditDevicesApi } from './audit.ts';
@@ -39,37 +40,37 @@ export class Sys {
 
   /** Secrets engines. */
   get mounts(): MountsApi {
-    return new MountsApi(this.#requester);
+    return methodGroup(MountsApi, this.#requester);
   }
 
   /** Auth methods. */
   get auth(): AuthMethodsApi {
-    return new AuthMethodsApi(this.#requester);
+    return methodGroup(AuthMethodsApi, this.#requester);
   }
 
   /** ACL policies. */
   get policies(): PoliciesApi {
-    return new PoliciesApi(this.#requester);
+    return methodGroup(PoliciesApi, this.#requester);
   }
 
   /** Audit devices. */
   get audit(): AuditDevicesApi {
-    return new AuditDevicesApi(this.#requester);
+    return methodGroup(AuditDevicesApi, this.#requester);
   }
 
   /** What a token is allowed to do. */
   get capabilities(): CapabilitiesApi {
-    return new CapabilitiesApi(this.#requester);
+    return methodGroup(CapabilitiesApi, this.#requester);
   }
 
   /** Response wrapping: single-use tokens that each contain a response. */
   get wrapping(): WrappingApi {
-    return new WrappingApi(this.#requester);
+    return methodGroup(WrappingApi, this.#requester);
   }
 
   /** Leases of dynamic secrets. */
   get leases(): LeasesApi {
-    return new LeasesApi(this.#requester);
+    return methodGroup(LeasesApi, this.#requester);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { inspect } from 'node:util';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { Secret, VaultClient, type VaultClientOptions } from '../../src/index.ts';
 import { scriptedTransport } from './http/scripted-transport.ts';
 
@@ -169,3 +169,26 @@ test.each(['', '..', 'a/../b', 'a//b', undefined, 5])(
     expect(sent).toEqual([]);
   },
 );
+
+describe('a group of methods', () => {
+  test('keeps a spy, which a derived client does not share', async () => {
+    const { vault, sent } = open({ token: 'first' });
+    const seal = vi.spyOn(vault.sys, 'seal').mockResolvedValue();
+    await vault.sys.seal();
+    await vault.withToken('second').withNode(one).sys.seal();
+    expect(seal).toHaveBeenCalledOnce();
+    expect(sent.map(({ headers }) => new Headers(headers).get('x-vault-token'))).toEqual(['second']);
+  });
+
+  test('is kept for the first 100 mounts only', () => {
+    const { vault } = open();
+    const groups = Array.from({ length: 200 }, (_, index) => vault.kv(`kv${index}`));
+    expect(new Set(groups).size).toBe(200);
+    expect(groups.findIndex((group, index) => group !== vault.kv(`kv${index}`))).toBe(100);
+  });
+
+  test('is kept for a proxy of a frozen client', () => {
+    const vault = new Proxy(Object.freeze(open().vault), {});
+    expect(vault.sys.mounts).toBe(vault.sys.mounts);
+  });
+});

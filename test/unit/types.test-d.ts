@@ -13,10 +13,11 @@ import {
   type SecretData,
   type Session,
   VaultClient,
+  type VaultClientOptions,
   type VaultError,
   type VaultErrorCode,
 } from '../../src/index.ts';
-import { bootstrapCluster } from '../../src/lifecycle/index.ts';
+import { bootstrapCluster, migrateSeal, type SealMigrationPlan } from '../../src/lifecycle/index.ts';
 import type { RouteOutsideContract } from '../../src/routes.ts';
 import type { CachedSecret, SecretCache } from '../../src/secrets/index.ts';
 
@@ -226,4 +227,16 @@ test('fields that the server may omit are optional or nullable', () => {
   void vault.sys.seal({}, {});
   // Autopilot may be switched off.
   expectTypeOf(vault.raft.autopilot.state()).resolves.toBeNullable();
+});
+
+test('types that are derived from a signature are the exported ones, and calls may pass more', () => {
+  expectTypeOf<ConstructorParameters<typeof VaultClient>[0]>().toEqualTypeOf<VaultClientOptions>();
+  expectTypeOf<Parameters<typeof migrateSeal>[1]>().toEqualTypeOf<SealMigrationPlan>();
+  new VaultClient({ address: 'https://vault.invalid', headers: () => ({}) });
+  void migrateSeal([], {
+    from: 'shamir',
+    to: 'transit',
+    shares: [],
+    restart: ({ address }) => void expectTypeOf(address).toBeString(),
+  });
 });

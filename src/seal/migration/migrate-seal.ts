@@ -41,6 +41,17 @@ import { MigrationRun } from './migration-run.ts';
  * });
  * ```
  */
+export function migrateSeal(
+  nodes: readonly ClusterNode[],
+  plan: SealMigrationPlan<ClusterNode & { readonly address: string }>,
+  options?: MigrateSealOptions,
+): Promise<SealMigrationReport>;
+// `Parameters` takes the last overload, and programs call the `restart` of that type with their own nodes.
+export function migrateSeal(
+  nodes: readonly ClusterNode[],
+  plan: SealMigrationPlan,
+  options?: MigrateSealOptions,
+): Promise<SealMigrationReport>;
 export async function migrateSeal(
   nodes: readonly ClusterNode[],
   plan: SealMigrationPlan<ClusterNode & { readonly address: string }>,

@@ -1,8 +1,9 @@
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
 import { inspections } from '../../contract/inspections.ts';
 import { sources } from '../public-api.ts';
-import { allMethods } from './methods.ts';
+import { allGroups, allMethods } from './methods.ts';
 import type { Change } from './sample-arguments.ts';
 import {
   allExports,
@@ -40,9 +41,24 @@ it("the convention tests discover the package's exports, long-running handles an
   expect(namesOf(handles)).toEqual(
     expect.arrayContaining(['openSession', 'watchSecret', 'backupSchedule', 'keepUnsealed', 'watchCluster']),
   );
+  expect(allGroups.map(({ name }) => name)).toEqual(
+    expect.arrayContaining([
+      'vault.nodes',
+      'vault.kv',
+      'vault.auth.token.roles',
+      'sysKeys.rotate.root',
+      'transit.keys',
+    ]),
+  );
   expect(namesOf(allMethods)).toEqual(
     expect.arrayContaining(['vault.kv.get', 'vault.auth.token.roles.list', 'transit.keys.rotate']),
   );
+});
+
+it.each(allGroups)('$name is the same object at each access', async ({ owner, from }) => {
+  const group = await owner(new VaultClient({ address: 'http://vault.invalid' }));
+  expect(from(group)).toBeTypeOf('object');
+  expect(from(group)).toBe(from(group));
 });
 
 describe('the client argument', () => {

@@ -33,10 +33,39 @@ function methodsOf(prefix: string, type: ts.Type, reach: Reach): readonly Callee
   });
 }
 
+/** The overloads of an export return the same methods. */
+const distinctExports = [...new Map(allExports.map(one => [one.name, one])).values()];
+
 /** Each method that sends a request: of the client, and of what functions such as `transit(vault)` return. */
-export const allMethods: readonly Callee[] = allExports.flatMap(one => {
+export const allMethods: readonly Callee[] = distinctExports.flatMap(one => {
   const [first] = one.parameters;
   if (one.name === 'VaultClient') return methodsOf('vault', one.result, async vault => Object(vault));
   if (one.isClass || first === undefined || !isClient(first.type) || !isGroup(one.result)) return [];
   return methodsOf(one.name, one.result, async vault => Object((await load(one))(vault)));
+});
+
+interface Group {
+  readonly name: string;
+  readonly owner: Reach;
+  from(owner: Record<string, unknown>): unknown;
+}
+
+function groupsOf(prefix: string, type: ts.Type, owner: Reach): readonly Group[] {
+  return fieldsOf(type).flatMap((field): readonly Group[] => {
+    const name = `${prefix}.${field.name}`;
+    const result = field.type.getCallSignatures().at(-1)?.getReturnType();
+    if (result ? !isGroup(result) : !(field.type.flags & ts.TypeFlags.Object)) return [];
+    const from: Group['from'] = of => (result ? (of[field.name] as Callable)('secret') : of[field.name]);
+    const below = groupsOf(name, result ?? field.type, async vault => Object(from(await owner(vault))));
+    return [{ name, owner, from }, ...below];
+  });
+}
+
+/** Each getter or field that holds an object, and each method that returns a group, such as `kv`. */
+export const allGroups: readonly Group[] = distinctExports.flatMap(one => {
+  const [first] = one.parameters;
+  if (one.name === 'VaultClient') return groupsOf('vault', one.result, async vault => Object(vault));
+  const hasGroups = isGroup(one.result) || one.name === 'sysKeys';
+  if (one.isClass || first === undefined || !isClient(first.type) || !hasGroups) return [];
+  return groupsOf(one.name, one.result, async vault => Object((await load(one))(vault)));
 });

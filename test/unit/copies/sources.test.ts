@@ -17,6 +17,7 @@ const localState: Readonly<Record<string, string>> = {
   'http/request/check-options.ts: normalizedKeys': 'a cache',
   'http/request/route.ts: parsed': 'a cache',
   'http/response/list-keys.ts: supportByClient': 'a cache',
+  'core/method-group.ts: groups': 'other copies reach it through the client',
   'node/files/partial-file.ts: cachedMachineId': 'a cache',
   'node/platform.ts: channels': 'Node shares channels by name',
   'node/platform.ts: sharedTransport': 'each copy has its own connection pool',
