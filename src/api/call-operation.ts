@@ -87,16 +87,25 @@ function rejectMisplacedCas({ path, params, fields }: OperationCall): void {
     throw new InvalidInputError('cas', 'has no effect beside "data"; pass { data, options: { cas } }');
 }
 
+const emptyEnvelope: Envelope = {
+  request_id: '',
+  lease_id: '',
+  renewable: false,
+  lease_duration: 0,
+  data: null,
+  wrap_info: null,
+  warnings: null,
+  auth: null,
+};
+
+/** A body that has only the fields of an envelope is one, even without `request_id`. */
 function inEnvelope(body: unknown): Envelope {
-  if (typeof body === 'object' && body !== null && 'request_id' in body) return body as Envelope;
-  return {
-    request_id: '',
-    lease_id: '',
-    renewable: false,
-    lease_duration: 0,
-    data: body ?? null,
-    wrap_info: null,
-    warnings: null,
-    auth: null,
-  };
+  if (typeof body !== 'object' || body === null) return { ...emptyEnvelope, data: body ?? null };
+  if ('request_id' in body) return body as Envelope;
+  const names = Object.keys(body);
+  const isEnvelope =
+    names.length > 0 &&
+    typeof (Object(body).data ?? null) === 'object' &&
+    names.every(name => Object.hasOwn(emptyEnvelope, name) || name === 'mount_type');
+  return { ...emptyEnvelope, ...(isEnvelope ? body : { data: body }) };
 }
