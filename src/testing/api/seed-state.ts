@@ -67,8 +67,7 @@ async function loadAndApply(harness: Harness, state: Partial<SeedFixture>): Prom
 function apply(harness: Harness, state: Partial<SeedFixture>): void {
   checkShape(state);
   withSeedWriter(harness, writer => {
-    for (const [path, spec] of Object.entries(state.mounts ?? {}))
-      writer.write(`sys/mounts/${path}`, bodyOf(spec));
+    for (const [path, spec] of Object.entries(state.mounts ?? {})) seedMount(writer, path, bodyOf(spec));
     for (const [path, spec] of Object.entries(state.auth ?? {}))
       writer.write(`sys/auth/${path}`, bodyOf(spec));
     for (const [name, policy] of Object.entries(state.policies ?? {}))
@@ -87,7 +86,7 @@ function apply(harness: Harness, state: Partial<SeedFixture>): void {
 }
 
 function checkShape(state: Partial<SeedFixture>): void {
-  checkMembers('seed', state, {
+  checkMembers<Partial<SeedFixture> & { readonly $schema?: string }>('seed', state, {
     mounts: anObject,
     auth: anObject,
     policies: anObject,
@@ -95,6 +94,7 @@ function checkShape(state: Partial<SeedFixture>): void {
     approle: anObject,
     tokens: anObject,
     writes: arrayOf(objectOf({ path: aString, data: anObject })),
+    $schema: aString,
   });
   for (const [index, { path }] of (state.writes ?? []).entries())
     checkArgument(`seed.writes[${index}].path`, path, aString);
@@ -102,6 +102,13 @@ function checkShape(state: Partial<SeedFixture>): void {
 
 function bodyOf(spec: string | Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return typeof spec === 'string' ? { type: spec } : spec;
+}
+
+function seedMount(writer: SeedWriter, path: string, body: Readonly<Record<string, unknown>>): void {
+  // Only a dev server starts with this mount, so a fixture that describes a whole server declares it.
+  const isDevMount = path === 'secret' || path === 'secret/';
+  if (isDevMount) writer.unmountEmptyKv('secret/');
+  writer.write(`sys/mounts/${isDevMount ? 'secret' : path}`, body);
 }
 
 function seedSecret(writer: SeedWriter, path: string, data: Readonly<Record<string, unknown>>): void {

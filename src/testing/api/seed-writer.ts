@@ -89,7 +89,7 @@ export class SeedWriter {
     checkArgument(where, body, anObject);
     checkFields(where, route, body);
     try {
-      const response = this.#post(prefix + below, body);
+      const response = this.#send('POST', prefix + below, body);
       if (response.status < 400) return;
       const reason = redactValues(reasonOf(response), secrets);
       throw new InvalidInputError(where, `the server responded with ${response.status} ${reason}`.trimEnd());
@@ -100,9 +100,16 @@ export class SeedWriter {
     }
   }
 
-  #post(path: string, body: Body): WireResponse {
+  unmountEmptyKv(path: string): void {
+    const { mounts } = this.#node.core;
+    const mount = mounts.at(path);
+    if (mount?.type === 'kv' && mounts.storage(mount).list('').length === 0)
+      this.#send('DELETE', `sys/mounts/${path}`, {});
+  }
+
+  #send(method: string, path: string, body: Body): WireResponse {
     const wire = {
-      method: 'POST',
+      method,
       target: `/v1/${path.split('/').map(encodeURIComponent).join('/')}`,
       headers: { 'x-vault-token': this.#token, 'content-type': 'application/json' },
       body: Buffer.from(stringifyJson(body)),
@@ -119,7 +126,11 @@ function checkFields(where: string, route: RouteHit, body: Body): void {
   const known = Object.keys({ ...route.endpoint.fields, ...route.params });
   const unknown = Object.keys(body).find(name => body[name] !== undefined && !known.includes(name));
   if (unknown === undefined) return;
-  throw new InvalidInputError(where, `unknown field "${unknown}"; fields are: ${known.join(', ')}`);
+  const advice = 'check its spelling, or leave it out if only real servers have it';
+  throw new InvalidInputError(
+    where,
+    `the fake has no field "${unknown}"; ${advice}. Its fields are: ${known.join(', ')}`,
+  );
 }
 
 /** KV v2 explains a path without `data/` in a warning. */

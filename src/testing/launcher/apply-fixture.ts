@@ -34,6 +34,10 @@ function readText(file: string): string {
     const bytes = readFileSync(file);
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch (error) {
+    if (/[{\n]|"\s*:/.test(file))
+      throw problem(
+        'must be the path of a readable file, but looks like JSON; save it in a file, and name that',
+      );
     const isMisencoded = (error as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA';
     throw problem(
       isMisencoded

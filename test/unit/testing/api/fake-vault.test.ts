@@ -303,7 +303,9 @@ describe('fake.seed() on a running fake', () => {
   it('throws an error that names a misspelt field or an unknown engine', () => {
     const vault = createFakeVault();
     const misspelt = { approle: { app: { tokenTtl: '10m' } } };
-    expect(() => vault.seed(misspelt)).toThrow('seed: auth/approle/role/app: unknown field "tokenTtl"');
+    expect(() => vault.seed(misspelt)).toThrow(
+      'seed: auth/approle/role/app: the fake has no field "tokenTtl"',
+    );
     expect(() => vault.seed({ mounts: { pki: 'pkl' } })).toThrow('plugin not found in the catalog: pkl');
   });
 });

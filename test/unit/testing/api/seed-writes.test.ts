@@ -75,7 +75,10 @@ describe('fake.seed() with writes', () => {
     [{ path: 'a', data: 'hunter2' }, 'seed.writes[1].data: must be an object'],
     [{ path: 'none/a' }, 'seed.writes[1] (none/a): the server responded with 404 no handler'],
     [{ path: 'secret/a' }, 'Invalid path for a versioned K/V'],
-    [{ path: 'pki/roles/a', data: { tll: 'hunter2' } }, 'seed.writes[1] (pki/roles/a): unknown field "tll"'],
+    [
+      { path: 'pki/roles/a', data: { tll: 'hunter2' } },
+      'seed.writes[1] (pki/roles/a): the fake has no field "tll"',
+    ],
     [
       { path: 'pki/config/crl' },
       'seed.writes[1] (pki/config/crl): update pki/config/crl of the pki engine: the fake does not',
@@ -156,4 +159,10 @@ describe('fake.seed() without writes', () => {
     expect(() => start().seed(state)).toThrow(text);
     expect(() => start().seed(state)).not.toThrow('hunter2');
   });
+});
+
+it('fake.seed() does not replace a secret/ that has data', () => {
+  const fake = start();
+  fake.seed({ kv: { 'secret/app': { mode: 'test' } } });
+  expect(() => fake.seed({ mounts: { secret: 'kv-v2' } })).toThrow('already in use');
 });

@@ -48,6 +48,33 @@ describe('VAULT_FAKE_FIXTURE', () => {
     expect(await run('bao', args)).toEqual([1, expect.stringContaining('address already in use')]);
   });
 
+  test.each(['{"kv":{"secret/a":{"b":"hunter2"}}}', "'{kv:hunter2}'"])(
+    'is not echoed if it is JSON (%#)',
+    async json => {
+      const [code, output] = await run('bao', ['server', ...dev], { VAULT_FAKE_FIXTURE: json });
+      expect([code, output]).toEqual([1, expect.stringContaining('looks like JSON')]);
+      expect(output).not.toContain('hunter2');
+    },
+  );
+
+  test('may name a file with a brace', async () => {
+    const braced = join(folder, '{a}.json');
+    writeFileSync(braced, '{"writes":[{"path":"none/a"}]}');
+    const [, output] = await run('bao', ['server', ...dev], { VAULT_FAKE_FIXTURE: braced });
+    expect(output).toContain(`${braced}: seed.writes[0]`);
+  });
+
+  test.each([
+    ['bao', '-dev', { 'secret/': 'kv-v2' }, 'secret/data/a'],
+    ['vault', '-dev', { secret: 'kv' }, 'secret/a'],
+    ['vault', '-dev-kv-v1', { secret: 'kv-v2' }, 'secret/data/a'],
+    ['bao', '-dev-three-node', { secret: 'kv-v2' }, 'secret/data/a'],
+  ])('may have a schema and declare secret/ for %s server %s', async (name, flag, mounts, path) => {
+    const content = JSON.stringify({ $schema: './schema.json', mounts, kv: { 'secret/a': { b: 'blue' } } });
+    const vault = await serveWith(content, name, flag);
+    expect(JSON.stringify((await vault.read(path)).data)).toContain('blue');
+  });
+
   const text = '\ufeff{\r\n"kv": {"secret/a": {"name": "Zoë"}}\r\n}\r\n';
   test.each([
     ['UTF-8 with a byte order mark', Buffer.from(text)],
