@@ -108,7 +108,12 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
   onEvent(listener: (event: WorldEvent) => void): () => void {
     checkArgument('onEvent', listener, aFunction);
     this.world.scheduler.reschedule();
-    return this.world.events.listen(listener);
+    this.world.eventListeners.add(listener);
+    const unsubscribe = this.world.events.listen(listener);
+    return () => {
+      this.world.eventListeners.delete(listener);
+      unsubscribe();
+    };
   }
 
   /**

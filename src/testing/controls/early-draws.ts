@@ -44,7 +44,8 @@ export class EarlyDraws {
   commit(): void {
     this.#drawn.electionBytes = 0;
     this.#drawn.passwordBytes = 0;
-    this.#drawn.generators.clear();
+    // `clear` allocates even for an empty map, and every request gets here.
+    if (this.#drawn.generators.size > 0) this.#drawn.generators.clear();
   }
 
   mark(): Drawn {

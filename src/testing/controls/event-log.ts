@@ -3,10 +3,6 @@ export class EventLog<T> {
   readonly entries: T[] = [];
   readonly #listeners = new Set<(entry: T) => void>();
 
-  get hasListeners(): boolean {
-    return this.#listeners.size > 0;
-  }
-
   add(entry: T): void {
     this.entries.push(entry);
     for (const listener of this.#listeners) listener(entry);

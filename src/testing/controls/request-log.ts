@@ -42,18 +42,23 @@ export interface NeededAccess {
   )[];
 }
 
-/** Kept beside the requests, which tests compare as they are. */
-const accessOf = new WeakMap<LoggedRequest, NeededAccess>();
-
-export function noteAccess(request: LoggedRequest, access: NeededAccess): void {
-  accessOf.set(request, access);
+interface Notes {
+  access: NeededAccess | undefined;
+  /** The KV v2 mount of the request when it arrived. The mount may be gone when a test searches the log. */
+  readonly kvMount: string | undefined;
 }
 
-/** The KV v2 mount of each request when it arrived. The mount may be gone when a test searches the log. */
-const kvMountOf = new WeakMap<LoggedRequest, string>();
+/** Kept beside the requests, which tests compare as they are. It is one map, because weak entries are slow to add. */
+const notesOf = new WeakMap<LoggedRequest, Notes>();
 
-export function noteKvMount(request: LoggedRequest, mount: string): void {
-  kvMountOf.set(request, mount);
+export function noteKvMount(request: LoggedRequest, kvMount: string): void {
+  notesOf.set(request, { access: undefined, kvMount });
+}
+
+export function noteAccess(request: LoggedRequest, access: NeededAccess): void {
+  const notes = notesOf.get(request);
+  if (notes) notes.access = access;
+  else notesOf.set(request, { access, kvMount: undefined });
 }
 
 /** Sealing and stepping down are checked outside the mount table. */
@@ -108,7 +113,7 @@ export class RequestLog {
    */
   match(match: RequestMatch): readonly LoggedRequest[] {
     this.#checkMatch('requests.match', match);
-    return this.#entries.filter(entry => matchesAnyPath(match, entry, kvMountOf.get(entry)));
+    return this.#entries.filter(entry => matchesAnyPath(match, entry, notesOf.get(entry)?.kvMount));
   }
 
   /**
@@ -116,7 +121,7 @@ export class RequestLog {
    * that need no policy, are left out.
    */
   needs(match: RequestMatch = {}): readonly NeededAccess[] {
-    return this.match(match).flatMap(entry => accessOf.get(entry) ?? privilegedAccess(entry) ?? []);
+    return this.match(match).flatMap(entry => notesOf.get(entry)?.access ?? privilegedAccess(entry) ?? []);
   }
 
   /** Deletes all logged requests. */
@@ -156,7 +161,7 @@ export class RequestLog {
     if (except !== undefined) this.#checkMatch('assertNeverSent', except);
     const isIn = secretFinder(secret);
     for (const entry of this.#entries) {
-      if (except && matchesAnyPath(except, entry, kvMountOf.get(entry))) continue;
+      if (except && matchesAnyPath(except, entry, notesOf.get(entry)?.kvMount)) continue;
       const place = placeOf(entry, secret, isIn);
       if (place !== undefined) {
         throw new Error(

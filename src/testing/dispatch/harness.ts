@@ -89,6 +89,8 @@ export class Harness implements World {
   host: Host = 'test';
   readonly engines: EngineCatalog = engineCatalog;
   readonly stubs: Map<string, Engine> = new Map();
+  /** The listeners of `onEvent`. The adapters listen to `events` too, but need no timer. */
+  readonly eventListeners: Set<unknown> = new Set();
   readonly databaseListeners: Set<DatabaseListener> = new Set();
   readonly declaredAudit: readonly DeclaredAudit[];
   jwks: World['jwks'] = new Map();
@@ -119,7 +121,8 @@ export class Harness implements World {
     this.scheduler = new Scheduler(this.clock, {
       run: () => settleBetweenRequests(this),
       nextMs: () => nextDueMs(this),
-      isObserved: () => this.databaseListeners.size > 0 || this.stubs.size > 0 || this.events.hasListeners,
+      isObserved: () =>
+        this.databaseListeners.size > 0 || this.stubs.size > 0 || this.eventListeners.size > 0,
     });
     this.clock.onAdvance = () => this.scheduler.catchUp();
     this.life.onEnd(() => this.scheduler.stop());

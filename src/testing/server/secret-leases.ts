@@ -8,6 +8,7 @@ import type { CoreStore } from '../storage/store.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
+import { ExpiryIndex } from './expiry-index.ts';
 import type { MountTable } from './mount-table.ts';
 
 const prefix = 'sys/expire/id/';
@@ -46,8 +47,11 @@ export interface SecretLeasesParts {
 /** Leases for secrets. A lease lasts until it expires, or until it or its token is revoked. */
 export class SecretLeases {
   readonly #parts: SecretLeasesParts;
-  /** No lease expires before this time. 0: not known. */
-  nextExpiryMs = 0;
+  readonly expiries: ExpiryIndex = new ExpiryIndex({
+    ids: () => this.#parts.store.keys(prefix),
+    expiryOf: id => this.#stored(id)?.expireMs,
+    revoke: id => this.revoke(this.#stored(id) as StoredLease),
+  });
 
   constructor(parts: SecretLeasesParts) {
     this.#parts = parts;
@@ -154,28 +158,6 @@ export class SecretLeases {
     }
   }
 
-  /** Revokes expired leases. There are none before `nextExpiryMs`. */
-  expire(): void {
-    const now = this.#parts.now();
-    for (const lease of this.#all()) if (lease.expireMs <= now) this.revoke(lease);
-    // This is a second pass, because a listener may have requested a new lease.
-    let next = Number.POSITIVE_INFINITY;
-    for (const { expireMs } of this.#all()) next = Math.min(next, expireMs);
-    this.nextExpiryMs = next;
-  }
-
-  /** Called when the storage was replaced. */
-  forget(): void {
-    this.nextExpiryMs = 0;
-  }
-
-  *#all(): Generator<StoredLease> {
-    for (const id of this.#parts.store.keys(prefix)) {
-      const lease = this.#stored(id);
-      if (lease) yield lease;
-    }
-  }
-
   #stored(id: string): StoredLease | undefined {
     return this.#parts.store.get<{ readonly secret?: StoredLease }>(prefix + id)?.secret;
   }
@@ -191,6 +173,6 @@ export class SecretLeases {
 
   #put(lease: StoredLease): void {
     this.#parts.store.put(prefix + lease.id, { secret: lease });
-    this.nextExpiryMs = Math.min(this.nextExpiryMs, lease.expireMs);
+    this.expiries.add(lease.id, lease.expireMs);
   }
 }

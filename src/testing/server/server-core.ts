@@ -160,7 +160,7 @@ export class ServerCore implements Core {
     this.#children.clear();
     this.#hasAllChildren = false;
     this.tokens.forget();
-    this.leases.forget();
+    this.leases.expiries.forget();
     this.wakeEngines();
   }
 
@@ -202,7 +202,7 @@ export class ServerCore implements Core {
     this.#isExpiring = true;
     try {
       const now = this.clock.now();
-      if (now >= this.tokens.nextExpiryMs) this.tokens.expire();
+      if (now >= this.tokens.expiries.nextMs) this.tokens.expiries.expire(now);
       for (const core of this.#cores()) {
         if (now >= core.#ownDueMs(options) && core.#isUnsealed()) core.#catchUp(now, options);
       }
@@ -214,7 +214,7 @@ export class ServerCore implements Core {
   /** `expire` has nothing to do before this time. */
   nextDueMs(options: ExpireOptions): number {
     const unsealed = this.#cores().filter(core => core.#isUnsealed());
-    return Math.min(this.tokens.nextExpiryMs, ...unsealed.map(core => core.#ownDueMs(options)));
+    return Math.min(this.tokens.expiries.nextMs, ...unsealed.map(core => core.#ownDueMs(options)));
   }
 
   /** Called when the periodic work of an engine may be due earlier than scheduled. */
@@ -240,11 +240,11 @@ export class ServerCore implements Core {
   }
 
   #ownDueMs({ rotates }: ExpireOptions): number {
-    return rotates ? Math.min(this.leases.nextExpiryMs, this.#nextWorkMs) : this.leases.nextExpiryMs;
+    return rotates ? Math.min(this.leases.expiries.nextMs, this.#nextWorkMs) : this.leases.expiries.nextMs;
   }
 
   #catchUp(now: number, { rotates }: ExpireOptions): void {
-    if (now >= this.leases.nextExpiryMs) this.leases.expire();
+    if (now >= this.leases.expiries.nextMs) this.leases.expiries.expire(now);
     if (!rotates || now < this.#nextWorkMs) return;
     this.#nextWorkMs = Math.min(
       ...this.mounts.all().flatMap(mount => this.engineOf(mount)?.timePassed?.(this.#placeOf(mount)) ?? []),

@@ -9,6 +9,7 @@ import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { errorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
+import { ExpiryIndex } from './expiry-index.ts';
 import type { IdentityStore } from './identity-store.ts';
 import type { MountTable } from './mount-table.ts';
 import { namespaceSuffix, newToken } from './new-token.ts';
@@ -47,8 +48,11 @@ export interface TokenStoreParts {
 /** All tokens of a cluster, with their leases and children. */
 export class TokenStore implements Tokens {
   readonly #parts: TokenStoreParts;
-  /** No token expires before this time. 0: not known. */
-  nextExpiryMs = 0;
+  readonly expiries: ExpiryIndex = new ExpiryIndex({
+    ids: () => this.#parts.store.list(byId),
+    expiryOf: id => this.#parts.store.get<TokenEntry>(byId + id)?.lease?.expireMs ?? undefined,
+    revoke: id => this.revoke(this.#parts.store.get(byId + id) as TokenEntry),
+  });
   #signingKey: Uint8Array | undefined;
   readonly #inner = new Map<string, string>();
 
@@ -100,7 +104,7 @@ export class TokenStore implements Tokens {
     store.put(byAccessor + accessor, id);
     if (parent !== '') store.put(`${byParent}${parent}/${id}`, true);
     if (lease) its.put(leases + lease.id, { token: id });
-    if (lease?.expireMs) this.nextExpiryMs = Math.min(this.nextExpiryMs, lease.expireMs);
+    if (lease?.expireMs) this.expiries.add(id, lease.expireMs);
     return { entry: result, auth: this.auth(result), warnings };
   }
 
@@ -187,7 +191,7 @@ export class TokenStore implements Tokens {
     const expireMs = nowMs + ttl * 1000;
     const renewed = { ...entry, lease: { ...entry.lease, ttl, expireMs, lastRenewalMs: nowMs } };
     this.#put(renewed);
-    this.nextExpiryMs = Math.min(this.nextExpiryMs, expireMs);
+    this.expiries.add(entry.id, expireMs);
     store.put(leases + entry.lease.id, { token: entry.id });
     return { auth: this.auth(renewed), warnings };
   }
@@ -242,29 +246,11 @@ export class TokenStore implements Tokens {
     }
   }
 
-  /** Revokes expired tokens. There are none before `nextExpiryMs`. */
-  expire(): void {
-    const now = this.#parts.clock.now();
-    for (const { entry, expireMs } of this.#expiring()) if (expireMs <= now) this.revoke(entry);
-    // This is a second pass, because a listener may have requested a new token.
-    let next = Number.POSITIVE_INFINITY;
-    for (const { expireMs } of this.#expiring()) next = Math.min(next, expireMs);
-    this.nextExpiryMs = next;
-  }
-
   /** Called when the storage was replaced. */
   forget(): void {
-    this.nextExpiryMs = 0;
+    this.expiries.forget();
     this.#signingKey = undefined;
     this.#inner.clear();
-  }
-
-  *#expiring(): Generator<{ readonly entry: TokenEntry; readonly expireMs: number }> {
-    const { store } = this.#parts;
-    for (const id of store.list(byId)) {
-      const entry = store.get<TokenEntry>(byId + id);
-      if (entry?.lease?.expireMs != null) yield { entry, expireMs: entry.lease.expireMs };
-    }
   }
 
   #findBatch(text: string): TokenEntry | undefined {

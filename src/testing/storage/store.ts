@@ -1,10 +1,11 @@
 import type { Json } from '../wire/json.ts';
+import { lowerBound } from './lower-bound.ts';
 import type { Storage } from './storage.ts';
 
 interface Bucket {
   readonly map: Map<string, Json>;
-  /** The keys in order. Absent after a key was added or removed. */
-  sorted: readonly string[] | undefined;
+  /** The keys in order. Absent after a key was added. */
+  sorted: string[] | undefined;
   /** The epoch in which this copy was made. It may only be written during that epoch. */
   epoch: number;
   version: number;
@@ -65,7 +66,10 @@ export class Store implements CoreStore {
     const bucket = this.#writable(name);
     const before = bucket.map.get(key);
     bucket.map.delete(key);
-    bucket.sorted = undefined;
+    bucket.sorted?.splice(
+      lowerBound(bucket.sorted, other => other < key),
+      1,
+    );
     bucket.version = ++this.#changes;
     this.writes++;
     this.afterWrite?.(key, before);
@@ -121,7 +125,7 @@ export class Store implements CoreStore {
   *entries(): Generator<readonly [key: string, value: Json]> {
     for (const name of [...this.#buckets.keys()].sort()) {
       const bucket = this.#buckets.get(name) as Bucket;
-      for (const key of sortedKeys(bucket)) yield [key, bucket.map.get(key) as Json];
+      for (const key of [...sortedKeys(bucket)]) yield [key, bucket.map.get(key) as Json];
     }
   }
 
@@ -129,7 +133,7 @@ export class Store implements CoreStore {
     const found = this.#buckets.get(name);
     if (found?.epoch === this.#epoch) return found;
     const bucket: Bucket = found
-      ? { map: new Map(found.map), sorted: found.sorted, epoch: this.#epoch, version: found.version }
+      ? { map: new Map(found.map), sorted: found.sorted?.slice(), epoch: this.#epoch, version: found.version }
       : { map: new Map(), sorted: undefined, epoch: this.#epoch, version: 0 };
     this.#buckets.set(name, bucket);
     return bucket;
@@ -204,13 +208,7 @@ function sortedKeys(bucket: Bucket): readonly string[] {
 }
 
 function slicePrefix(sorted: readonly string[], prefix: string): readonly string[] {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] as string) < prefix) low = middle + 1;
-    else high = middle;
-  }
+  const low = lowerBound(sorted, key => key < prefix);
   let end = low;
   while (end < sorted.length && (sorted[end] as string).startsWith(prefix)) end++;
   return sorted.slice(low, end);

@@ -50,6 +50,29 @@ describe('a process that uses the fake', () => {
     expect(printed).toBe('');
   });
 
+  test("starts a real timer only for a user's listener", () => {
+    const printed = run(`
+      import timers from 'node:timers';
+      import { mock } from 'node:test';
+      const started = mock.method(timers, 'setTimeout').mock;
+      const vault = (await import('./testing.mjs')).createFakeVault();
+      const startsTimer = async () => {
+        started.resetCalls();
+        await vault.transport({ method: 'GET', origin: vault.url, path: '/v1/sys/health', headers: {} });
+        return started.callCount() > 0;
+      };
+      const port = await vault.listen();
+      vault.seed({ tokens: { app: { ttl: '1h' } } });
+      const before = await startsTimer();
+      const unsubscribe = vault.onEvent(() => {});
+      const during = await startsTimer();
+      unsubscribe();
+      console.log([before, during, await startsTimer()].join());
+      await port.close();
+    `);
+    expect(printed).toBe('false,true,false');
+  });
+
   test('does not exit while a hanging request waits for its abort signal', () => {
     const printed = run(`
       import { createFakeVault } from './testing.mjs';

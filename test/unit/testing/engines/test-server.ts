@@ -75,7 +75,7 @@ export class TestServer {
     if (options.token) headers['x-vault-token'] = options.token;
     const text = options.body === undefined ? '' : JSON.stringify(options.body);
     const [path = ''] = target.split('?');
-    this.node.core.tokens.expire();
+    this.node.core.tokens.expiries.expire(this.node.core.clock.now());
     const response: WireResponse = serveLogical(
       this.node,
       this.node.core,
