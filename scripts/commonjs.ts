@@ -35,6 +35,25 @@ const requireCopies: Plugin = {
   },
 };
 
+/**
+ * Loads the fake's lazy parts together with the file that imports them. After `jest.resetModules()`, a late `require`
+ * would give them a second copy of the fake's classes. They require that file in turn, so they come at its end.
+ */
+const eagerImports: Plugin = {
+  name: 'eager-imports',
+  setup({ onLoad }) {
+    onLoad({ filter: /\.js$/ }, ({ path }) => {
+      const requires: string[] = [];
+      const code = readFileSync(path, 'utf8').replace(/\bimport\(("\.[^"]+")\)/g, (_, file: string) => {
+        const name = `eagerImport${requires.length}`;
+        requires.push(`const ${name} = require(${file});`);
+        return `Promise.resolve(${name})`;
+      });
+      return { contents: [code, ...requires].join('\n') };
+    });
+  },
+};
+
 const options: BuildOptions = {
   outbase: dist,
   outdir: dist,
@@ -43,7 +62,7 @@ const options: BuildOptions = {
   platform: 'neutral',
   bundle: true,
   external: ['node:*'],
-  plugins: [requireCopies],
+  plugins: [requireCopies, eagerImports],
   // Jest rejects `import()` without `--experimental-vm-modules`.
   supported: { 'dynamic-import': false },
 };
