@@ -17,15 +17,15 @@ export async function pauseAfterListing(
 ): Promise<void> {
   const pauseMs = Math.min(1000, Math.ceil(limitMs));
   // The server needs real time, so the pause also ends if the clock stands still, as it does under fake timers.
-  // Those may include one of these two timers: Jest with jsdom fakes `AbortSignal.timeout`.
-  const timers = globalThis.process?.getBuiltinModule?.('node:timers');
-  let timer: NodeJS.Timeout | undefined;
+  // Jest with jsdom also fakes `AbortSignal.timeout`, and most browser pages have no shared memory to wait on.
+  const cell = typeof SharedArrayBuffer === 'function' ? new Int32Array(new SharedArrayBuffer(4)) : undefined;
+  const wait = cell && Object(Atomics).waitAsync?.(cell, 0, 0, pauseMs);
   const elapsed = new Promise(resolve => {
     AbortSignal.timeout?.(pauseMs).addEventListener('abort', resolve);
-    timer = timers?.setTimeout(resolve, pauseMs);
+    if (wait?.async) wait.value.then(resolve);
   });
-  await waitAtMost(pauseMs, elapsed, { clock, signal, where: 'token lookup' }).finally(() =>
-    timers?.clearTimeout(timer),
+  await waitAtMost(pauseMs, elapsed, { clock, signal, where: 'token lookup' }).finally(
+    () => cell && wait && Atomics.notify(cell, 0),
   );
 }
 

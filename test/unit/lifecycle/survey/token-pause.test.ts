@@ -1,4 +1,3 @@
-import timers from 'node:timers';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { findRootTokens, surveyCluster } from '../../../../src/lifecycle/index.ts';
@@ -17,14 +16,14 @@ function stopSignalTimeouts(): void {
   vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => new AbortController().signal);
 }
 
-function stopNodeTimers(): void {
-  vi.spyOn(timers, 'setTimeout').mockReturnValue(undefined as never);
+function stopAtomicWaits(): void {
+  vi.spyOn(Object(Atomics), 'waitAsync').mockReturnValue(undefined);
 }
 
 /** Returns a clock that alone ends the pause, however slow this machine is. */
 function onlyClock(): VirtualClock {
   stopSignalTimeouts();
-  stopNodeTimers();
+  stopAtomicWaits();
   return new VirtualClock();
 }
 
@@ -34,7 +33,7 @@ function useFakeTimers(): void {
 }
 
 it.each([
-  ['node:timers', stopNodeTimers],
+  ['Atomics.waitAsync', stopAtomicWaits],
   ['AbortSignal.timeout', stopSignalTimeouts],
 ])('findRootTokens finishes under fake timers that nobody advances, and that include %s', async (_, stop) => {
   const { connect } = await withSecondRootToken();
