@@ -36,15 +36,20 @@ retry_once() {
 
 # Installs the programs that tests use: databases, proxies, a browser, and tools that read what the package writes.
 install_programs() {
-  local packages=(age chromium fonts-liberation gnupg haproxy jq logrotate nginx-light openssh-client openssl
+  local packages=(age chromium fonts-liberation gnupg haproxy jq libwrap0 logrotate nginx-light openssh-client openssl
     mariadb-client-core mariadb-server-core pgbouncer poppler-utils postgresql tinyproxy-bin zbar-tools)
-  dpkg -s "${packages[@]}" >/dev/null 2>&1 && command -v promtool >/dev/null && return
-  apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null || return
-  command -v promtool >/dev/null && return
-  # Prometheus is only unpacked, because installing it would start a server.
-  (cd "$scratch" && apt-get download -qq prometheus && dpkg-deb --extract prometheus_*.deb prometheus) || return
-  PATH="$PATH:$scratch/prometheus/usr/bin"
-  command -v promtool
+  if ! dpkg -s "${packages[@]}" >/dev/null 2>&1; then
+    apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null || return
+  fi
+  unpack prometheus promtool && unpack openssh-server sshd
+}
+
+# `unpack PACKAGE PROGRAM` puts a program on the PATH without installing its package, which would start a server.
+unpack() {
+  command -v "$2" >/dev/null && return
+  apt-get update -qq && (cd "$scratch" && apt-get download -qq "$1" && dpkg-deb --extract "$1"_*.deb "$1") || return
+  PATH="$PATH:$scratch/$1/usr/bin:$scratch/$1/usr/sbin"
+  command -v "$2"
 }
 
 # Runs the stages that are named, or else all of them. The last line is `N passed, N failed`.

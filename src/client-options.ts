@@ -14,7 +14,7 @@ import type { HeadersFunction } from './http/request/dynamic-headers.ts';
 import { checkNamespace, checkToken, clientHeaders } from './http/request/headers.ts';
 import { warnOnce } from './http/response/warn-once.ts';
 import type { RetryOptions } from './http/retry/backoff.ts';
-import type { TlsOptions, Transport } from './http/transport.ts';
+import { defaultTransportKey, type TlsOptions, type Transport } from './http/transport.ts';
 
 /** The options that the constructor takes. */
 export type AnyClientOptions = VaultClientOptions<
@@ -174,7 +174,10 @@ export function createScope(options: AnyClientOptions): Scope {
   };
 }
 
-function transportOf({ fetch, tls, transport }: AnyClientOptions): Transport {
+function transportOf(
+  options: AnyClientOptions & { [defaultTransportKey]?: typeof defaultTransport },
+): Transport {
+  const { fetch, tls, transport, [defaultTransportKey]: open = defaultTransport } = options;
   if (fetch !== undefined) {
     if (typeof fetch !== 'function') throw new InvalidInputError('fetch', 'must be a function');
     if ((transport ?? tls) !== undefined) {
@@ -186,7 +189,7 @@ function transportOf({ fetch, tls, transport }: AnyClientOptions): Transport {
   if (tls !== undefined && transport !== undefined) {
     throw new InvalidInputError('tls', 'cannot be combined with "transport"; pass it to that transport');
   }
-  return transport ?? defaultTransport(tls) ?? fetchTransport();
+  return transport ?? open(tls) ?? fetchTransport();
 }
 
 export function checkReads(reads: unknown): Reads {

@@ -16,7 +16,7 @@ const secretKeys = new Set([
   'root_token_pgp_key',
 ]);
 
-const secretHeaders = /token|auth|key|secret|cookie|jwt|mfa/i;
+const secretHeaders = /token|auth|key|secret|password|cookie|jwt|mfa/i;
 
 /**
  * Removes the secrets that we sent from the server's messages. Some servers echo a rejected value

@@ -136,7 +136,10 @@ export function parseAddress(address: unknown, where = 'address'): string {
     throw new InvalidInputError(where, 'must start with https://, http:// or unix:///');
   }
   if (url.username !== '' || url.password !== '') {
-    throw new InvalidInputError(where, 'must not contain a user name or password');
+    throw new InvalidInputError(
+      where,
+      'must not contain a user name or password; pass "Authorization" in "headers"',
+    );
   }
   const path = url.pathname.replace(/\/+$/, '');
   if (url.search !== '' || url.hash !== '' || /\/v1(?:\/|$)/.test(path)) {

@@ -51,7 +51,7 @@ export function readResponse(
   const problem = protocolProblem(received, accepted, exchange.node);
   if (problem !== undefined)
     throw protocolError(quote ? `${problem} (${quote})` : problem, exchange, responder);
-  const warnings = redacted(stringsOf(body, 'warnings'), call, sent);
+  const warnings = redacted(stringsOf(body, 'warnings'), call, sent, received);
   const pendingApproval =
     isSuccess && isWrapped(body) ? pendingApprovalWrapInfo(body, request, request.headers) : undefined;
   if (pendingApproval !== undefined) {
@@ -74,7 +74,7 @@ export function readResponse(
       : suspectInput({ request: described, call, headers, status, errors: rawErrors }),
     responder,
     status,
-    errors: redacted(rawErrors, call, sent),
+    errors: redacted(rawErrors, call, sent, received),
     warnings,
     hasServerEncoding: text?.endsWith('\n'),
     requestId: stringOf(body, 'request_id'),
@@ -101,10 +101,13 @@ function accepts(call: Call, { response: { status }, text, body, responder }: Re
   return !(text && body === undefined && (status === 429 || isGatewayFailure({ status, responder })));
 }
 
-function redacted(texts: string[], call: Call, { headers, dynamic }: Sent): string[] {
+function redacted(texts: string[], call: Call, { headers, dynamic }: Sent, { response }: Received): string[] {
   if (texts.length === 0) return texts;
   const credentials = Object.values(dynamic ?? {}).flatMap(value => [value, ...value.split(/[\s;=]+/)]);
-  return redact(texts, headers, call.body, [...credentialParameters(call), ...credentials]);
+  return redact(texts, { ...response.addedHeaders, ...headers }, call.body, [
+    ...credentialParameters(call),
+    ...credentials,
+  ]);
 }
 
 /** Returns all that a request has sent, except for the public parts of its path. */

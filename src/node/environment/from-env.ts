@@ -5,11 +5,14 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
 import { Secret } from '../../core/secret.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
-import { parseAddress } from '../../http/request/build-url.ts';
 import { checkHeaders, checkNamespace, checkToken, mergeHeaders } from '../../http/request/headers.ts';
-import type { Transport } from '../../http/transport.ts';
+import { defaultTransportKey, type Transport } from '../../http/transport.ts';
+import { defaultTransport } from '../platform.ts';
 import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
 import { parseProxy } from '../transport/proxy.ts';
+import type { OpenTransport } from '../transport/tls-reloaders.ts';
+import { basicAuthorization } from '../transport/userinfo.ts';
+import { addressFromEnv, type ServerAddress } from './address-from-env.ts';
 import {
   type Environment,
   readBoolean,
@@ -20,6 +23,7 @@ import {
 } from './environment.ts';
 import { proxyFromEnv } from './proxy-from-env.ts';
 import { readOptionalText } from './read-optional-text.ts';
+import { withSystemTrust } from './system-trust.ts';
 import { reloadableTls } from './tls-files.ts';
 
 /**
@@ -29,9 +33,10 @@ import { reloadableTls } from './tls-files.ts';
  * With either prefix, it reads `ADDR`, `AGENT_ADDR`, `TOKEN`, `TOKEN_PATH`, `NAMESPACE`, `CACERT`,
  * `CACERT_BYTES`, `CAPATH`, `CLIENT_CERT`, `CLIENT_KEY` and their `*_BYTES`, `TLS_SERVER_NAME`,
  * `SKIP_VERIFY`, `CLIENT_TIMEOUT`, `MAX_RETRIES`, `HEADERS`, `PROXY_ADDR` and `HTTP_PROXY`. Without a prefix,
- * it reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. See `docs/connections.md` for details.
+ * it reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Unless you name a CA, the client also trusts the system's.
+ * See `docs/connections.md`.
  *
- * The variables without a prefix may be in lower case, and never apply to loopback addresses, whereas
+ * Proxy variables without a prefix may be in lower case, and never apply to loopback addresses, whereas
  * `PROXY_ADDR` does. The file in `TOKEN_PATH` may be missing, and may have up to 64 kB. Text files may be UTF-8 or
  * UTF-16. A `CLIENT_TIMEOUT` of 0 selects the default. The client reloads renewed CA and certificate files, unless
  * you replace `tls`; see `docs/tls.md`.
@@ -52,22 +57,18 @@ export function fromEnv(
   options: Pick<NodeTransportOptions, 'useNodeHttp' | 'maxSockets'> = {},
 ): VaultClientOptions {
   rejectUnsupported(environment);
-  const address = readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR');
-  if (address === undefined) {
-    throw new InvalidInputError('BAO_ADDR or VAULT_ADDR', 'must be set to the address of the server');
-  }
-  const origin = parseAddress(address.value, address.variable);
+  const address = addressFromEnv(environment);
   const token = readSetting(environment, 'TOKEN') ?? tokenInFile(readSetting(environment, 'TOKEN_PATH'));
   const namespace = readSetting(environment, 'NAMESPACE');
   const timeoutMs = timeoutOf(readSetting(environment, 'CLIENT_TIMEOUT'));
   const retries = readSetting(environment, 'MAX_RETRIES');
   return {
-    address: origin,
+    address: address.origin,
     ...(token !== undefined && { token: new Secret(checkToken(token.value, token.variable)) }),
     ...(namespace !== undefined && { namespace: checkNamespace(namespace.value, namespace.variable) }),
     ...(timeoutMs !== undefined && { timeoutMs }),
     ...(retries !== undefined && { retry: { attempts: count(retries) + 1 } }),
-    ...connectionFrom(environment, origin, options),
+    ...connectionFrom(environment, address, options),
   };
 }
 
@@ -76,28 +77,41 @@ export function fromEnv(
  */
 function connectionFrom(
   environment: Environment,
-  origin: string,
+  { origin, userinfo }: ServerAddress,
   { useNodeHttp, maxSockets }: NodeTransportOptions,
-): Pick<VaultClientOptions, 'tls' | 'transport'> {
+): Pick<VaultClientOptions, 'tls' | 'transport'> & { [defaultTransportKey]?: OpenTransport } {
   const tls = reloadableTls(environment, origin);
   const headers = headersOf(readSetting(environment, 'HEADERS'));
   const proxyOf = proxyFromEnv(environment);
   const proxy = origin.startsWith('unix:') ? undefined : proxyOf(origin);
   if (proxy !== undefined) parseProxy(proxy.value, proxy.variable);
-  if ((proxy ?? headers ?? useNodeHttp ?? maxSockets) === undefined) return tls === undefined ? {} : { tls };
-  const transport = nodeTransport({
-    tls,
-    useNodeHttp,
-    maxSockets,
-    proxy: address => proxyOf(address)?.value,
-  });
-  return { transport: headers === undefined ? transport : withHeaders(transport, headers) };
+  if ((proxy ?? headers ?? userinfo ?? useNodeHttp ?? maxSockets) === undefined) {
+    if (!origin.startsWith('https:') || tls?.ca !== undefined || tls?.insecureSkipVerify)
+      return { ...(tls && { tls }) };
+    return {
+      ...(tls && { tls }),
+      [defaultTransportKey]: withSystemTrust(defaultTransport as OpenTransport, environment),
+    };
+  }
+  const open: OpenTransport = tls =>
+    nodeTransport({ tls, useNodeHttp, maxSockets, proxy: address => proxyOf(address)?.value });
+  const bare = withSystemTrust(open, environment)(tls);
+  const transport = headers === undefined ? bare : withHeaders(bare, headers);
+  if (userinfo === undefined) return { transport };
+  const withBasic = mergeHeaders({ Authorization: basicAuthorization(userinfo) }, headers ?? {});
+  // A gateway may echo the credentials after it has decoded them.
+  const authenticated = withHeaders(bare, withBasic, { ...withBasic, ...userinfo });
+  return { transport: request => (request.origin === origin ? authenticated : transport)(request) };
 }
 
-function withHeaders(transport: Transport, headers: Readonly<Record<string, string>>): Transport {
+function withHeaders(
+  transport: Transport,
+  headers: Readonly<Record<string, string>>,
+  secrets: Readonly<Record<string, string>> = headers,
+): Transport {
   return async request => {
     const response = await transport({ ...request, headers: mergeHeaders(headers, request.headers) });
-    return Object.assign(response, { addedHeaders: headers });
+    return Object.assign(response, { addedHeaders: secrets });
   };
 }
 

@@ -9,8 +9,23 @@ export type ProxyOf = (address: string) => Setting | undefined;
  * scheme, except for loopback addresses and the hosts in `NO_PROXY`.
  */
 export function proxyFromEnv(environment: Environment): ProxyOf {
-  const own = readSetting(environment, 'PROXY_ADDR') ?? readSetting(environment, 'HTTP_PROXY');
-  if (own !== undefined) return () => own;
+  const own = vaultProxy(environment);
+  return own === undefined ? generalProxy(environment) : () => own;
+}
+
+/**
+ * Reads the proxy settings for GitHub and the cloud providers. Vault's own proxy may be a job's only way out, so
+ * it applies to an address that neither a general proxy nor `NO_PROXY` covers.
+ */
+export function providerProxyFromEnv(environment: Environment): ProxyOf {
+  return generalProxy(environment, vaultProxy(environment));
+}
+
+function vaultProxy(environment: Environment): Setting | undefined {
+  return readSetting(environment, 'PROXY_ADDR') ?? readSetting(environment, 'HTTP_PROXY');
+}
+
+function generalProxy(environment: Environment, fallback?: Setting): ProxyOf {
   const readEitherCase = (name: string): Setting | undefined => {
     const variable = [name, name.toLowerCase()].find(one => environment[one]);
     return variable === undefined ? undefined : { variable, value: environment[variable] as string };
@@ -20,7 +35,7 @@ export function proxyFromEnv(environment: Environment): ProxyOf {
     ['http:', readEitherCase('HTTP_PROXY')],
   ]);
   const noProxy = readEitherCase('NO_PROXY');
-  if (noProxy !== undefined && [...proxies.values()].some(Boolean)) {
+  if (noProxy !== undefined && [...proxies.values(), fallback].some(Boolean)) {
     const value = noProxy.value.replaceAll(/\s/g, '');
     warnOfStrayCharacters({ ...noProxy, value }, 'some of its hosts are reached through the proxy');
   }
@@ -31,8 +46,8 @@ export function proxyFromEnv(environment: Environment): ProxyOf {
   return address => {
     const { protocol, hostname, port } = new URL(address);
     const host = hostname.replace(/^\[|\]$/g, '').replace(/\.$/, '');
-    const proxy = proxies.get(protocol);
-    if (proxy === undefined || isLoopback(host)) return undefined;
+    const proxy = proxies.get(protocol) ?? fallback;
+    if (proxy === undefined || (proxy !== fallback && isLoopback(host))) return undefined;
     const target = { host, port: port || (protocol === 'https:' ? '443' : '80') };
     return exceptions.some(entry => matchesNoProxy(entry, target)) ? undefined : proxy;
   };

@@ -1,11 +1,12 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
-import { isTlsFailure, transportErrorCode } from '../../http/transport.ts';
+import { adviceOfTransport, isTlsFailure, transportErrorCode } from '../../http/transport.ts';
 import { ProviderUnavailable } from '../../session/methods/provider-unavailable.ts';
 import type { Environment } from '../environment/environment.ts';
-import { proxyFromEnv } from '../environment/proxy-from-env.ts';
+import { providerProxyFromEnv } from '../environment/proxy-from-env.ts';
 import { nodeTransport } from '../transport/node-transport.ts';
+import { parseProxy } from '../transport/proxy.ts';
 
 export interface ProviderRequest {
   readonly url: string;
@@ -48,10 +49,11 @@ export async function requestProvider(label: string, request: ProviderRequest): 
   const { method = content ? 'POST' : 'GET', proxies, signal } = request;
   providerAddress(label, request.url);
   const { origin, pathname, search } = new URL(request.url);
-  const transport = nodeTransport({
-    useNodeHttp: true,
-    proxy: proxies && proxyFromEnv(proxies)(origin)?.value,
-  });
+  const proxy = proxies && providerProxyFromEnv(proxies)(origin);
+  const via =
+    proxy && `, through the proxy ${parseProxy(proxy.value, proxy.variable).name} of ${proxy.variable},`;
+  const where = `${label} at ${origin}${via ?? ''}`;
+  const transport = nodeTransport({ useNodeHttp: true, proxy: proxy?.value });
   // Outside a cloud, a metadata service never responds. Its timeout is short so that `firstOf` still has time
   // for its next method.
   const timeoutMs = proxies ? 8000 : 4000;
@@ -73,10 +75,10 @@ export async function requestProvider(label: string, request: ProviderRequest): 
     text = await response.text();
   } catch (error) {
     if (signal.aborted) throw abortedError(signal, label);
-    throw networkError(`${label} at ${origin}`, error, request);
+    throw networkError(where, error, request);
   }
   if (status === 200) return text;
-  throw responseError(`${label} at ${origin}`, status, text, request);
+  throw responseError(where, status, text, request);
 }
 
 function contentOf({ form, json }: ProviderRequest): { type: string; text: string } | undefined {
@@ -87,7 +89,9 @@ function contentOf({ form, json }: ProviderRequest): { type: string; text: strin
 function networkError(label: string, error: unknown, request: ProviderRequest): VaultError {
   const { ifUnreachable = 'does this process run in that cloud?' } = request;
   const why = transportErrorCode(error) ?? 'no connection';
-  const message = `${label} is unreachable (${why}); ${ifUnreachable}`;
+  // The transport's advice on TLS names options that apply only to Vault.
+  const advice = (isTlsFailure(error) ? undefined : adviceOfTransport(error)) ?? ifUnreachable;
+  const message = `${label} is unreachable (${why}); ${advice}`;
   // Retrying does not help with an unknown host name or an untrusted certificate.
   if (why === 'ENOTFOUND' || isTlsFailure(error)) return new CredentialsError(message);
   return new ProviderUnavailable('NETWORK', message);

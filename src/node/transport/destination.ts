@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { NodeAddress } from './node-address.ts';
-import type { HttpProxy } from './proxy.ts';
+import type { ForwardProxy } from './proxy.ts';
 
 /** One address, with the settings for opening and reusing connections to it. */
 export interface Destination {
@@ -11,6 +11,6 @@ export interface Destination {
   /** False if `settings` are only the defaults, which a host that replaces the agent may overrule. */
   readonly hasTls: boolean;
   readonly maxSockets: number;
-  readonly proxy: HttpProxy | undefined;
+  readonly proxy: ForwardProxy | undefined;
   readonly expiry: ConnectionExpiry;
 }

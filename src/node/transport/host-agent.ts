@@ -35,13 +35,16 @@ export function enforceVerification(outgoing: ClientRequest, settings: Connectio
   });
 }
 
-/** Starts a request to a Unix socket with the given agent, because that of a host may send it to a proxy. */
-export function requestUnixSocket(options: RequestOptions): ClientRequest {
+/** Starts a request with the given agent, because that of a host knows neither a Unix socket nor a SOCKS proxy. */
+export function requestWithOwnAgent(
+  client: { request(options: RequestOptions): ClientRequest },
+  options: RequestOptions,
+): ClientRequest {
   const http = process.getBuiltinModule('node:http');
   // global-agent is no `Agent`. It connects to its proxy at once, and leaks that connection if the request ends.
   if (http.globalAgent instanceof http.Agent) {
     // Most tracers see only this function, so it is preferred.
-    const outgoing = http.request(options);
+    const outgoing = client.request(options);
     const agent = Reflect.get(outgoing, 'agent');
     // nock 13 has no agent. nock 14 and MSW 2 wrap the given one.
     if (!agent || (agent.customAgent ?? agent) === options.agent) return outgoing;

@@ -5,7 +5,7 @@ import { closeWhenIdle } from './close-when-idle.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
 import { explainCertificates } from './explain-certificates.ts';
-import { enforceVerification, requestTls, requestUnixSocket } from './host-agent.ts';
+import { enforceVerification, requestTls, requestWithOwnAgent } from './host-agent.ts';
 import { tuneSocket } from './keep-alive.ts';
 
 /** The `node:http` connection pool for one address. */
@@ -13,6 +13,7 @@ export class NodeAgent {
   readonly #module: 'node:http' | 'node:https';
   readonly #agent: Agent;
   readonly #tls: ConnectionOptions | undefined;
+  readonly #isSocks: boolean;
   readonly #expiry: ConnectionExpiry;
   readonly #hasExpired = new WeakMap<Socket, () => boolean>();
 
@@ -21,19 +22,19 @@ export class NodeAgent {
     const toSecureProxy = !secure && proxy?.protocol === 'https:';
     this.#module = secure || toSecureProxy ? 'node:https' : 'node:http';
     this.#expiry = expiry;
+    this.#isSocks = proxy?.protocol === 'socks5:';
     const { Agent } = process.getBuiltinModule(this.#module);
     // A proxy for http:// may close a connection after a response without announcing it.
-    const keepAlive = secure || proxy === undefined;
+    const keepAlive = secure || proxy === undefined || this.#isSocks;
     const tls = secure ? settings : toSecureProxy ? proxy.settingsFrom(settings) : undefined;
     this.#tls = hasTls && tls ? requestTls({ servername, ...tls }) : undefined;
     const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...tls };
     this.#agent = closeWhenIdle(new Agent(options));
     // All connections of this agent are interchangeable. Node's own pool key would contain the certificates.
     this.#agent.getName = () => 'node';
-    if (secure) {
-      if (proxy !== undefined) this.#agent.createConnection = proxy.tunnelTo(address.node);
-      explainCertificates(this.#agent);
-    }
+    if (proxy && (secure || this.#isSocks))
+      this.#agent.createConnection = proxy.tunnelTo(address.node, secure);
+    if (secure) explainCertificates(this.#agent);
     // This listener must run before the agent passes the connection to a queued request.
     this.#agent.prependListener('free', (socket: Socket) => this.#closeIfExpired(socket));
   }
@@ -53,11 +54,11 @@ export class NodeAgent {
     // This avoids a spread: on Node 20, each copy with an added field gets a new hidden class, which slows
     // down all code that reads it.
     const options = { protocol, hostname, port, socketPath, method, path, headers, agent };
+    Object.assign(options, this.#tls);
     // The module is looked up each time, because a tracer or a mock may have been installed or removed.
+    const http = process.getBuiltinModule(this.#module);
     const outgoing =
-      socketPath === undefined
-        ? process.getBuiltinModule(this.#module).request(Object.assign(options, this.#tls))
-        : requestUnixSocket(options);
+      socketPath === undefined && !this.#isSocks ? http.request(options) : requestWithOwnAgent(http, options);
     if (this.#tls && Reflect.get(outgoing, 'agent') !== agent) enforceVerification(outgoing, this.#tls);
     return outgoing.on('socket', socket => {
       if (this.#hasExpired.has(socket)) return;

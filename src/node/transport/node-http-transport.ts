@@ -51,7 +51,7 @@ export function nodeHttpTransport(destination: Destination, observer?: Connectio
   const agentFor = withSparePools(() => new NodeAgent(destination));
   const target = { agentFor, expiry, protocol, socketPath, authority };
   const resolvedTarget: Target =
-    !secure && proxy !== undefined
+    !secure && proxy !== undefined && proxy.protocol !== 'socks5:'
       ? { ...target, ...proxy, prefix: origin }
       : { ...target, host, port, prefix: address.prefix, headers: {}, advice: undefined };
   return request => send(resolvedTarget, request, observer);

@@ -2,7 +2,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import { warnOfTlsOptions } from '../../http/foreign-options.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
-import { type HttpProxy, parseProxy } from './proxy.ts';
+import { type ForwardProxy, parseProxy } from './proxy.ts';
 import { socketTransport } from './socket-transport.ts';
 
 /** @typeParam Pem - The type of the PEM text in `tls`. Transports also take a `Buffer` there. */
@@ -17,8 +17,10 @@ export interface NodeTransportOptions<Pem = string> {
    */
   readonly maxSockets?: number | undefined;
   /**
-   * The URL of a proxy, such as `http://user:password@proxy.example:3128`, or a function that returns the
-   * proxy for a node's address. Unix sockets never use a proxy. By default there is none, regardless of
+   * The URL of a proxy, such as `http://user:password@proxy.example:3128` or `socks5://localhost:1080`, or a
+   * function that returns the proxy for a node's address.
+   *
+   * Unix sockets never use a proxy. By default there is none, regardless of
    * environment variables; use `fromEnv` to honor those.
    */
   readonly proxy?: string | Secret | ((address: string) => string | Secret | undefined) | undefined;
@@ -56,7 +58,7 @@ export function nodeTransport(options: NodeTransportOptions<string | Uint8Array>
   const { tls, maxSockets, proxy, useNodeHttp } = options;
   if (maxSockets !== undefined && !(maxSockets >= 1))
     throw new InvalidInputError('maxSockets', 'must be 1 or more');
-  const proxyOf = (origin: string): HttpProxy | undefined => {
+  const proxyOf = (origin: string): ForwardProxy | undefined => {
     const address = typeof proxy === 'function' ? proxy(origin) : proxy;
     return address === undefined || origin.startsWith('unix:') ? undefined : parseProxy(reveal(address));
   };

@@ -8,7 +8,7 @@ import { http1Transport } from './http1/http1-transport.ts';
 import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
 import { nodeHttpTransport } from './node-http-transport.ts';
-import type { HttpProxy } from './proxy.ts';
+import type { ForwardProxy } from './proxy.ts';
 import { tlsReloaders } from './tls-reloaders.ts';
 import { describeDamage, tlsSettings } from './tls-settings.ts';
 
@@ -17,7 +17,7 @@ interface SocketOptions {
   readonly maxSockets?: number | undefined;
   readonly useNodeHttp?: boolean | undefined;
   /** This is a function so that the proxy code is only bundled into programs that can use a proxy. */
-  readonly proxyOf?: (origin: string) => HttpProxy | undefined;
+  readonly proxyOf?: (origin: string) => ForwardProxy | undefined;
 }
 
 /** Pools connections to each node, and chooses between this package's own HTTP/1.1 client and `node:http`. */

@@ -171,7 +171,7 @@ function checkText(text: unknown, where: string): void {
     );
 }
 
-function readCertificate(pem: string): X509Certificate | undefined {
+export function readCertificate(pem: string): X509Certificate | undefined {
   const { X509Certificate } = process.getBuiltinModule('node:crypto');
   try {
     return new X509Certificate(pem);

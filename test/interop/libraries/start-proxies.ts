@@ -99,7 +99,7 @@ function documented(language: string, { nodes }: ServerCluster, balancer: string
 }
 
 /** Sends the program each signal that it reads, and stops it when the input ends, also if the test is killed. */
-const supervisor = '"$@" & while read signal; do kill -s "$signal" $!; done; kill $!; wait';
+export const supervisor = '"$@" & while read signal; do kill -s "$signal" $!; done; kill $!; wait';
 
 /** Resolves when the program forwards requests for `host`, which is a free port by default. */
 export async function startProxy(

@@ -31,7 +31,7 @@ const keyFile = file('key.pem', keyPem);
 const address = { VAULT_ADDR: 'https://vault.example:8200' };
 
 test('fromEnv with only VAULT_ADDR returns only the address', () => {
-  expect(fromEnv(address)).toEqual({ address: 'https://vault.example:8200' });
+  expect(Object.entries(fromEnv(address))).toEqual([['address', 'https://vault.example:8200']]);
   expect(new VaultClient(fromEnv(address)).nodes).toEqual(['https://vault.example:8200']);
 });
 
@@ -124,7 +124,7 @@ describe('fromEnv precedence', () => {
   });
 
   test('VAULT_CLIENT_TIMEOUT=0 selects the default timeout', () => {
-    expect(fromEnv({ ...address, VAULT_CLIENT_TIMEOUT: '0' })).toEqual(fromEnv(address));
+    expect(fromEnv({ ...address, VAULT_CLIENT_TIMEOUT: '0' })).not.toHaveProperty('timeoutMs');
   });
 
   test('a false VAULT_SKIP_VERIFY sets no TLS option', () => {
@@ -137,7 +137,21 @@ describe('fromEnv precedence', () => {
 test.for<[NodeJS.ProcessEnv, string]>([
   [{ VAULT_ADDR: undefined }, 'BAO_ADDR or VAULT_ADDR: must be set to the address of the server'],
   [{ VAULT_ADDR: 'vault.example:8200' }, 'VAULT_ADDR: is not a URL'],
-  [{ BAO_ADDR: 'https://CANARY@vault.example' }, 'BAO_ADDR: must not contain a user name'],
+  [{ BAO_ADDR: 'https://u:CANARY%@vault.example' }, 'BAO_ADDR: is not a URL; percent-encode'],
+  [
+    { BAO_ADDR: 'https://u:CANARY/x@vault.example' },
+    'BAO_ADDR: is not a URL; check its host and port, and percent',
+  ],
+  [
+    { BAO_ADDR: 'https://u:p@x/CANARY@vault.example' },
+    'BAO_ADDR: is not a URL; check its host and port, and percent',
+  ],
+  [{ VAULT_PROXY_ADDR: 'u:CANARY%@127.0.0.1' }, 'VAULT_PROXY_ADDR: is not a URL; percent-encode'],
+  [{ VAULT_PROXY_ADDR: 'socks5://' }, 'VAULT_PROXY_ADDR: is not a URL'],
+  [
+    { VAULT_PROXY_ADDR: `socks5://u:${'CANARY'.repeat(43)}@127.0.0.1` },
+    'VAULT_PROXY_ADDR: has a user name or password of more',
+  ],
   [{ VAULT_ADDR: 'https://vault.example/v1' }, 'VAULT_ADDR: must not contain a query, a fragment or /v1'],
   [{ VAULT_TOKEN: 'CANARY\n' }, 'VAULT_TOKEN: contains a line break'],
   [
@@ -179,7 +193,7 @@ test.for<[NodeJS.ProcessEnv, string]>([
     { VAULT_HEADERS: '{"X-Vault-Token":"CANARY"}' },
     'VAULT_HEADERS: headers.X-Vault-Token: cannot be set here',
   ],
-  [{ VAULT_PROXY_ADDR: 'socks5://u:CANARY@127.0.0.1' }, 'VAULT_PROXY_ADDR: is a proxy of the kind "socks5"'],
+  [{ VAULT_PROXY_ADDR: 'socks4://u:CANARY@127.0.0.1' }, 'VAULT_PROXY_ADDR: is a proxy of the kind "socks4"'],
   [{ HTTPS_PROXY: 'ftp://u:CANARY@127.0.0.1' }, 'HTTPS_PROXY: is a proxy of the kind "ftp"'],
   [{ VAULT_SKIP_VERIFY: 'yes' }, 'VAULT_SKIP_VERIFY: must be true or false'],
   [{ VAULT_SKIP_VERIFY: '2' }, 'VAULT_SKIP_VERIFY: must be true or false'],

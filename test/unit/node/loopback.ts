@@ -1,7 +1,12 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import { createServer as createHttpsServer, type ServerOptions } from 'node:https';
-import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
+import {
+  type AddressInfo,
+  createServer as createTcpServer,
+  type Socket,
+  type Server as TcpServer,
+} from 'node:net';
 import { afterEach, beforeEach, onTestFinished, vi } from 'vitest';
 
 export interface Loopback {
@@ -72,11 +77,11 @@ export async function rawLoopback(onRequest: (socket: Socket) => void): Promise<
     socket.on('error', () => {});
     socket.once('data', () => onRequest(socket));
   });
-  await listen(server as Server, undefined);
+  await listen(server);
   return { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-async function listen(server: Server, path: string | undefined): Promise<Socket[]> {
+export async function listen(server: TcpServer, path?: string): Promise<Socket[]> {
   const sockets: Socket[] = [];
   server.on('connection', (socket: Socket) => sockets.push(socket));
   if (path === undefined) server.listen(0, '127.0.0.1');

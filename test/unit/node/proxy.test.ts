@@ -176,7 +176,7 @@ describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, vari
   });
 
   test.each([
-    ['ftp://x', 'proxy: is a proxy of the kind "ftp"; only http:// and https:// are supported'],
+    ['ftp://x', 'proxy: is a proxy of the kind "ftp"; only http://, https:// and socks5:// are supported'],
     ['http://', 'proxy: is not a URL'],
   ])('the proxy address %s is rejected synchronously', (proxy, message) => {
     expect(() => nodeTransport({ proxy })).toThrow(message);

@@ -2,7 +2,7 @@ import type { OnReadOpts, Socket } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { explainSocketErrors } from '../explain-certificates.ts';
 import type { NodeAddress } from '../node-address.ts';
-import type { HttpProxy } from '../proxy.ts';
+import type { ForwardProxy } from '../proxy.ts';
 
 /** Receives the socket of a new connection, and its data. */
 export interface SocketListener {
@@ -19,7 +19,7 @@ export type Dial = (listener: SocketListener) => void;
 const readBufferBytes = 16 * 1024;
 
 /** Returns a function that opens connections to a node, all with the same TLS settings. */
-export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: HttpProxy | undefined): Dial {
+export function dialTo(address: NodeAddress, tls: ConnectionOptions, proxy: ForwardProxy | undefined): Dial {
   const { host, port, socketPath, secure, servername } = address;
   const endpoint = socketPath === undefined ? { host, port } : { path: socketPath };
   if (!secure) {

@@ -8,6 +8,7 @@ import { serverBinary } from '../../../servers/flavors.ts';
 import { plainRequest, waitUntil } from '../../../servers/index.ts';
 import { run } from '../../../servers/run-command.ts';
 import { describeOnServer } from '../../../servers/vitest/index.ts';
+import { needsProgram } from '../../../support/needs-program.ts';
 import { blockOf } from '../shop.ts';
 import { startTraefik } from '../start-gateway.ts';
 import { execute, isSnapshot, type Outcome, operations, runOperations } from './operations.ts';
@@ -38,7 +39,10 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
     for (const [title, group] of Object.entries(groups)) {
       describe.concurrent(title, () => {
         for (const [assignments, expected] of Object.entries(group)) {
-          it(assignments, async ({ expect }) => {
+          it(assignments, async context => {
+            const { expect } = context;
+            if (assignments.includes('$ssh')) needsProgram(context, 'ssh', 'sshd');
+            if (assignments.includes('SYSTEM_CA')) needsProgram(context, 'unshare');
             const { server, shell } = await prepare(assignments);
             // By default, a snapshot that cannot succeed would wait a minute for a leader.
             const leaderTimeoutMs =

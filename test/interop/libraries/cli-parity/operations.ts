@@ -84,13 +84,25 @@ export async function runOperations(
   return { outcomes: Object.fromEntries(await Promise.all(outcomes)) as Record<Operation, Outcome>, errors };
 }
 
+/** Runs a command in a private mount namespace, whose system store has only the CA in `SYSTEM_CA`. */
+const withSystemCa = [
+  ...['unshare', '--mount', '--propagation', 'private', 'sh', '-c'],
+  'mount -t tmpfs tmpfs /etc/ssl/certs && cp "$SYSTEM_CA" /etc/ssl/certs/ca-certificates.crt && exec "$0" "$@"',
+];
+
 export function execute(file: string, args: readonly string[], shell: Shell): Promise<Report> {
+  const [program = file, ...rest] = [...(shell.env['SYSTEM_CA'] ? withSystemCa : []), file, ...args];
   return new Promise((resolve, reject) => {
-    execFile(file, args, { ...shell, timeout: 100_000, killSignal: 'SIGKILL' }, (error, stdout, stderr) => {
-      if (error === null) resolve({ ok: true, text: stdout });
-      else if (typeof error.code === 'number') resolve({ ok: false, text: stderr });
-      // The error's own message quotes the arguments, which contain a token.
-      else reject(new Error(`${file} ${args[0]} ended with ${error.signal ?? error.code}`));
-    });
+    execFile(
+      program,
+      rest,
+      { ...shell, timeout: 100_000, killSignal: 'SIGKILL' },
+      (error, stdout, stderr) => {
+        if (error === null) resolve({ ok: true, text: stdout });
+        else if (typeof error.code === 'number') resolve({ ok: false, text: stderr });
+        // The error's own message quotes the arguments, which contain a token.
+        else reject(new Error(`${file} ${args[0]} ended with ${error.signal ?? error.code}`));
+      },
+    );
   });
 }

@@ -1,7 +1,8 @@
 /**
  * A row is a list of assignments, on top of `VAULT_ADDR=$plain VAULT_TOKEN=$token`. `$name` is a value of testbed.ts or
  * stand-ins.ts, `<file` is a file's text, and certificates.sh writes the files. On OpenBao, `VAULT_` becomes `BAO_`
- * unless the row has a `BAO_` variable of its own.
+ * unless the row has a `BAO_` variable of its own. `SYSTEM_CA` is no variable of either client: operations.ts makes
+ * that file the system's store, in a private mount namespace.
  */
 import type { Flavor } from '../../../servers/index.ts';
 import type { Outcome } from './operations.ts';
@@ -73,6 +74,11 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       'VAULT_ADDR=$plain/': works,
       'VAULT_ADDR=http://localhost:$plain.port': works,
       'VAULT_ADDR=$socket': works,
+      'VAULT_ADDR=unix://socket': works,
+      'VAULT_ADDR=unix://./folder/../socket': works,
+      'VAULT_ADDR=https://ada:p%40ss@$needsBasic VAULT_CACERT=root.pem': works,
+      'VAULT_ADDR=https://ada:p@ss@$needsBasic SSL_CERT_FILE=root.pem': works,
+      'VAULT_ADDR=https://ada:sesame@$needsBasic VAULT_CACERT=root.pem': fails(/^(?!.*sesame).*401/),
       'VAULT_ADDR=http://$dead': fails(/ECONNREFUSED/),
       'VAULT_ADDR=http://127.0.0.1:$tls.port': fails(/https/i),
       'VAULT_ADDR=http://$dead VAULT_AGENT_ADDR=$agent': works,
@@ -166,7 +172,19 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
         : untrusted,
       [`${tls} VAULT_CACERT_BYTES=<sibling.pem VAULT_CAPATH=folder`]: works,
       [`${tls} VAULT_CACERT_BYTES=<root.pem VAULT_CAPATH=sibling.pem`]: onlyPackage,
-      [`${tls} SSL_CERT_FILE=root.pem`]: onlyCommand('`SSL_CERT_FILE`', /certificate/),
+      [`${tls} SSL_CERT_FILE=root.pem`]: works,
+      [`${tls} SSL_CERT_FILE=intermediate.pem`]: works,
+      [`${tls} SSL_CERT_FILE=missing.pem`]: fails(/not trusted.*SSL_CERT_FILE/),
+      [`${tls} SSL_CERT_FILE=missing.pem NODE_EXTRA_CA_CERTS=root.pem`]: onlyPackage,
+      [`${tls} SSL_CERT_FILE=root.pem VAULT_CACERT=sibling.pem`]: untrusted,
+      [`${tls} SSL_CERT_DIR=missing:folder/nested`]: works,
+      [`${tls} SSL_CERT_DIR=folder`]: untrusted,
+      [`${tls} SYSTEM_CA=root.pem`]: works,
+      [`${tls} SYSTEM_CA=unrelated.pem`]: untrusted,
+      [`${tls} SYSTEM_CA=root.pem VAULT_CACERT=sibling.pem`]: untrusted,
+      [`${tls} SYSTEM_CA=root.pem SSL_CERT_FILE=missing.pem`]: works,
+      [`${tls} SYSTEM_CA=root.pem SSL_CERT_FILE=unrelated.pem SSL_CERT_DIR=folder`]: untrusted,
+      'VAULT_ADDR=$mtls SYSTEM_CA=root.pem VAULT_CLIENT_CERT=client.pem VAULT_CLIENT_KEY=client.key': works,
       [`${tls} SSL_CERT_FILE=root.pem NODE_OPTIONS=--use-openssl-ca`]: works,
       [`${tls} VAULT_SKIP_VERIFY=true`]: works,
       [`${tls} VAULT_SKIP_VERIFY=1 VAULT_CACERT=sibling.pem`]: works,
@@ -210,7 +228,18 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       [`${proxied} VAULT_PROXY_ADDR=$proxy VAULT_HTTP_PROXY=http://$dead NO_PROXY=*`]: works,
       [`${proxied} VAULT_PROXY_ADDR=$passwordProxy`]: works,
       [`${proxied} VAULT_PROXY_ADDR=$tlsProxy`]: works,
-      [`${proxied} VAULT_PROXY_ADDR=$socksProxy`]: onlyCommand('SOCKS', /INVALID_INPUT.*_PROXY_ADDR/),
+      'VAULT_ADDR=https://$dead SYSTEM_CA=root.pem VAULT_PROXY_ADDR=$tlsProxy': works,
+      'VAULT_HTTP_PROXY=socks5://$ssh': works,
+      [`${tls} SYSTEM_CA=root.pem VAULT_PROXY_ADDR=socks5://$ssh`]: works,
+      // The SSH server permits this port only by name, so a client that resolves the name itself fails.
+      'VAULT_ADDR=http://localhost:$proxy.port VAULT_PROXY_ADDR=socks5://$ssh': works,
+      'VAULT_ADDR=http://localhost:$proxy.port VAULT_PROXY_ADDR=socks5h://$ssh': works,
+      'VAULT_ADDR=$proxy VAULT_PROXY_ADDR=socks5://$ssh': fails(/the proxy .* closed the connection/),
+      'VAULT_PROXY_ADDR=socks5://$dead': fails(/the proxy .* cannot be reached/),
+      [`${proxied} VAULT_PROXY_ADDR=socks5://ada:p%40ss@$socksProxy`]: works,
+      [`${proxied} VAULT_PROXY_ADDR=socks5://ada:wrong@$socksProxy`]: fails(/rejected the user name/),
+      [`${remote('https', 'dead')} VAULT_SKIP_VERIFY=true HTTPS_PROXY=socks5://ada:p%40ss@$socksProxy`]:
+        works,
       'VAULT_ADDR=https://$dead VAULT_SKIP_VERIFY=true VAULT_PROXY_ADDR=$tlsProxy': works,
       'VAULT_ADDR=https://$dead VAULT_CACERT=intermediate.pem VAULT_PROXY_ADDR=$tlsProxy': works,
       [`${remote('https', 'dead')} VAULT_SKIP_VERIFY=true HTTPS_PROXY=$proxy`]: works,

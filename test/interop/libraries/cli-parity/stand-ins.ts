@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { createServer as createHttpsServer, type ServerOptions } from 'node:https';
-import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
+import { type AddressInfo, connect, type Server } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
+import { socksProxy } from '../../../support/socks-proxy.ts';
 
 /** The command applies neither its timeout nor its retries to a snapshot, so the stand-ins for those let it pass. */
 const isForSnapshot = ({ url = '' }: IncomingMessage): boolean =>
@@ -48,10 +49,8 @@ export async function startStandIns(
     if (from.headers['proxy-authorization'] === `Basic ${btoa('ada:p@ss')}`) onConnect(from, socket);
     else socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
   });
-  const socksProxy = createTcpServer(socket =>
-    socket.once('data', () =>
-      socket.once('data', () => tunnel(socket, '\x05\0\0\x01\0\0\0\0\0\0')).write('\x05\0'),
-    ),
+  const needsBasic = createHttpsServer(certificate, (from, to) =>
+    from.headers.authorization === `Basic ${btoa('ada:p@ss')}` ? forward(from, to) : to.writeHead(401).end(),
   );
   const needsHeader = createServer((from, to) =>
     from.headers['x-gate'] === 'open' ? forward(from, to) : to.writeHead(403).end(),
@@ -65,7 +64,8 @@ export async function startStandIns(
     proxy: await listen('http://', createServer(forward).on('connect', onConnect)),
     tlsProxy: await listen('https://', createHttpsServer(certificate).on('connect', onConnect)),
     passwordProxy: await listen('http://ada:p%40ss@', passwordProxy),
-    socksProxy: await listen('socks5://', socksProxy),
+    socksProxy: await listen('', socksProxy(tls)),
+    needsBasic: await listen('', needsBasic),
     needsHeader: await listen('http://', needsHeader),
     redirectToTls: await listen('http://', redirect),
     slow: await listen('http://', slow),

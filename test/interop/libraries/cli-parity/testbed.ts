@@ -18,6 +18,7 @@ import { freeHost, type GatewayName, type GatewayState, startGateway } from '../
 import { startAgent, startHaproxy } from '../start-proxies.ts';
 import type { Shell } from './operations.ts';
 import { startStandIns } from './stand-ins.ts';
+import { startSsh } from './start-ssh.ts';
 
 export interface Server {
   readonly cluster: ServerCluster;
@@ -95,6 +96,15 @@ export async function startTestbed(flavor: Flavor, defer: Defer): Promise<Testbe
     if (name === 'roundRobin')
       return (await once(name, () => startHaproxy(cluster, 'http').then(use))).address;
     if (name === 'agent') return use(await startAgent(cluster, cluster.first, flavor.id, 'proxy')).address;
+    if (name === 'ssh') {
+      const permitted = [plain, values['tls'], values['proxy']?.replace('127.0.0.1', 'localhost')];
+      return await once(name, () =>
+        startSsh(
+          permitted.map(url => new URL(url as string).host),
+          defer,
+        ),
+      );
+    }
     if (part === undefined) return values[name];
     if (part === 'port') return values[name]?.split(':').at(-1);
     const gateway = await once(name, () => startGateway(cluster, name as GatewayName).then(use));

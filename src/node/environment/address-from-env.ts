@@ -1,0 +1,32 @@
+import { resolve } from 'node:path';
+import { InvalidInputError } from '../../core/errors.ts';
+import { strayProblem } from '../../core/stray-characters.ts';
+import { parseAddress } from '../../http/request/build-url.ts';
+import { encodingAdvice, type Userinfo, userinfoOf } from '../transport/userinfo.ts';
+import { type Environment, readSetting } from './environment.ts';
+
+/** An address that a client accepts, and the credentials that were removed from it. */
+export interface ServerAddress {
+  readonly origin: string;
+  readonly userinfo?: Userinfo | undefined;
+}
+
+/** Reads the address. As in the CLIs, it may have credentials, or be the relative path of a socket. */
+export function addressFromEnv(environment: Environment): ServerAddress {
+  const setting = readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR');
+  if (setting === undefined)
+    throw new InvalidInputError('BAO_ADDR or VAULT_ADDR', 'must be set to the address of the server');
+  const { variable, value } = setting;
+  // The process may change its working directory later.
+  if (/^unix:\/\/[^/]/.test(value))
+    return { origin: parseAddress(`unix://${resolve(value.slice('unix://'.length))}`, variable) };
+  if (!/^https?:\/\/.*@/i.test(value)) return { origin: parseAddress(value, variable) };
+  const bare = value.replace(/^(\w+:\/\/)[^/?#\\]*@/, '$1');
+  // A further "@" may be the real end of the password, of which a part would then be taken for the host.
+  if (!URL.canParse(value) || (bare !== value && bare.includes('@')))
+    throw new InvalidInputError(
+      variable,
+      strayProblem(value) ?? `is not a URL; check its host and port, and ${encodingAdvice}`,
+    );
+  return { origin: parseAddress(bare, variable), userinfo: userinfoOf(new URL(value), variable) };
+}

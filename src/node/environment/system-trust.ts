@@ -1,0 +1,94 @@
+import {
+  type AnyTlsOptions,
+  adviceOfTransport,
+  type Transport,
+  type TransportRequest,
+  type TransportResponse,
+  transportErrorCode,
+} from '../../http/transport.ts';
+import { type OpenTransport, tlsReloaders } from '../transport/tls-reloaders.ts';
+import type { Environment } from './environment.ts';
+import { readSystemCas, type SystemCas } from './system-cas.ts';
+
+/**
+ * Makes the transports of `open` also trust the system's CAs, unless their `tls` names a CA. Loading them takes
+ * longer than a request, so it waits until the runtime's own CAs fail to verify a server.
+ */
+export function withSystemTrust(open: OpenTransport, environment: Environment): OpenTransport {
+  let cas: SystemCas | undefined;
+  const load = (): SystemCas => {
+    cas ??= readSystemCas(environment);
+    return cas;
+  };
+  const openFixed: OpenTransport = tls => (tls?.ca === undefined ? eitherTrust(open, tls, load) : open(tls));
+  return tls => (tls && tlsReloaders.get(tls)?.(openFixed)) ?? openFixed(tls);
+}
+
+function eitherTrust(open: OpenTransport, tls: AnyTlsOptions | undefined, load: () => SystemCas): Transport {
+  const given = { ...tls };
+  const runtime = open(tls);
+  let system: Transport | undefined;
+  /** The transport to try first for each address. */
+  const preferred = new Map<string, Transport>();
+
+  const send = async (request: TransportRequest, canResend?: () => boolean): Promise<TransportResponse> => {
+    let transport = preferred.get(request.origin) ?? runtime;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const response = await transport(request);
+        preferred.set(request.origin, transport);
+        return response;
+      } catch (error) {
+        // These errors end the handshake, so nothing was sent.
+        if (!/UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(transportErrorCode(error) ?? '')) throw error;
+        const { certificates, problems } = load();
+        if (attempt === 2 || certificates.length === 0) throw explain(error as Error, problems);
+        system ??= open({ ...given, ca: certificates });
+        transport = transport === runtime ? system : runtime;
+        if (canResend?.() === false) {
+          preferred.set(request.origin, transport);
+          throw error;
+        }
+      }
+    }
+  };
+
+  /** A transport closes a Node stream when its request fails, so it gets only the stream's iterator. */
+  const upload = async (
+    request: TransportRequest,
+    source: AsyncIterable<Uint8Array>,
+  ): Promise<TransportResponse> => {
+    const { Readable } = process.getBuiltinModule('node:stream');
+    // The iterator reports the error.
+    const stream = source instanceof Readable ? source.on('error', () => {}) : undefined;
+    let isUnread = true;
+    const body = {
+      async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
+        isUnread = false;
+        yield* source;
+      },
+    };
+    try {
+      const response = await send({ ...request, body }, () => isUnread);
+      if (isUnread) stream?.destroy();
+      return response;
+    } catch (error) {
+      stream?.destroy();
+      throw error;
+    }
+  };
+
+  return request => {
+    const { body, origin } = request;
+    if (typeof body !== 'object' || ArrayBuffer.isView(body)) return send(request);
+    return preferred.has(origin) ? send(request, () => false) : upload(request, body);
+  };
+}
+
+function explain(error: Error, problems: readonly string[]): Error {
+  if (problems.length === 0) return error;
+  const advice =
+    adviceOfTransport(error) ??
+    'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
+  return Object.assign(error, { advice: [advice, ...problems].join('; ') });
+}

@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { fromEnv } from '../../../src/node/environment/from-env.ts';
+import { failure } from '../../support/failure.ts';
+import { needsPosix } from '../../support/needs-program.ts';
+import { type Loopback, loopback } from './loopback.ts';
+import { shown } from './shown.ts';
+
+const echo = (): Promise<Loopback> =>
+  loopback(({ headers }, response) =>
+    response.end(JSON.stringify({ request_id: 'r', data: { got: headers.authorization } })),
+  );
+const withUserinfo = (origin: string, userinfo = 'ada:CANARY'): string =>
+  origin.replace('//', `//${userinfo}@`);
+
+test.each([
+  ['ada:p%40%2F%C3%A4', 'ada:p@/ä'],
+  ['ada:p@s:s', 'ada:p@s:s'],
+  ['ada', 'ada:'],
+])('fromEnv sends credentials in the address as Basic authentication (%#)', async (userinfo, decoded) => {
+  const origin = `${(await echo()).origin}/vault`;
+  const vault = new VaultClient(fromEnv({ VAULT_ADDR: withUserinfo(origin, userinfo) }));
+  expect((await vault.read('a')).data).toEqual({ got: `Basic ${Buffer.from(decoded).toString('base64')}` });
+  expect(vault.nodes).toEqual([origin]);
+});
+
+test('an "@" in the path of an address is no credential', () => {
+  expect(fromEnv({ VAULT_ADDR: 'http://vault.test/@team' })).toEqual({ address: 'http://vault.test/@team' });
+});
+
+test('the credentials of an address do not follow a redirect to another node', async () => {
+  const other = await echo();
+  const { origin } = await loopback(({ url }, response) =>
+    response.writeHead(307, { Location: other.origin + url }).end(),
+  );
+  const vault = new VaultClient({ ...fromEnv({ VAULT_ADDR: withUserinfo(origin) }), nodes: [other.origin] });
+  expect((await vault.read('a')).data).toEqual({});
+});
+
+test('an explicit Authorization header replaces the credentials of the address', async () => {
+  const VAULT_ADDR = withUserinfo((await echo()).origin);
+  const headers = { authorization: 'Bearer explicit' };
+  for (const options of [
+    { ...fromEnv({ VAULT_ADDR }), headers },
+    fromEnv({ VAULT_ADDR, VAULT_HEADERS: JSON.stringify(headers) }),
+  ])
+    expect((await new VaultClient(options).read('a')).data).toEqual({ got: 'Bearer explicit' });
+});
+
+test.each(['denied: $', '{"errors":["denied: $"]}'])(
+  'the password is hidden if a gateway echoes it as %s',
+  async page => {
+    const encoded = btoa('ada:CANARY');
+    const { origin } = await loopback((_, response) =>
+      response.writeHead(401).end(page.replace('$', `CANARY ${encoded}`)),
+    );
+    const events: unknown[] = [];
+    const options = fromEnv({ VAULT_ADDR: withUserinfo(origin) });
+    const error = await failure(
+      new VaultClient({ ...options, onEvent: event => events.push(event) }).read('a'),
+    );
+    expect(error.message).toContain('denied');
+    expect(shown(error) + JSON.stringify([options, events])).not.toMatch(new RegExp(`CANARY|${encoded}`));
+  },
+);
+
+test('fromEnv resolves the relative path of a socket', context => {
+  needsPosix(context, 'sockets');
+  expect(fromEnv({ VAULT_ADDR: 'unix://./run/a@b.sock' }).address).toBe(
+    `unix://${process.cwd()}/run/a@b.sock`,
+  );
+});
