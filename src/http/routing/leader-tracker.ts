@@ -122,13 +122,14 @@ export class LeaderTracker implements Cluster {
     const isTimely = first !== undefined && delayMsOf(first) === 0 && !first.isBusy;
     if (isTimely) {
       const probe = this.#probe(first);
-      await probe.within(briefWaitMs);
-      if (isFound() || (purpose === 'node' && !this.isVault && !probe.isPending && !seemsDown(first))) return;
+      await this.#wait(first, briefWaitMs);
+      const isKnown = !probe.isPending || this.#blockedSinceMs.has(first);
+      if (isFound() || (purpose === 'node' && !this.isVault && isKnown && !seemsDown(first))) return;
     }
     if (!isTimely || this.nodes.some(({ isBusy }) => isBusy)) this.poll();
     else for (const node of this.nodes) if (node !== first) this.#probe(node);
     const timely = this.nodes.filter(node => delayMsOf(node) < briefWaitMs);
-    await waitForProbes(timely, briefWaitMs, isFound);
+    await this.#waitForProbes(timely, briefWaitMs, isFound);
   }
 
   /** Gets a new report of the leader. The backoff applies only to nodes whose report would be of no use. */
@@ -145,11 +146,14 @@ export class LeaderTracker implements Cluster {
     const areSlow = this.nodes.some(({ latencyMs }) => latencyMs >= longWaitMs);
     const allowed = this.nodes.filter(node => !this.#staysBlocked(node));
     const useful = allowed.filter(node => !node.isBusy && !(areSlow && delayMsOf(node) >= longWaitMs));
-    if (first !== undefined && useful.includes(first)) await this.#probe(first).within(briefWaitMs);
+    if (first !== undefined && useful.includes(first)) {
+      this.#probe(first);
+      await this.#wait(first, briefWaitMs);
+    }
     if (isFound()) return;
     if (useful.length < allowed.length) this.poll();
     for (const node of useful) if (node !== first) this.#probe(node);
-    await waitForProbes(useful, briefWaitMs, isFound);
+    await this.#waitForProbes(useful, briefWaitMs, isFound);
     if (isFound()) return;
     // A standby that has just responded shows which node leads, so a slow leader need not confirm that.
     const standby = useful.find(
@@ -158,7 +162,17 @@ export class LeaderTracker implements Cluster {
     const named = standby && chooseLeader(this, standby);
     if (named?.role === 'unknown' || (named?.role === 'active' && named.leader === standby?.leader))
       observe(named, { is: 'writes', count: writeCount });
-    else await waitForProbes(useful, longWaitMs, isFound);
+    else await this.#waitForProbes(useful, longWaitMs, isFound);
+  }
+
+  /** A probe that was blocked is repeated only for the sake of later requests, so none waits for it. */
+  #wait(node: NodeState, limitMs: WaitMs): Promise<void> | undefined {
+    return this.#blockedSinceMs.has(node) ? undefined : node.probes.leader?.within(limitMs);
+  }
+
+  #waitForProbes(nodes: readonly NodeState[], limitMs: WaitMs, isEnough: () => boolean): Promise<void> {
+    const waits = nodes.map(node => this.#wait(node, limitMs));
+    return untilAny(waits, isEnough);
   }
 
   /** The time for which a blocked probe is expected to stay blocked doubles with each one. */
@@ -199,7 +213,8 @@ export class LeaderTracker implements Cluster {
     const { writeCount } = before;
     const status = { is: 'status', latencyMs, isBusy: false, writeCount, ...(isNear && { isNear }) } as const;
     const blockedSinceMs = this.#blockedSinceMs.get(node) ?? probe.sentAtMs;
-    this.#blockedSinceMs.delete(node);
+    // Silence does not show that the path is allowed now.
+    if (probe.error?.code !== 'TIMEOUT' && probe.error?.code !== 'ABORTED') this.#blockedSinceMs.delete(node);
     if (body === undefined || (body.ha_enabled ?? body.is_self) === undefined) {
       if (probe.isBlocked || body !== undefined) this.#blockedSinceMs.set(node, blockedSinceMs);
       observeFailedProbe(node, probe);
@@ -269,9 +284,4 @@ function observeFailedProbe(node: NodeState, { error, isBlocked, waitedMs, sentA
   else if (node.respondedAtMs > sentAtMs + waitedMs / 2 && waitedMs > node.latencyMs) observe(node, status);
   // A transport that reports no stalls has counted none of this time.
   else if (error.code === 'TIMEOUT' && waitedMs === 0) observe(node, { is: 'overdue', forMs: longWaitMs });
-}
-
-function waitForProbes(nodes: readonly NodeState[], limitMs: WaitMs, isEnough: () => boolean): Promise<void> {
-  const waits = nodes.map(({ probes }) => probes.leader?.within(limitMs));
-  return untilAny(waits, isEnough);
 }
