@@ -2,6 +2,7 @@ import { whileWaitingFor } from '../../core/awaited-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { adviceOfTransport, isTlsFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
 import { describeRequest, type Exchange } from './describe-request.ts';
+import { http2Advice } from './gateway-limits.ts';
 import type { Responder } from './intermediary.ts';
 
 /** The request got no response, or an unusable one. `unsent` tells whether the server may have applied it. */
@@ -74,6 +75,8 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
   const isTlsError = isTlsFailure(error);
   const advice =
     adviceOfTransport(error) ??
+    // Node 20 may name this TLS alert only in the message of an `EPROTO`.
+    (/no.application.protocol/i.test(reason + cause.message) ? http2Advice : undefined) ??
     (isTlsError ? adviceOnTls(reason) : adviceOnConnection(reason, unsent, isRead));
   return new RequestFailedError('NETWORK', `${request}: ${node}: ${reason} (${advice})`, {
     ...details,

@@ -48,7 +48,7 @@ export function responderOf(
   const { status } = head;
   if (status >= 200 && status < 300) return responderOfSuccess(head, text, body);
   if (!isRejectionStatus(status))
-    return hasErrorFormat(head, body) || hasVaultHeaders(head) ? 'vault' : 'other';
+    return hasErrorFormat(head, body) || hasExactVaultHeaders(head) ? 'vault' : 'other';
   // The only other rejection without a body is the response to a PATCH of a missing secret.
   const mayBeEmpty = method === 'HEAD' || (method === 'PATCH' && status === 404 && isJson(head));
   if (text === '' ? mayBeEmpty : hasErrorFormat(head, body)) return 'vault';
@@ -86,13 +86,18 @@ export function hasVaultHeaders(head: Head): boolean {
   return isJson(head) && head.header('cache-control')?.includes('no-store') === true;
 }
 
+/** A gateway's own JSON often has a charset, so only the exact headers outweigh a body that is unlike Vault's. */
+export function hasExactVaultHeaders(head: Head): boolean {
+  return hasVaultHeaders(head) && head.header('content-type') === 'application/json';
+}
+
 /** Returns whether a redirect has the status and the header of a standby's. */
 export function isVaultsRedirect(head: Head): boolean {
   return head.status === 307 && head.header('cache-control')?.includes('no-store') === true;
 }
 
 function isJson(head: Head): boolean {
-  return head.header('content-type') === 'application/json';
+  return /^application\/json\s*(?:;|$)/i.test(head.header('content-type') ?? '');
 }
 
 /** Returns what stays the same in a gateway's own responses to different requests. */

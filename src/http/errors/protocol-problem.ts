@@ -7,14 +7,22 @@ const passCredentials = 'if a gateway needs credentials, pass them as "headers" 
  * its status says enough.
  *
  * @param accepted - True if the response would otherwise be the result of the call.
+ * @param remedy - Replaces the general advice for a gateway's rejection.
  */
-export function protocolProblem(received: Received, accepted: boolean, node: string): string | undefined {
+export function protocolProblem(
+  received: Received,
+  accepted: boolean,
+  node: string,
+  remedy?: string,
+): string | undefined {
   const { response, text, body, responder } = received;
   const { status } = response;
   if (status < 200 || (status >= 300 && status < 400) || status > 599)
     return `responded with status ${status}, which Vault never sends${status === 303 ? `; ${passCredentials}` : ''}`;
   if (responder === 'lost-route')
     return `responded with status ${status} in place of Vault; the gateway at this address has lost its route`;
+  if (remedy && !accepted && isRejectionStatus(status))
+    return `responded with status ${status} in place of Vault; ${remedy}`;
   if (text && body === undefined) {
     const saysEnough = status >= 500 || status === 429 || status === 413 || status === 408;
     return saysEnough && !accepted ? undefined : problemOfText(received, node);

@@ -5,6 +5,7 @@ import { ApprovalPendingError, pendingApprovalWrapInfo } from '../errors/approva
 import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
 import { failureFromTransport, protocolError } from '../errors/failures.ts';
+import { adviceOnGateway } from '../errors/gateway-limits.ts';
 import { isGatewayFailure, isRejectionStatus, type Received } from '../errors/intermediary.ts';
 import { protocolProblem } from '../errors/protocol-problem.ts';
 import { quoteIntermediary } from '../errors/quote.ts';
@@ -48,7 +49,8 @@ export function readResponse(
   const accepted = isSuccess ? responder === 'vault' : accepts(call, received);
   const quote =
     responder === 'vault' ? '' : quoteIntermediary(response, text ?? '', body, textsOf(request, sent));
-  const problem = protocolProblem(received, accepted, exchange.node);
+  const advice = adviceOnGateway(request.method, received);
+  const problem = protocolProblem(received, accepted, exchange.node, advice);
   if (problem !== undefined)
     throw protocolError(quote ? `${problem} (${quote})` : problem, exchange, responder);
   const warnings = redacted(stringsOf(body, 'warnings'), call, sent, received);
@@ -70,8 +72,8 @@ export function readResponse(
     ...exchange,
     request: described,
     hint: quote
-      ? `not from Vault: ${quote}`
-      : suspectInput({ request: described, call, headers, status, errors: rawErrors }),
+      ? `not from Vault: ${quote}${advice ? `; ${advice}` : ''}`
+      : (advice ?? suspectInput({ request: described, call, headers, status, errors: rawErrors })),
     responder,
     status,
     errors: redacted(rawErrors, call, sent, received),

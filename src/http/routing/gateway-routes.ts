@@ -1,4 +1,5 @@
 import {
+  hasExactVaultHeaders,
   hasVaultHeaders,
   isRejectionStatus,
   type Received,
@@ -124,7 +125,7 @@ async function isGatewaysOwn(
   // A stub that matches by path would pass the last check too, so there must be a sign of a real gateway.
   const isDenied = status.responder === 'other' && isRejectionStatus(status.response.status);
   const routesSomePaths =
-    (hasServed || isDenied || hasVaultHeaders(status.response)) && !hasVaultHeaders(received.response);
+    (hasServed || isDenied || hasVaultHeaders(status.response)) && !hasExactVaultHeaders(received.response);
   if (!isAlike(status) && !routesSomePaths) return false;
   // Vault responds with its help text or an error, and does not run the operation.
   return isAlike(await get(`${request.path.split('?')[0]}?help=1`));

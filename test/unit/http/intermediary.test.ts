@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { Secret, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
+import { failure } from '../../support/failure.ts';
 import { manualClock } from './manual-clock.ts';
 import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
 
@@ -181,4 +182,51 @@ test.each([302, 307])(
 test('a write that got a 502 fails with unsent: false even if its retry could not connect', async () => {
   const { vault } = open([{ status: 502 }, networkError('ECONNREFUSED', 'connect')]);
   await expect(vault.kv1('kv').write('a', {})).rejects.toMatchObject({ status: 502, unsent: false });
+});
+
+describe.each(['application/json; charset=utf-8', 'Application/JSON;charset=UTF-8'])(
+  'with the type %s',
+  type => {
+    const headers = { 'content-type': type, 'cache-control': 'no-store', server: 'nginx' };
+
+    test.each([204, 200])('an empty %i needs no probe', async status => {
+      const { vault, sent } = open([{ status, headers }]);
+      await vault.delete('kv/app');
+      expect(sent).toHaveLength(1);
+    });
+
+    test('a PATCH of a missing secret is NOT_FOUND', async () => {
+      const { vault } = open([{ status: 404, headers }]);
+      await expect(vault.patch('secret/data/app', {})).rejects.toMatchObject({ code: 'NOT_FOUND' });
+    });
+
+    test("a CDN's own error is not taken for Vault's", async () => {
+      const { get } = open([{ status: 521, headers, body: { message: 'origin is down' } }]);
+      await expect(get()).rejects.toThrow('not from Vault');
+    });
+
+    test("a gateway's own 200 for some paths is no success", async () => {
+      const status = { headers, body: { sealed: false } };
+      const { vault } = open([
+        ({ path }) => (path === '/v1/sys/seal-status' ? status : { headers, body: { ok: true } }),
+      ]);
+      await expect(vault.delete('kv/app')).rejects.toMatchObject({ code: 'PROTOCOL' });
+    });
+  },
+);
+
+test.each([
+  ['patch', { status: 405, body: '<html>' }, 'PATCH'],
+  ['patch', { status: 403 }, 'PATCH'],
+  ['patch', { status: 501, body: '<html>' }, 'PATCH'],
+  ['patch', { status: 405, body: { errors: ['unsupported operation'] } }, undefined],
+  ['patch', { status: 502, body: '<html>' }, undefined],
+  ['write', { status: 405, body: '<html>' }, undefined],
+  ['write', { status: 505, body: '<html>' }, 'HTTP/2'],
+  ['write', networkError('ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL'), 'HTTP/2'],
+  ['write', Object.assign(new Error('tlsv1 alert no application protocol'), { code: 'EPROTO' }), 'HTTP/2'],
+  ['write', networkError('EPROTO'), undefined],
+] as const)('the error of a %s that gets %j has a workaround for: %s', async (method, step, limit) => {
+  const { message } = await failure(open([step]).vault[method]('secret/data/app', {}));
+  expect(/(?:rejects|speaks only) (PATCH|HTTP\/2)/.exec(message)?.[1]).toBe(limit);
 });
