@@ -10,7 +10,7 @@ const capabilities: Readonly<Record<string, string>> = {
 };
 
 /** No policy applies to these, because they are sent without a token. */
-const login = /^(?:auth\/.+\/(?:login|oidc\/auth_url|oidc\/callback)|sys\/mfa\/validate)(?:\/|$)/;
+const login = /^(?:auth\/.+\/(?:login|oidc\/(?:auth_url|callback|poll))|sys\/mfa\/validate)(?:\/|$)/;
 
 /** Returns whether a request is a step of a login. `request` comes from `describeRequest`. */
 export function isLoginRequest(request: string): boolean {

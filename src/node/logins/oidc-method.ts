@@ -1,15 +1,16 @@
-import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
 import { toHex } from '../../core/bytes.ts';
 import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { waitAtMost } from '../../core/wait.ts';
-import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { anonymous } from '../../session/methods/send-login.ts';
+import type { LoginClient } from '../../session/token-requests.ts';
+import { type LinkRequest, requestLink } from './oidc-link.ts';
 import { callbackPath, listenForOidc, oidcFailure } from './oidc-listener.ts';
+import { loginByPolling } from './oidc-polling.ts';
 
 export interface OidcMethodOptions extends MountOption {
   /** The role to log in with. Default: the `default_role` of the mount. */
@@ -19,6 +20,18 @@ export interface OidcMethodOptions extends MountOption {
    * default, the URL is printed to standard error.
    */
   readonly onLink?: ((link: string) => unknown) | undefined;
+  /**
+   * The `callback_mode` of the role. With `direct` and `device`, which only OpenBao has, the browser can be on
+   * another machine. Default `client`.
+   */
+  readonly callbackMode?: 'client' | 'direct' | 'device' | undefined;
+  /**
+   * Called in the `device` mode, before `onLink`, with the code that the user enters or confirms at the link. If
+   * it throws, the login fails. By default, the code is printed to standard error.
+   */
+  readonly onUserCode?: ((code: string, link: string) => unknown) | undefined;
+  /** The redirect URI of the `direct` mode. Default: `/v1/auth/{mount}/oidc/callback` at the client's address. */
+  readonly redirectUri?: string | undefined;
   /**
    * The port of the callback listener, or 0 for any free port. Default 8250, as in the Vault and OpenBao
    * CLIs.
@@ -33,13 +46,15 @@ export interface OidcMethodOptions extends MountOption {
 /**
  * Returns the interactive OIDC login method for a user at a terminal, for {@link openSession}. It shows a
  * link to the identity provider, and waits on a loopback port for the browser's callback. The role must allow
- * the redirect URI `http://localhost:8250/oidc/callback`.
+ * the redirect URI `http://localhost:8250/oidc/callback`. Without a local browser, see `callbackMode` and
+ * `docs/logins.md`.
  *
  * The listener accepts only the `state` of this login. The server checks the nonce in the ID token, and a
  * client nonce that the browser never sees.
  *
- * Wire: `POST /auth/{oidc}/oidc/auth_url`, then `GET /auth/{oidc}/oidc/callback`. Token: none. Retried: not
- * after the link was shown; `session.login()` starts again.
+ * Wire: `POST /auth/{oidc}/oidc/auth_url`, then `GET /auth/{oidc}/oidc/callback` or
+ * `POST /auth/{oidc}/oidc/poll`. Token: none. Retried: not after the link was shown; `session.login()`
+ * starts again.
  *
  * @example
  * ```ts
@@ -51,27 +66,50 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
   const role = optionalText('role', options.role);
   const port = checkInteger('port', options.port ?? 8250, { min: 0, max: 65_535 });
   const timeoutMs = checkNumber('timeoutMs', options.timeoutMs ?? 120_000, { unit: 'milliseconds' });
-  const { onLink = printLink, callbackHost = 'localhost' } = options;
+  const {
+    onLink = printLink,
+    onUserCode = printCode,
+    callbackHost = 'localhost',
+    callbackMode = 'client',
+  } = options;
+  const redirectUri =
+    callbackMode === 'direct' ? optionalText('redirectUri', options.redirectUri) : undefined;
   if (typeof onLink !== 'function') throw new InvalidInputError('onLink', 'must be a function');
+  if (typeof onUserCode !== 'function') throw new InvalidInputError('onUserCode', 'must be a function');
+  if (!['client', 'direct', 'device'].includes(callbackMode)) {
+    throw new InvalidInputError('callbackMode', 'must be "client", "direct" or "device"');
+  }
   if (callbackHost !== 'localhost' && callbackHost !== '127.0.0.1') {
     throw new InvalidInputError('callbackHost', 'must be "localhost" or "127.0.0.1"');
   }
+  const localCallback = (at: number): string => `http://${callbackHost}:${at}${callbackPath}`;
+  // A callback may not return until the browser exits, so it is not awaited. Only its failure ends the wait.
+  const prompt = (link: string, userCode?: string): Promise<never> =>
+    new Promise((_, reject) => {
+      const failed = (name: string) => (cause: unknown) => reject(oidcFailure(`"${name}" failed`, cause));
+      if (userCode) (async () => await onUserCode(userCode, link))().catch(failed('onUserCode'));
+      (async () => await onLink(link))().catch(failed('onLink'));
+    });
 
   return {
     name: 'oidc',
     loginMs: timeoutMs + 30_000,
     async login(context) {
+      const client_nonce = toHex(crypto.getRandomValues(new Uint8Array(20)));
+      if (callbackMode !== 'client') {
+        // A role in the device mode ignores the URI. With it, a role in the client mode reveals the mismatch.
+        const redirect_uri =
+          callbackMode === 'direct'
+            ? (redirectUri ?? serverCallback(context.vault, mount))
+            : localCallback(port);
+        const body = { role, redirect_uri, client_nonce };
+        return await loginByPolling(context, { mount, body, timeoutMs, prompt });
+      }
       const listener = await listenForOidc(port);
       try {
-        const client_nonce = toHex(crypto.getRandomValues(new Uint8Array(20)));
-        const redirect_uri = `http://${callbackHost}:${listener.port}${callbackPath}`;
+        const redirect_uri = localCallback(listener.port);
         const { link, state } = await begin(context, mount, { role, redirect_uri, client_nonce });
-        // `onLink` may not return until the browser exits, so it is not awaited. Only its failure ends the
-        // wait.
-        const returned = new Promise<URLSearchParams>((resolve, reject) => {
-          listener.callback(state).then(resolve);
-          (async () => await onLink(link))().catch(cause => reject(oidcFailure('"onLink" failed', cause)));
-        });
+        const returned = Promise.race([listener.callback(state), prompt(link)]);
         const { signal, unsubscribe } = eitherSignal(context.signal, context.closing);
         const wait = { clock: context.clock, signal, where: 'oidc' };
         const fields = await waitAtMost(timeoutMs, returned, wait).finally(unsubscribe);
@@ -87,28 +125,24 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
   };
 }
 
+/** Returns the redirect URI of the direct mode. */
+function serverCallback({ nodes }: LoginClient, mount: string): string {
+  const address = nodes?.[0] ?? '';
+  if (!/^https?:/.test(address))
+    throw oidcFailure('the client has no address that a browser can open; pass "redirectUri"');
+  return `${address}/v1/auth/${mount.replace(/^\/|\/$/g, '')}${callbackPath}`;
+}
+
 async function begin(
-  { vault, signal }: LoginContext,
-  oidc: string,
-  body: Readonly<Record<'role' | 'redirect_uri' | 'client_nonce', string | undefined>>,
+  context: LoginContext,
+  mount: string,
+  body: LinkRequest,
 ): Promise<{ readonly link: string; readonly state: string }> {
-  const route = 'POST /auth/{+oidc}/oidc/auth_url';
-  const reply = await vault
-    .send({ route, params: { oidc }, body, authority: anonymous, repeat: 'safe', signal })
-    .catch((error: ResponseErrorFields) => {
-      throw isVaultError(error, 'PERMISSION_DENIED') ? new AuthMountMissingError(error) : error;
-    });
-  const text = (reply.body as { data?: { auth_url?: string } } | undefined)?.data?.auth_url;
-  if (!text) {
-    throw oidcFailure(
-      `the server returned no link; check that the role's allowed_redirect_uris has ${body.redirect_uri}, and that the server can reach the provider`,
-    );
-  }
-  const url = /^https?:/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
+  const { url } = await requestLink(context, mount, body);
   const state = url?.searchParams.get('state');
   if (!url || !state || !url.searchParams.get('nonce')) {
     throw oidcFailure(
-      'the server returned no web link with a state and a nonce; the callback_mode of the role must be "client"',
+      'the server returned no web link with a state and a nonce; "callbackMode" must match the callback_mode of the role',
     );
   }
   return { link: url.href, state };
@@ -151,4 +185,8 @@ async function finish(
 
 function printLink(link: string): void {
   process.stderr.write(`Open this link to log in:\n\n  ${link}\n\n`);
+}
+
+function printCode(code: string): void {
+  process.stderr.write(`Your login code is ${code}\n`);
 }
