@@ -59,10 +59,10 @@ const reading: Measure = async (fake, vault) => {
 };
 
 const measures: readonly (readonly [name: string, rounds: number, measure: Measure])[] = [
-  ['3,000 reads', 25, reading],
-  ['advance, 200 leases', 2, advancing(200, 'queue/creds')],
-  ['advance, 2,000 leases', 2, advancing(2000, 'queue/creds')],
-  ['advance, 2,000 tokens', 2, advancing(2000, 'auth/token/create')],
+  ['3,000 reads', 60, reading],
+  ['advance, 200 leases', 4, advancing(200, 'queue/creds')],
+  ['advance, 2,000 leases', 4, advancing(2000, 'queue/creds')],
+  ['advance, 2,000 tokens', 4, advancing(2000, 'auth/token/create')],
 ];
 
 const packages = new Map<string, Package>();

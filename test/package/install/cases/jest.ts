@@ -43,6 +43,19 @@ const mockTest = `jest.mock('@org/vault-lifecycle');
     expect(require('@org/vault-lifecycle/node').fromEnv()).toBe('replaced');
   });`;
 
+const resetTest = `it.each(['resetModules', 'isolateModules'])('the fake survives %s', async method => {
+    let testing;
+    const load = () => { testing = require('@org/vault-lifecycle/testing'); };
+    if (method === 'resetModules') load();
+    jest[method](load);
+    const { VaultClient } = require('@org/vault-lifecycle');
+    const fake = testing.createFakeVault({ url: 'http://vault.invalid' });
+    fake.seed({ mounts: { database: 'database' } });
+    const { url: address, transport, keys, clock } = fake;
+    const vault = new VaultClient({ address, transport, token: keys.root, clock: clock.forClient });
+    await expect(vault.read('database/creds/nobody')).rejects.toThrow('400 unknown role');
+  });`;
+
 const mswTest = `import { createFakeVault } from '@org/vault-lifecycle/testing';
   import { mswHandlers } from '@org/vault-lifecycle/testing/msw';
   import { http } from 'msw';
@@ -63,11 +76,35 @@ async function runJest(project: Project, config?: object): Promise<void> {
   await project.run('rm -rf files-*');
 }
 
+/** Returns the code block of the manual that begins with `start`. */
+function fromManual(start: string): string {
+  const blocks = readFileSync(join(root, 'docs/install.md'), 'utf8').split(/^```\w*\n/m);
+  const block = blocks.find(text => text.startsWith(start));
+  ok(block, `docs/install.md has no code that begins with ${start}`);
+  return block;
+}
+
+/** Runs both of the manual's recipes for a project whose tests use jsdom. */
+async function followJsdomAdvice(project: Project, wrapper = ''): Promise<void> {
+  for (const [testEnvironment, head] of [
+    ['jsdom', fromManual('/** @jest-environment')],
+    ['./jsdom-environment.cjs', "it('has a DOM', () => expect(document.body).toBeDefined());"],
+  ]) {
+    project.write({
+      'jsdom-environment.cjs': fromManual('// jsdom-environment.cjs'),
+      'jest.config.js': `module.exports = ${wrapper}(${JSON.stringify({ testEnvironment })});`,
+      'app.test.js': head + test,
+      'reset.test.js': head + resetTest,
+    });
+    await runJest(project);
+  }
+}
+
 function unconfigured(tool: 'jest' | 'jest-29'): Cases[string] {
   return async project => {
     await project.install(tool);
     await project.use('esbuild');
-    project.write({ 'app.js': test, 'mock.test.js': mockTest });
+    project.write({ 'app.js': test, 'mock.test.js': mockTest, 'reset.test.js': resetTest });
     // This only turns the imports of the fixtures into `require`.
     await project.run('esbuild app.js --bundle --packages=external --platform=node --outfile=app.test.js');
     await runJest(project);
@@ -91,7 +128,7 @@ export const jest: Cases = {
     await runJest(project, earlierConfigs.babel);
   },
 
-  /** jsdom does not set the condition `node-addons`, so Jest gets the ES modules. */
+  /** jsdom does not set the condition `node-addons`, so Jest gets the ES modules without the manual's recipes. */
   async 'jest-jsdom'(project) {
     await project.install('jest-29');
     project.write({
@@ -103,12 +140,18 @@ export const jest: Cases = {
         });`,
     });
     await runJest(project, { ...earlierConfigs.babel, testEnvironment: 'jest-fixed-jsdom' });
+    project.write({ '.babelrc': babel });
+    await followJsdomAdvice(project);
+  },
+
+  async 'jest-next'(project) {
+    await project.install('next', 'jest-29');
+    project.write({ 'app/page.js': 'export default () => null;' });
+    await followJsdomAdvice(project, "require('next/jest')({ dir: './' })");
   },
 
   async 'jest-msw'(project) {
-    const [config] =
-      /\/\/ jest\.config\.js\n[^`]+/.exec(readFileSync(join(root, 'docs/install.md'), 'utf8')) ?? [];
-    ok(config, 'docs/install.md has no jest.config.js');
+    const config = fromManual('// jest.config.js');
     await project.install('jest');
     project.write({ '.babelrc': babel, 'app.test.js': mswTest, 'jest.config.js': config });
     await runJest(project);
