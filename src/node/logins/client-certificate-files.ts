@@ -38,6 +38,11 @@ const rotationMs = 60_000;
  */
 export function clientCertificateFiles(
   options: ClientCertificateFilesOptions<string | Uint8Array>,
+): Transport;
+// `Parameters` takes the last overload, and programs read the fields of that type.
+export function clientCertificateFiles(options: ClientCertificateFilesOptions): Transport;
+export function clientCertificateFiles(
+  options: ClientCertificateFilesOptions<string | Uint8Array>,
 ): Transport {
   const paths = {
     certFile: requiredText('certFile', options?.certFile),

@@ -53,6 +53,9 @@ export interface NodeTransportOptions<Pem = string> {
  * const client = new VaultClient({ address: 'https://vault.example:8200', transport });
  * ```
  */
+export function nodeTransport(options?: NodeTransportOptions<string | Uint8Array>): Transport;
+// `Parameters` takes the last overload, and programs read the fields of that type.
+export function nodeTransport(options?: NodeTransportOptions): Transport;
 export function nodeTransport(options: NodeTransportOptions<string | Uint8Array> = {}): Transport {
   warnOfTlsOptions(options.tls);
   const { tls, maxSockets, proxy, useNodeHttp } = options;
