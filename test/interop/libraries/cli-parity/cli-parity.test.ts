@@ -41,7 +41,7 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         for (const [assignments, expected] of Object.entries(group)) {
           it(assignments, async context => {
             const { expect } = context;
-            if (assignments.includes('$ssh')) needsProgram(context, 'ssh', 'sshd');
+            if (assignments.includes('$ssh')) needsProgram(context, 'ssh', 'sshd', 'unshare', 'setpriv');
             if (assignments.includes('SYSTEM_CA')) needsProgram(context, 'unshare');
             const { server, shell } = await prepare(assignments);
             // By default, a snapshot that cannot succeed would wait a minute for a leader.

@@ -68,6 +68,7 @@ const remote = (scheme: string, name: string): string => `VAULT_ADDR=${scheme}:/
 
 export function rowsOf({ product }: Flavor): Record<string, Record<string, Expected>> {
   const isBao = product === 'openbao';
+  const onlyNamedCa = isBao ? onlyCommand('trusts only the named CA', /certificate/) : untrusted;
   return {
     addresses: {
       'VAULT_ADDR=$plain': works,
@@ -176,12 +177,12 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       [`${tls} SSL_CERT_FILE=intermediate.pem`]: works,
       [`${tls} SSL_CERT_FILE=missing.pem`]: fails(/not trusted.*SSL_CERT_FILE/),
       [`${tls} SSL_CERT_FILE=missing.pem NODE_EXTRA_CA_CERTS=root.pem`]: onlyPackage,
-      [`${tls} SSL_CERT_FILE=root.pem VAULT_CACERT=sibling.pem`]: untrusted,
+      [`${tls} SSL_CERT_FILE=root.pem VAULT_CACERT=sibling.pem`]: onlyNamedCa,
       [`${tls} SSL_CERT_DIR=missing:folder/nested`]: works,
       [`${tls} SSL_CERT_DIR=folder`]: untrusted,
       [`${tls} SYSTEM_CA=root.pem`]: works,
       [`${tls} SYSTEM_CA=unrelated.pem`]: untrusted,
-      [`${tls} SYSTEM_CA=root.pem VAULT_CACERT=sibling.pem`]: untrusted,
+      [`${tls} SYSTEM_CA=root.pem VAULT_CACERT=sibling.pem`]: onlyNamedCa,
       [`${tls} SYSTEM_CA=root.pem SSL_CERT_FILE=missing.pem`]: works,
       [`${tls} SYSTEM_CA=root.pem SSL_CERT_FILE=unrelated.pem SSL_CERT_DIR=folder`]: untrusted,
       'VAULT_ADDR=$mtls SYSTEM_CA=root.pem VAULT_CLIENT_CERT=client.pem VAULT_CLIENT_KEY=client.key': works,

@@ -7,6 +7,13 @@ import { createDoomedFolder, removeDoomedFolder } from '../../../servers/reaper.
 import { freeHost } from '../start-gateway.ts';
 import { supervisor } from '../start-proxies.ts';
 
+const uid = 60_000;
+/** As root, sshd would need a system account. So it runs as a user who exists only in a private mount namespace. */
+const asTestUser = [
+  ...['--mount', '--propagation', 'private', 'sh', '-c'],
+  `mount --bind passwd /etc/passwd && exec setpriv --reuid ${uid} --regid ${uid} --clear-groups "$0" "$@"`,
+];
+
 /** Starts OpenSSH's server and `ssh -D` on loopback. Returns the host of a proxy that leads only to `permitted`. */
 export async function startSsh(
   permitted: readonly string[],
@@ -14,12 +21,11 @@ export async function startSsh(
 ): Promise<string> {
   const cwd = createDoomedFolder();
   defer(() => removeDoomedFolder(cwd));
-  // As root, sshd would need a system account and a folder in /run.
-  const nobody = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
-  if (nobody) chownSync(cwd, nobody.uid, nobody.gid);
-  const options = { cwd, env: { PATH: process.env['PATH'] }, ...nobody };
+  writeFileSync(join(cwd, 'passwd'), `tunnel:*:${uid}:${uid}::${cwd}:/bin/false\n`);
+  chownSync(cwd, uid, uid);
+  const options = { cwd, env: { PATH: process.env['PATH'] } };
   const start = async (ready: string, ...command: string[]): Promise<void> => {
-    const child = spawn('sh', ['-c', supervisor, 'sh', ...command], options);
+    const child = spawn('sh', ['-c', supervisor, 'sh', 'unshare', ...asTestUser, ...command], options);
     const exited = once(child, 'exit');
     defer(() => child.stdin.end() && exited);
     let log = '';
@@ -34,7 +40,7 @@ export async function startSsh(
   const [server, proxy, sshd] = [await freeHost(), await freeHost(), join(cwd, 'sshd')];
   // CI unpacks sshd into a folder that only root can read.
   copyFileSync(execFileSync('sh', ['-c', 'command -v sshd'], { encoding: 'utf8' }).trim(), sshd);
-  execFileSync('ssh-keygen', ['-t', 'ed25519', '-N', '', '-f', 'key'], options);
+  execFileSync('unshare', [...asTestUser, 'ssh-keygen', '-t', 'ed25519', '-N', '', '-f', 'key'], options);
   writeFileSync(
     join(cwd, 'sshd_config'),
     `ListenAddress ${server}
