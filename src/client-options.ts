@@ -16,6 +16,12 @@ import { warnOnce } from './http/response/warn-once.ts';
 import type { RetryOptions } from './http/retry/backoff.ts';
 import { defaultTransportKey, type TlsOptions, type Transport } from './http/transport.ts';
 
+/** A type of `headers` that accepts a function, and that a program can still read as an object. */
+export type ReadableHeaders =
+  | Readonly<Record<string, string | Secret>>
+  // biome-ignore lint/suspicious/noExplicitAny: A function satisfies no other index signature.
+  | (HeadersFunction & Readonly<Record<string, any>>);
+
 /** The options that the constructor takes. */
 export type AnyClientOptions = VaultClientOptions<
   VaultClientOptions['headers'] | HeadersFunction,

@@ -7,6 +7,7 @@ import {
   checkReads,
   createScope,
   fixedToken,
+  type ReadableHeaders,
   type Scope,
   type VaultClientOptions,
 } from './client-options.ts';
@@ -76,7 +77,7 @@ export class VaultClient implements Requester {
 
   constructor(options: VaultClientOptions<AnyClientOptions['headers'], string | Uint8Array>);
   // `ConstructorParameters` takes the last overload, and programs read the fields of that type.
-  constructor(options: VaultClientOptions);
+  constructor(options: VaultClientOptions<ReadableHeaders>);
   constructor(options: AnyClientOptions | Derived) {
     this.#scope = options instanceof Derived ? options.scope : createScope(options);
     shareKvVersions(this, this.#scope);

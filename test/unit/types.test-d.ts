@@ -229,9 +229,19 @@ test('fields that the server may omit are optional or nullable', () => {
   expectTypeOf(vault.raft.autopilot.state()).resolves.toBeNullable();
 });
 
-test('types that are derived from a signature are the exported ones, and calls may pass more', () => {
-  expectTypeOf<ConstructorParameters<typeof VaultClient>[0]>().toEqualTypeOf<VaultClientOptions>();
-  expectTypeOf<Parameters<typeof migrateSeal>[1]>().toEqualTypeOf<SealMigrationPlan>();
+test('types that are derived from a signature work as the exported ones, and take what calls take', () => {
+  type Options = ConstructorParameters<typeof VaultClient>[0];
+  type Plan = Parameters<typeof migrateSeal>[1];
+  void ((options: Options): VaultClientOptions => options);
+  void ((options: VaultClientOptions): Options => options);
+  void ((options: Options) => options.headers?.['X-Team']);
+  void ({ address: '', headers: () => ({ 'X-Team': 'a' }) } satisfies Options);
+  // @ts-expect-error A header is no number.
+  void ({ address: '', headers: { 'X-Team': 1 } } satisfies Options);
+  void ((plan: Plan): SealMigrationPlan => plan);
+  void ((plan: SealMigrationPlan): Plan => plan);
+  void ((plan: Plan, ...given: Parameters<SealMigrationPlan['restart']>) => plan.restart(...given));
+  void ((({ address }) => void new URL(address)) satisfies Plan['restart']);
   new VaultClient({ address: 'https://vault.invalid', headers: () => ({}) });
   void migrateSeal([], {
     from: 'shamir',

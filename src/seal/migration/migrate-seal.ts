@@ -4,6 +4,7 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
+  type CallablePlan,
   checkMigrationPlan,
   type MigrateSealOptions,
   type SealMigrationPlan,
@@ -49,7 +50,7 @@ export function migrateSeal(
 // `Parameters` takes the last overload, and programs call the `restart` of that type with their own nodes.
 export function migrateSeal(
   nodes: readonly ClusterNode[],
-  plan: SealMigrationPlan,
+  plan: CallablePlan,
   options?: MigrateSealOptions,
 ): Promise<SealMigrationReport>;
 export async function migrateSeal(

@@ -97,3 +97,9 @@ export function checkMigrationPlan(plan: SealMigrationPlan<never>): void {
   if (!Array.isArray(plan.shares) && !(Symbol.asyncIterator in Object(plan.shares)))
     throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');
 }
+
+/** A plan whose `restart` may read `address`, and that a program can still call with a node of its own. */
+export interface CallablePlan extends Omit<SealMigrationPlan, 'restart'> {
+  // biome-ignore lint/suspicious/noExplicitAny: It is optional for a caller, but a string for the callback.
+  restart(node: ClusterNode & { readonly address?: any }, how: SealRestart): void | Promise<void>;
+}
