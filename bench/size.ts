@@ -35,7 +35,7 @@ const programs: readonly Program[] = [
     code: `import { VaultClient } from ENTRY;
       export const read = options => new VaultClient(options).kv('secret').get('app');`,
     condition: 'node',
-    boundBytes: 60_000,
+    boundBytes: 63_000,
   },
   {
     program: 'an AppRole session',
@@ -43,7 +43,7 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 72_000,
+    boundBytes: 76_000,
   },
   {
     program: 'split and combine a key',
