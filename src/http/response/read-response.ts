@@ -106,10 +106,14 @@ function accepts(call: Call, { response: { status }, text, body, responder }: Re
 function redacted(texts: string[], call: Call, { headers, dynamic }: Sent, { response }: Received): string[] {
   if (texts.length === 0) return texts;
   const credentials = Object.values(dynamic ?? {}).flatMap(value => [value, ...value.split(/[\s;=]+/)]);
-  return redact(texts, { ...response.addedHeaders, ...headers }, call.body, [
-    ...credentialParameters(call),
-    ...credentials,
-  ]);
+  // Only the credentials of the address are added, because other values can be words of the server's message.
+  const { password, Authorization = '' } = response.addedHeaders ?? {};
+  return redact(
+    texts,
+    { ...(password !== undefined && { password, Authorization }), ...headers },
+    call.body,
+    [...credentialParameters(call), ...credentials],
+  );
 }
 
 /** Returns all that a request has sent, except for the public parts of its path. */

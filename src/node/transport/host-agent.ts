@@ -6,8 +6,16 @@ import type { ClientRequest, RequestOptions } from 'node:http';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 
 /** Returns the TLS options for the requests of one pool. Hosts pass these on to their agent. */
-export function requestTls({ secureContext, ...settings }: ConnectionOptions): ConnectionOptions {
+export function requestTls(
+  { secureContext, ...settings }: ConnectionOptions,
+  host: string,
+): ConnectionOptions {
+  const { checkServerIdentity } = process.getBuiltinModule('node:tls');
   return {
+    // An IP address has no server name, and in VS Code's tunnel Node would check for "localhost" instead.
+    ...(!settings.servername && {
+      checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+    }),
     ...settings,
     // A context without `ca` would replace the host's CAs with Node's.
     ...(settings.ca && { secureContext }),

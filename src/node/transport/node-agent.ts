@@ -27,7 +27,8 @@ export class NodeAgent {
     // A proxy for http:// may close a connection after a response without announcing it.
     const keepAlive = secure || proxy === undefined || this.#isSocks;
     const tls = secure ? settings : toSecureProxy ? proxy.settingsFrom(settings) : undefined;
-    this.#tls = hasTls && tls ? requestTls({ servername, ...tls }) : undefined;
+    this.#tls =
+      hasTls && tls ? requestTls({ servername, ...tls }, (toSecureProxy ? proxy : address).host) : undefined;
     const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...tls };
     this.#agent = closeWhenIdle(new Agent(options));
     // All connections of this agent are interchangeable. Node's own pool key would contain the certificates.

@@ -70,3 +70,11 @@ test('fromEnv resolves the relative path of a socket', context => {
     `unix://${process.cwd()}/run/a@b.sock`,
   );
 });
+
+test("the values of VAULT_HEADERS are not removed from the server's own errors", async () => {
+  const { origin } = await loopback((_, response) =>
+    response.writeHead(403).end('{"errors":["invalid token"]}'),
+  );
+  const options = fromEnv({ VAULT_ADDR: origin, VAULT_HEADERS: '{"X-Auth-Type":"token"}' });
+  await expect(new VaultClient(options).read('a')).rejects.toMatchObject({ errors: ['invalid token'] });
+});

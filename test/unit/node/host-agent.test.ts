@@ -2,7 +2,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { checkServerIdentity, type TLSSocket } from 'node:tls';
+import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
 import { inspect } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { AnyTlsOptions } from '../../../src/http/transport.ts';
@@ -64,6 +64,30 @@ describe('under a host that replaces the agent', () => {
     for (const servername of ['other.example', '127.0.0.9'])
       await expect(read({ ca, servername })).rejects.toThrow('another name');
     expect(clients).toHaveLength(3);
+  });
+
+  // A tunnel has no host name, so Node would check the certificate against "localhost".
+  test.each([
+    [{ dnsNames: ['localhost'], ipAddresses: [] }, 'another name'],
+    [{ dnsNames: ['vault.example'], ipAddresses: ['127.0.0.1'] }, 'ok'],
+  ])('and opens a tunnel, an IP address is checked against %j: %s', async (names, outcome) => {
+    const { certificatePem: cert, keyPem: key } = authority.issue(names);
+    const { origin } = await loopback((_, response) => response.end('{"data":{}}'), { tls: { cert, key } });
+    const createConnection = (options: object) =>
+      connectTls({ ...options, host: undefined, socket: connect(+new URL(origin).port, '127.0.0.1') });
+    replaceAgent(https, Object.assign(new https.Agent(), { createConnection }));
+    const reading = new VaultClient({ address: origin, tls: { ca } }).read('app');
+    expect(await reading.then(() => 'ok', String)).toContain(outcome);
+  });
+
+  test('and hands over a connection that it has not verified, the server gets no request', async () => {
+    function createConnection(options: object, created: (error: null, socket: TLSSocket) => void): void {
+      const socket = connectTls({ ...options, rejectUnauthorized: false }, () => created(null, socket));
+    }
+    replaceAgent(https, Object.assign(new https.Agent(), { createConnection }));
+    const { clients, read } = await serve();
+    await expect(read({ ca: otherCa })).rejects.toThrow('not trusted');
+    expect(clients).toEqual([]);
   });
 
   test("clients without tls.ca use the host's CAs, and neither share nor show their keys", async () => {
