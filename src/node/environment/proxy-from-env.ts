@@ -21,7 +21,7 @@ export function providerProxyFromEnv(environment: Environment): ProxyOf {
   return generalProxy(environment, vaultProxy(environment));
 }
 
-function vaultProxy(environment: Environment): Setting | undefined {
+export function vaultProxy(environment: Environment): Setting | undefined {
   return readSetting(environment, 'PROXY_ADDR') ?? readSetting(environment, 'HTTP_PROXY');
 }
 

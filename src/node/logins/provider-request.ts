@@ -1,10 +1,11 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
+import { amendError } from '../../core/amend-error.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { adviceOfTransport, isTlsFailure, transportErrorCode } from '../../http/transport.ts';
 import { ProviderUnavailable } from '../../session/methods/provider-unavailable.ts';
-import type { Environment } from '../environment/environment.ts';
-import { providerProxyFromEnv } from '../environment/proxy-from-env.ts';
+import type { Environment, Setting } from '../environment/environment.ts';
+import { providerProxyFromEnv, vaultProxy } from '../environment/proxy-from-env.ts';
 import { nodeTransport } from '../transport/node-transport.ts';
 import { parseProxy } from '../transport/proxy.ts';
 
@@ -29,6 +30,9 @@ export interface ProviderRequest {
   readonly signal: AbortSignal;
 }
 
+/** A proxy's own refusal is not among these, so its policy is never bypassed. */
+const noRoute = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|E(?:NET|HOST)UNREACH)$/;
+
 /** Validates an address, and returns it without a trailing slash. */
 export function providerAddress(where: string, address: string): string {
   if (/^https?:\/\/[^@/]+(?:\/|$)/.test(address) && URL.canParse(address)) return address.replace(/\/$/, '');
@@ -45,11 +49,25 @@ export function providerAddress(where: string, address: string): string {
  * @param label - The prefix for error messages, such as `aws: the metadata service`.
  */
 export async function requestProvider(label: string, request: ProviderRequest): Promise<string> {
+  const { url, proxies } = request;
+  providerAddress(label, url);
+  const proxy = proxies && providerProxyFromEnv(proxies)(new URL(url).origin);
+  const own = proxies && vaultProxy(proxies);
+  return await requestThrough(label, request, proxy, own?.value === proxy?.value ? undefined : own);
+}
+
+/** @param fallback - Vault's proxy, which is a job's only way out if the first route cannot be reached. */
+async function requestThrough(
+  label: string,
+  request: ProviderRequest,
+  proxy: Setting | undefined,
+  fallback?: Setting,
+): Promise<string> {
+  if (fallback && /^(?!https?:|socks5h?:)\w+:\/\//i.test(proxy?.value ?? ''))
+    return await requestThrough(label, request, fallback);
   const content = contentOf(request);
   const { method = content ? 'POST' : 'GET', proxies, signal } = request;
-  providerAddress(label, request.url);
   const { origin, pathname, search } = new URL(request.url);
-  const proxy = proxies && providerProxyFromEnv(proxies)(origin);
   const via =
     proxy && `, through the proxy ${parseProxy(proxy.value, proxy.variable).name} of ${proxy.variable},`;
   const where = `${label} at ${origin}${via ?? ''}`;
@@ -75,7 +93,14 @@ export async function requestProvider(label: string, request: ProviderRequest): 
     text = await response.text();
   } catch (error) {
     if (signal.aborted) throw abortedError(signal, label);
-    throw networkError(where, error, request);
+    const failure = networkError(where, error, request);
+    if (!fallback || !noRoute.test(transportErrorCode(error) ?? '')) throw failure;
+    // The first route may be down only for a moment, so its error decides whether the login is retried.
+    return await requestThrough(label, request, fallback).catch((second: VaultError) => {
+      throw signal.aborted
+        ? second
+        : amendError(failure, { message: `${failure.message}. ${second.message}` });
+    });
   }
   if (status === 200) return text;
   throw responseError(where, status, text, request);
@@ -90,7 +115,9 @@ function networkError(label: string, error: unknown, request: ProviderRequest): 
   const { ifUnreachable = 'does this process run in that cloud?' } = request;
   const why = transportErrorCode(error) ?? 'no connection';
   // The transport's advice on TLS names options that apply only to Vault.
-  const advice = (isTlsFailure(error) ? undefined : adviceOfTransport(error)) ?? ifUnreachable;
+  const advice = isTlsFailure(error)
+    ? 'if its CA is a private one, name it in NODE_EXTRA_CA_CERTS'
+    : (adviceOfTransport(error) ?? ifUnreachable);
   const message = `${label} is unreachable (${why}); ${advice}`;
   // Retrying does not help with an unknown host name or an untrusted certificate.
   if (why === 'ENOTFOUND' || isTlsFailure(error)) return new CredentialsError(message);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { providerProxyFromEnv } from '../../../../src/node/environment/proxy-from-env.ts';
 import { requestProvider } from '../../../../src/node/logins/provider-request.ts';
+import { freePort } from '../../../servers/free-port.ts';
 import { failure } from '../../../support/failure.ts';
 import { loopback, rawLoopback } from '../loopback.ts';
 import { shown } from '../shown.ts';
@@ -35,4 +36,38 @@ test.each([
   expect(provider.sockets).toEqual([]);
   const exempt = { ...proxies, NO_PROXY: '127.0.0.1' };
   expect(await requestProvider('p', { url: provider.origin, proxies: exempt, signal })).toBe('direct');
+});
+
+test.each([
+  ['NO_PROXY names a provider that cannot be reached', () => ({ NO_PROXY: '*' }), 'through Vault'],
+  ['the general proxy is down', (dead: string) => ({ HTTP_PROXY: dead }), 'through Vault'],
+  [
+    'the general proxy is unsupported',
+    (dead: string) => ({ HTTP_PROXY: `socks4://${dead}` }),
+    'through Vault',
+  ],
+  [
+    'the general proxy denies it',
+    (_: string, denying: string) => ({ HTTP_PROXY: denying }),
+    'responded with 403',
+  ],
+])(
+  "Vault's proxy is the fallback only for a route that does not exist: %s",
+  async (name, general, outcome) => {
+    const dead = `127.0.0.1:${await freePort()}`;
+    const denying = await loopback((_, response) => response.writeHead(403).end());
+    const own = await loopback((_, response) => response.end('through Vault'));
+    const proxies = { VAULT_PROXY_ADDR: own.origin, ...general(dead, denying.origin) };
+    const url = `http://${name.startsWith('NO_PROXY') ? dead : 'provider.test'}`;
+    expect(await requestProvider('p', { url, proxies, signal }).catch(String)).toContain(outcome);
+  },
+);
+
+test("if Vault's proxy fails too, the error names both routes and is retried", async () => {
+  const own = await loopback((_, response) => response.writeHead(403).end());
+  const proxies = { VAULT_PROXY_ADDR: own.origin, HTTP_PROXY: `127.0.0.1:${await freePort()}` };
+  await expect(requestProvider('p', { url: 'http://provider.test', proxies, signal })).rejects.toMatchObject({
+    retryable: true,
+    message: expect.stringMatching(/HTTP_PROXY.*ECONNREFUSED.*VAULT_PROXY_ADDR.*403/),
+  });
 });
