@@ -6,21 +6,22 @@ import type { ClientRequest, RequestOptions } from 'node:http';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 
 /** Returns the TLS options for the requests of one pool. Hosts pass these on to their agent. */
-export function requestTls(
-  { secureContext, ...settings }: ConnectionOptions,
-  host: string,
-): ConnectionOptions {
-  const { checkServerIdentity } = process.getBuiltinModule('node:tls');
+export function requestTls({ secureContext, ...settings }: ConnectionOptions): ConnectionOptions {
   return {
-    // An IP address has no server name, and in VS Code's tunnel Node would check for "localhost" instead.
-    ...(!settings.servername && {
-      checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
-    }),
     ...settings,
     // A context without `ca` would replace the host's CAs with Node's.
     ...(settings.ca && { secureContext }),
     // Agents key their connections and TLS sessions by this option, so no other client gets those of this pool.
     sessionIdContext: process.getBuiltinModule('node:crypto').randomBytes(16).toString('hex'),
+  };
+}
+
+/** An IP address has no server name, and in VS Code's tunnel Node would check the certificate for "localhost". */
+export function addressCheck(host: string, settings: ConnectionOptions): ConnectionOptions | undefined {
+  if (settings.servername || settings.checkServerIdentity) return undefined;
+  return {
+    checkServerIdentity: (_, certificate) =>
+      process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate),
   };
 }
 

@@ -5,7 +5,7 @@ import { closeWhenIdle } from './close-when-idle.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
 import { explainCertificates } from './explain-certificates.ts';
-import { enforceVerification, requestTls, requestWithOwnAgent } from './host-agent.ts';
+import { addressCheck, enforceVerification, requestTls, requestWithOwnAgent } from './host-agent.ts';
 import { tuneSocket } from './keep-alive.ts';
 
 /** The `node:http` connection pool for one address. */
@@ -27,9 +27,9 @@ export class NodeAgent {
     // A proxy for http:// may close a connection after a response without announcing it.
     const keepAlive = secure || proxy === undefined || this.#isSocks;
     const tls = secure ? settings : toSecureProxy ? proxy.settingsFrom(settings) : undefined;
-    this.#tls =
-      hasTls && tls ? requestTls({ servername, ...tls }, (toSecureProxy ? proxy : address).host) : undefined;
-    const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...tls };
+    const check = tls && addressCheck((toSecureProxy ? proxy : address).host, { servername, ...tls });
+    this.#tls = hasTls && tls ? requestTls({ servername, ...tls, ...check }) : check;
+    const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...tls, ...check };
     this.#agent = closeWhenIdle(new Agent(options));
     // All connections of this agent are interchangeable. Node's own pool key would contain the certificates.
     this.#agent.getName = () => 'node';

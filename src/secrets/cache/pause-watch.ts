@@ -3,7 +3,7 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 const minTickMs = 250;
 /** The longer a read has been silent, the less a short pause matters, so a tick grows to this share of that time. */
 const tickShare = 1 / 16;
-/** Outlasts a read with the default limits. A mock may never settle, and `runAllTimers()` must still end. */
+/** Outlasts a read with the default limits. A mock may never settle, and `runAllTimersAsync()` must still end. */
 const maxWatchMs = 120_000;
 /** A timer that is less late than this shows only a busy process. */
 const minPauseMs = 1000;

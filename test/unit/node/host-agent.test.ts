@@ -74,10 +74,12 @@ describe('under a host that replaces the agent', () => {
     const { certificatePem: cert, keyPem: key } = authority.issue(names);
     const { origin } = await loopback((_, response) => response.end('{"data":{}}'), { tls: { cert, key } });
     const createConnection = (options: object) =>
-      connectTls({ ...options, host: undefined, socket: connect(+new URL(origin).port, '127.0.0.1') });
+      connectTls({ ...options, ca, host: undefined, socket: connect(+new URL(origin).port, '127.0.0.1') });
     replaceAgent(https, Object.assign(new https.Agent(), { createConnection }));
-    const reading = new VaultClient({ address: origin, tls: { ca } }).read('app');
-    expect(await reading.then(() => 'ok', String)).toContain(outcome);
+    for (const tls of [{ ca }, undefined]) {
+      const reading = new VaultClient({ address: origin, tls }).read('app');
+      expect(await reading.then(() => 'ok', String)).toContain(outcome);
+    }
   });
 
   test('and hands over a connection that it has not verified, the server gets no request', async () => {
