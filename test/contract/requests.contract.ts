@@ -91,7 +91,10 @@ describe('without sending a request, the client rejects', () => {
   });
 
   const addresses: readonly [address: string, problem: string][] = [
-    ['https://user:canary-password@vault:8200', 'must not contain a user name or password'],
+    [
+      'https://user:canary-password@vault:8200',
+      'must not contain a user name or password; pass "Authorization" in "headers"',
+    ],
     ['https://vault:8200/v1', 'must not contain a query, a fragment or /v1, which is added to every request'],
     [
       'https://vault:8200?x=1',
