@@ -86,10 +86,10 @@ it.skipIf(target().line === 'openbao-2.7' || target().id === 'vault-1.21.0')(
     expect(await loginAfter('8m')).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
     setDown(false);
     clock.freeze();
-    const almostAll = `${Math.round(Number(session.expiresAt) - clock.now()) - 1500}ms`;
-    expect(await skipToEvent(session, clock, almostAll, 'renewed', 'login')).toMatchObject({
-      type: 'renewed',
-    });
+    // The last renewal is due 2 s before the expiry. The second step is too short for another login to come first.
+    const almostAll = `${Math.round(Number(session.expiresAt) - clock.now()) - 2010}ms`;
+    expect(await loginAfter(almostAll)).toMatchObject({ code: 'CREDENTIALS_REJECTED' });
+    expect(await skipToEvent(session, clock, '20ms', 'renewed', 'login')).toMatchObject({ type: 'renewed' });
   },
 );
 

@@ -49,7 +49,7 @@ test('the import script of from-dotenv.md stores a UTF-16 .env file in KV, and r
 test('the calls in the comparison tables of the migration guides compile', () => {
   const given = `
     import { appRole, isVaultError, openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
-    import { cliToken, fromEnv, tokenFile } from '@org/vault-lifecycle/node';
+    import { cliToken, fromEnv, oidc, tokenFile } from '@org/vault-lifecycle/node';
     import { LeaseSet } from '@org/vault-lifecycle/secrets';
     declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
     declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
