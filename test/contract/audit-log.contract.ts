@@ -92,7 +92,10 @@ it('tokenEntries distinguishes two batch tokens, which have no accessor', async 
   const entries = await entriesOf(async () => {
     for (const one of [token, other]) await subject.vault.withToken(one).read('shop/data/config');
   });
-  expect(await all(tokenEntries(day.admin, entries, { token }))).toEqual(entries.slice(0, 2));
+  // A parallel request of the previous test can reach the log late.
+  const reads = entries.filter(({ request }) => request.path === 'shop/data/config');
+  expect(reads).toHaveLength(4);
+  expect(await all(tokenEntries(day.admin, entries, { token }))).toEqual(reads.slice(0, 2));
 });
 
 it("leastPolicy derives from a service's audit log a policy that allows its requests and has no unused capability", async () => {
