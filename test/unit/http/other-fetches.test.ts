@@ -88,3 +88,16 @@ test('an upload is not sent again if fetch prints the body that it has read', as
   );
   expect(sent).toEqual(['snapshot']);
 });
+
+test('an upload is not sent again if fetch has read from it after a failed conversion', async () => {
+  const respond = vi.fn(async ({ body }: RequestInit): Promise<never> => {
+    expect(() => String(body)).toThrow('cannot upload a stream');
+    const reader = (body as ReadableStream).getReader();
+    await reader.read();
+    reader.releaseLock();
+    throw new Error('reset');
+  });
+  const body = Readable.from([Buffer.from('snap'), Buffer.from('shot')]);
+  await expect(send(respond, { body })).rejects.toThrow('reset');
+  expect(respond).toHaveBeenCalledOnce();
+});

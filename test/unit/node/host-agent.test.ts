@@ -114,6 +114,7 @@ describe('under a host that replaces the agent', () => {
     const { origin } = await loopback((_, response) => response.end('{"a":1}'), { path });
     expect((await new VaultClient({ address: origin }).read('app')).data).toEqual({ a: 1 });
     expect(proxied).not.toHaveBeenCalled();
+    expect(vi.mocked(http.request).mock.results.map(({ value }) => value.destroyed)).toEqual([true]);
   });
 });
 
