@@ -70,7 +70,10 @@ for (const [adapter, own] of verdicts) {
 if (broken > 0) console.log(`${broken} scenarios broken`);
 const worse = isFullRun && !options.report ? adapters.flatMap(regressionsOf) : [];
 for (const text of worse) console.log(`fell: ${text}`);
-if (options.report) report();
+if (options.report) {
+  if (broken === 0) report();
+  else console.log('REPORT.md and score.json are unchanged, because the run is incomplete');
+}
 process.exitCode = unknown + broken + worse.length === 0 ? 0 : 1;
 
 async function runFlavor(flavor: FakeFlavor): Promise<void> {
