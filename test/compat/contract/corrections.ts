@@ -7,21 +7,7 @@ export const corrections: readonly {
   readonly reason: string;
   /** Words from the line of CHANGELOG.md that tells users. */
   readonly changelog: string;
-}[] = [
-  {
-    test: 'credential-limits.contract.ts > createSecretId rejects the names of its own result, unless the right ones are beside them',
-    failsWith: 'the call should have failed',
-    reason: "They may be the role's own limits, so they are now sent under the right names.",
-    changelog: "rejected a role's own limits",
-  },
-  {
-    test: 'database.contract.ts > the database engine > watchSecret rejects static-creds without reading it, and names LeaseSet',
-    failsWith: 'expected InvalidRequestError',
-    reason:
-      'Reading a static role creates nothing, so the watch reads it, and finds that this one does not exist.',
-    changelog: '`watchSecret` rejected static roles',
-  },
-];
+}[] = [];
 
 /** Lines that no other build can be held to. They are replaced, so that the rest of their test still runs. */
 export const replacements: readonly {
@@ -40,11 +26,11 @@ export const replacements: readonly {
     changelog: false,
   },
   {
-    file: 'test/contract/tls-reload.contract.ts',
-    from: /expect\(warnings\.mock\.calls\)/,
-    to: 'expect(warnings.mock.calls.map(call => call.slice(0, 1)))',
-    reason: 'It compares all arguments of process.emitWarning, which now include the code.',
-    changelog: 'Process warnings have a code',
+    file: 'test/contract/inspections.ts',
+    from: /(?<=import \* as lifecycle from )'[^']+'/,
+    to: "'@org/vault-lifecycle/lifecycle'",
+    reason: "It imports the release's own source, and has to test the installed package.",
+    changelog: false,
   },
   {
     file: 'test/contract/oidc-login.contract.ts',

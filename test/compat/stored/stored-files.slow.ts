@@ -4,6 +4,7 @@ import './cli-token.ts';
 import './fake.ts';
 import './keys.ts';
 import './operations.ts';
+import './scheduled-roles.ts';
 import './seed-files.ts';
 import { kinds } from './samples.ts';
 
