@@ -4,43 +4,31 @@ import { controllerLike } from '../core/priority.ts';
 import { watchOf, withWatch } from '../core/request-watch.ts';
 import { type OnSilence, SilenceWatch } from './silence-watch.ts';
 
-interface Observed<Progress> {
-  readonly signal?: AbortSignal | undefined;
-  readonly onProgress?: ((progress: Progress) => void) | undefined;
-}
-
-type ProgressOf<Options extends Observed<never>> = Parameters<NonNullable<Options['onProgress']>>[0];
+type OnProgress<Progress> = ((progress: Progress) => void) | undefined;
 
 /**
  * Runs a procedure, and repeats its last progress event with a `problem` while a node does not respond. `work` must use
- * the options that it receives.
+ * the signal and the listener that it receives.
  *
- * @param initial - The event to repeat until the procedure has reported one.
+ * @param initial - The event to repeat until the procedure has reported one. Listeners divide by its total, which
+ *   therefore must not be 0.
  */
-export function reportSilence<Options extends Observed<never>, Result>(
-  options: Options,
-  initial: ProgressOf<Options>,
-  work: (options: Options) => Promise<Result>,
+export function reportSilence<Progress extends object, Result>(
+  options: { readonly signal?: AbortSignal | undefined; readonly onProgress?: OnProgress<Progress> },
+  initial: NoInfer<Progress>,
+  work: (signal: AbortSignal | undefined, onProgress: OnProgress<Progress>) => Promise<Result>,
 ): Promise<Result> {
-  const listener = options.onProgress as Observed<object>['onProgress'];
-  if (listener === undefined) return work(options);
-  let last: object = initial;
-  const onProgress = (progress: object): void => {
+  if (options.onProgress === undefined) return work(options.signal, undefined);
+  const listener = (progress: Progress): void => options.onProgress?.(progress);
+  let last = initial;
+  const onProgress = (progress: Progress): void => {
     last = progress;
     notify(listener, progress);
   };
   return watchSilence(
     options.signal,
     problem => notify(listener, { ...last, problem }),
-    signal => work(overriding(options, { signal, onProgress })),
-  );
-}
-
-/** Replaces some options. A spread would drop the getters and methods of a class, such as its `planOnly`. */
-export function overriding<Options extends object>(options: Options, changes: object): Options {
-  return new Proxy(
-    { ...options, ...changes },
-    { get: (own, key) => Reflect.get(key in own ? own : options, key) },
+    signal => work(signal, onProgress),
   );
 }
 

@@ -2,12 +2,14 @@ import type { VaultClient } from '../client.ts';
 import { activeNode, type CeremonyCall } from '../cluster/active-node.ts';
 import { forwardsReads } from '../cluster/forwards-reads.ts';
 import { requestsPerRound, sampleAddress } from '../cluster/load-balancer.ts';
+import { copyOptions } from '../core/copy-options.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import type { CeremonyListener } from './ceremony-event.ts';
 import { checkSealOptions } from './check-options.ts';
 
 interface CeremonyOptions extends Omit<CeremonyCall, 'where'> {
   readonly onEvent?: CeremonyListener | undefined;
+  readonly takeOver?: boolean | undefined;
 }
 
 /** Checks the options of a ceremony, and returns them with a listener that adds the time to each event. */
@@ -17,9 +19,9 @@ export function ceremonyCall<Options extends CeremonyOptions>(
   options: Options,
 ): Options & CeremonyCall {
   checkSealOptions(options);
-  const onEvent: CeremonyListener = event =>
-    options.onEvent?.({ ...event, at: new Date(vault.clock.nowMs()) });
-  return { ...options, where, onEvent };
+  const own = copyOptions(options, ['signal', 'timeoutMs', 'takeOver'], ['onEvent']);
+  const onEvent: CeremonyListener = event => own.onEvent?.({ ...event, at: new Date(vault.clock.nowMs()) });
+  return { ...own, where, onEvent };
 }
 
 /**

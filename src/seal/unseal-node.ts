@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { withUnfinished } from '../cluster/interrupted.ts';
 import { sampleAddress } from '../cluster/load-balancer.ts';
 import { optionalRequest } from '../cluster/optional-request.ts';
-import { overriding, watchSilence } from '../cluster/report-silence.ts';
+import { reportSilence } from '../cluster/report-silence.ts';
 import { singleNodeAddress } from '../cluster/single-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
@@ -34,7 +34,10 @@ export interface UnsealProgress {
    * source.
    */
   readonly refused?: string | undefined;
-  /** A node that does not respond, or the failure that `joinNode` is waiting out. In such a report, `progress` and `threshold` are 0. */
+  /**
+   * Names a node that does not respond. The counts are then repeated, or say 0 of 1 before the first share. It can also
+   * be a failure that `joinNode` is waiting out, in which case `progress` and `threshold` are 0.
+   */
   readonly problem?: string;
 }
 
@@ -88,12 +91,25 @@ export async function unsealNode(
 ): Promise<UnsealedNode> {
   const vault = clientOf(source);
   checkSealOptions(options);
-  const { onProgress } = options;
-  return await watchSilence(
-    options.signal,
-    onProgress &&
-      ((problem, node) => notify(onProgress, { node, progress: 0, threshold: 0, sealed: true, problem })),
-    signal => unsealOnce(vault, shares, overriding(options, { signal })),
+  const { timeoutMs, migrate } = options;
+  return await reportUnsealSilence(options, vault.nodes[0] as string, (signal, onProgress) =>
+    unsealOnce(vault, shares, { signal, onProgress, timeoutMs, migrate }),
+  );
+}
+
+/** Like `reportSilence`, but a report of silence does not repeat that a share was unusable. */
+export function reportUnsealSilence<Result>(
+  options: Pick<UnsealNodeOptions, 'signal' | 'onProgress'>,
+  node: string,
+  work: (signal: AbortSignal | undefined, onProgress: UnsealNodeOptions['onProgress']) => Promise<Result>,
+): Promise<Result> {
+  const onProgress = (progress: UnsealProgress): void =>
+    options.onProgress?.(progress.problem ? { ...progress, refused: undefined } : progress);
+  const initial = { node, progress: 0, threshold: 1, done: 0, total: 1, sealed: true };
+  return reportSilence(
+    { signal: options.signal, onProgress: options.onProgress && onProgress },
+    initial,
+    work,
   );
 }
 

@@ -1,4 +1,7 @@
+import { copyOptions } from '../../core/copy-options.ts';
 import { checkOptions } from './check-options.ts';
+
+const runOptions = ['signal', 'timeoutMs', 'concurrency', 'onProgress'];
 
 /**
  * Merges a trailing `options` argument into the plan of a procedure that takes its options in the plan.
@@ -7,9 +10,16 @@ import { checkOptions } from './check-options.ts';
  */
 export function withOptions<Plan extends object>(plan: Plan, options: object | undefined): Plan {
   checkOptions(options, { rejects: ['planOnly', 'cas'] });
-  const given = Object.entries(options ?? {}).filter(
-    ([name, value]) =>
-      value !== undefined && ['signal', 'timeoutMs', 'concurrency', 'onProgress'].includes(name),
+  const given = Object.entries(plainCopy(options ?? {})).filter(
+    ([name, value]) => value !== undefined && runOptions.includes(name),
   );
-  return given.length === 0 ? plan : { ...plan, ...Object.fromEntries(given) };
+  return given.length === 0 ? plan : { ...plainCopy(plan), ...Object.fromEntries(given) };
+}
+
+function plainCopy<Options extends object>(options: Options): Options {
+  return copyOptions(
+    options as Record<string, unknown>,
+    [...runOptions, 'planOnly'],
+    ['onProgress'],
+  ) as Options;
 }

@@ -52,7 +52,7 @@ export async function takeBackup(
   options: TakeBackupOptions = {},
 ): Promise<BackupManifest> {
   const vault = clientOf(client);
-  const { prefix = 'vault', readBack = true, fence, confirm, ...saveOptions } = options;
+  const { prefix = 'vault', readBack = true, fence } = options;
   checkBackupStore(store, 'list');
   checkPrefix(prefix);
   const takenAtMs = vault.clock.nowMs();
@@ -62,7 +62,7 @@ export async function takeBackup(
   });
   using reserved = reserveName(store, stored, prefix, takenAtMs);
   const snapshot = reserved.name;
-  const saved = await saveSnapshot(vault, store.put(snapshot), saveOptions).catch(explainFullStore);
+  const saved = await saveSnapshot(vault, store.put(snapshot), options).catch(explainFullStore);
   const { path: _, attempts: __, ...facts } = saved;
   const manifest: BackupManifest = {
     format: 1,
@@ -73,11 +73,11 @@ export async function takeBackup(
   };
   try {
     if (readBack) {
-      const verdict = await verifyBackup(store, manifest, saveOptions);
+      const verdict = await verifyBackup(store, manifest, options);
       if (!verdict.ok)
         throw new SnapshotInvalidError(verdict as BadSnapshot, `${snapshot}, read back from its store`);
     }
-    await confirm?.();
+    await options.confirm?.();
     await putBytes(store.put(manifestName(snapshot)), formatManifest(manifest), manifest).catch(
       explainFullStore,
     );

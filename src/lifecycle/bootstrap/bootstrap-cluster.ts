@@ -2,6 +2,7 @@ import { addressOf, type ClusterNode, checkNodes } from '../../cluster/cluster-n
 import { storesInRaft } from '../../cluster/expect-raft.ts';
 import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
@@ -108,7 +109,10 @@ export async function bootstrapCluster(
   checkNodes(nodes);
   checkPlan(plan);
   checkBootstrapOptions(plan, options);
-  return await reportSilence(options, notStarted(), watched => bootstrap(nodes, plan, watched));
+  const own = copyOptions(options, ['planOnly', 'timeoutMs', 'shares', 'token'], ['onEvent']);
+  return await reportSilence(options, notStarted(), (signal, onProgress) =>
+    bootstrap(nodes, plan, { ...own, signal, onProgress }),
+  );
 }
 
 async function bootstrap(

@@ -44,12 +44,13 @@ export interface BootstrapEvent {
   readonly detail?: string;
 }
 
-interface BootstrapProgress {
+// An interface would not fit `Record<string, unknown>`, and a program's declarations could not name it.
+type BootstrapProgress = {
   readonly done: number;
   readonly total: number;
   /** Names a node that does not respond. The other fields are repeated. */
   readonly problem?: string;
-}
+};
 
 export function notStarted(): BootstrapProgress {
   return { done: 0, total: steps.length };

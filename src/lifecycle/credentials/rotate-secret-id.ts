@@ -80,7 +80,8 @@ export async function rotateSecretId(
 ): Promise<RotatedSecretId> {
   const vault = clientOf(source);
   for (const each of [plan, more]) checkOptions(each, { rejects: ['planOnly', 'wrapTtl'] });
-  const { role, mount = 'approle', old, request: given, store, signal, timeoutMs } = withOptions(plan, more);
+  const { role, mount = 'approle', old, request: given, store } = plan;
+  const { signal, timeoutMs } = withOptions(plan, more);
   const request = withRoleLimits(secretIdLimits, given, { ...plan, ...more });
   if (typeof store !== 'function')
     throw new InvalidInputError('store', 'must be a function that stores the new secret_id');

@@ -10,8 +10,13 @@ import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { previewVersion } from './check-version.ts';
 import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
+import { copyJoin } from './join-plan.ts';
 import { memberIdOf } from './member-id.ts';
-import type { MembershipOptions, MembershipResult } from './membership-options.ts';
+import {
+  copyMembershipOptions,
+  type MembershipOptions,
+  type MembershipResult,
+} from './membership-options.ts';
 import { addSteps, planning, stepReporter } from './membership-progress.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
@@ -67,8 +72,9 @@ export async function addNode(
 ): Promise<unknown> {
   const all = withNewNode(clientOf(vault), node);
   checkMisplacedOptions(node, join, options);
-  return await reportSilence(options, planning(addSteps, node.id), async watched => {
-    if (options.planOnly)
+  return await reportSilence(options, planning(addSteps, node.id), async (signal, onProgress) => {
+    const watched = { ...copyMembershipOptions(options), signal, onProgress };
+    if (watched.planOnly)
       return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, watched));
     for (const warning of warningsOf(node, await addMember(all, node, join, watched)))
       printWarning(`addNode: ${warning}`);
@@ -169,8 +175,11 @@ async function joinAndCatchUp(
   });
   const index = await latestIndex(leader, { signal });
   report('join');
-  const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs }, failure =>
-    report('join', failure),
+  const joined = await joinMember(
+    node,
+    { ...copyJoin(join), member: vault },
+    { signal, timeoutMs },
+    failure => report('join', failure),
   );
   report('catch-up');
   const caughtUp = await untilCaughtUp(vault, leader, node, {

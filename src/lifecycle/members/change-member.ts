@@ -9,7 +9,11 @@ import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
 import { olderMemberSteps } from './check-version.ts';
 import { expectAllNodes, leaderRefusal, leaderRefusals } from './leader-refusals.ts';
-import type { MembershipOptions, MembershipResult } from './membership-options.ts';
+import {
+  copyMembershipOptions,
+  type MembershipOptions,
+  type MembershipResult,
+} from './membership-options.ts';
 import { changeSteps, planning, stepReporter } from './membership-progress.ts';
 import {
   describePlan,
@@ -142,8 +146,13 @@ async function change(
   handlers: ChangeHandlers,
 ): Promise<MembershipResult> {
   return await resumable(`${requested.kind} ${requested.id}`, () =>
-    reportSilence(options, planning(changeSteps, requested.id), watched =>
-      applyChange(clientOf(vault), requested, watched, handlers),
+    reportSilence(options, planning(changeSteps, requested.id), (signal, onProgress) =>
+      applyChange(
+        clientOf(vault),
+        requested,
+        { ...copyMembershipOptions(options), signal, onProgress },
+        handlers,
+      ),
     ),
   );
 }

@@ -3,8 +3,8 @@ import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
-import { overriding, watchSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { OnFailure } from '../../core/poll.ts';
@@ -12,7 +12,8 @@ import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
-import type { JoinOptions, JoinPlan } from './join-plan.ts';
+import { reportUnsealSilence } from '../../seal/unseal-node.ts';
+import { copyJoin, type JoinOptions, type JoinPlan } from './join-plan.ts';
 import { JoinRun } from './join-run.ts';
 import { joinWithShares } from './join-with-shares.ts';
 import { nonVoterSteps } from './non-voter-steps.ts';
@@ -50,10 +51,13 @@ export async function joinNode(
   plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
-  const report = (problem: string): void =>
-    notify(options.onProgress, { node: addressOf(node), progress: 0, threshold: 0, sealed: true, problem });
-  const { server, nextSteps } = await watchSilence(options.signal, options.onProgress && report, signal =>
-    joinMember(node, plan, overriding(options, { signal }), ({ message }) => report(message)),
+  for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
+  checkNonVoter(plan, options);
+  const waiting = { node: addressOf(node), progress: 0, threshold: 0, done: 0, total: 1, sealed: true };
+  const own = copyOptions(options, ['signal', 'timeoutMs'], ['onProgress']);
+  const onFailure: OnFailure = ({ message }) => notify(own.onProgress, { ...waiting, problem: message });
+  const { server, nextSteps } = await reportUnsealSilence(own, waiting.node, (signal, onProgress) =>
+    joinMember(node, { ...copyJoin(plan), member: plan.member }, { ...own, signal, onProgress }, onFailure),
   );
   for (const step of nextSteps) printWarning(`joinNode: ${step}`);
   return server;
@@ -72,8 +76,6 @@ export async function joinMember(
   onFailure: OnFailure,
 ): Promise<Joined> {
   const member = clientOf(plan.member, 'member');
-  for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
-  checkNonVoter(plan, options);
   checkDurations(options, 'timeoutMs');
   checkLeaderCaCert(plan.tls);
   const { signal, timeoutMs = 120_000 } = options;

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealProgress } from '../../seal/unseal-node.ts';
@@ -44,4 +45,8 @@ export interface JoinOptions {
   readonly onProgress?: ((progress: UnsealProgress) => void) | undefined;
   /** How long to wait for the node before it gets the shares, and again afterwards. Default 120,000. */
   readonly timeoutMs?: number | undefined;
+}
+
+export function copyJoin(join: Omit<JoinPlan, 'member'>): Omit<JoinPlan, 'member'> {
+  return copyOptions(join, ['leaderApiAddress', 'shares', 'tls', 'nonVoter']);
 }

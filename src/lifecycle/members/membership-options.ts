@@ -1,3 +1,4 @@
+import { copyOptions } from '../../core/copy-options.ts';
 import type { OnMembershipProgress } from './membership-progress.ts';
 import type { MembershipPlan } from './quorum.ts';
 
@@ -22,6 +23,10 @@ export interface MembershipOptions {
    * all nodes.
    */
   readonly stepDown?: boolean | undefined;
+}
+
+export function copyMembershipOptions(options: MembershipOptions): MembershipOptions {
+  return copyOptions(options, ['timeoutMs', 'planOnly', 'stepDown']);
 }
 
 export interface MembershipResult {

@@ -15,7 +15,11 @@ import { describeMembers } from './find-member.ts';
 import type { JoinPlan } from './join-node.ts';
 import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import { memberIdOf } from './member-id.ts';
-import type { MembershipOptions, MembershipResult } from './membership-options.ts';
+import {
+  copyMembershipOptions,
+  type MembershipOptions,
+  type MembershipResult,
+} from './membership-options.ts';
 import { addSteps, changeSteps, partOfReplacement, planning, stepReporter } from './membership-progress.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
@@ -55,8 +59,12 @@ export async function replaceNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   const client = clientOf(vault);
+  checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
+  checkMisplacedOptions(change.node, change.join, options);
   const initial = planning([...addSteps, ...changeSteps], change.node.id);
-  return await reportSilence(options, initial, watched => replace(client, change, watched));
+  return await reportSilence(options, initial, (signal, onProgress) =>
+    replace(client, change, { ...copyMembershipOptions(options), signal, onProgress }),
+  );
 }
 
 async function replace(
@@ -66,8 +74,6 @@ async function replace(
 ): Promise<MembershipResult> {
   const { oldId, node, join } = change;
   const { onProgress, signal, stepDown = change.stepDown } = options;
-  checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
-  checkMisplacedOptions(node, join, options);
   if (oldId === node.id) {
     throw new InvalidInputError(
       'node.id',

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { addressOf } from '../../cluster/cluster-node.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { findLeader } from '../../cluster/find-leader.ts';
-import { withoutAbort } from '../../cluster/report-silence.ts';
+import { expectPause, withoutAbort } from '../../cluster/report-silence.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
@@ -25,9 +25,12 @@ export async function initializeDrillNode(
   }
   const { vault } = nodes[0] as DrillNode;
   const shamir = isShamir(await vault.sys.sealStatus({ signal }));
-  const initResult = await vault.sys.init(
-    shamir ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 },
-    { signal: withoutAbort(signal) },
+  // The server responds only after its first election, which takes up to 10 s.
+  const initResult = await expectPause(signal, () =>
+    vault.sys.init(
+      shamir ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 },
+      { signal: withoutAbort(signal) },
+    ),
   );
   if (shamir) await unsealNode(vault, initResult.keys, { signal });
   const root = vault.withToken(initResult.root_token);

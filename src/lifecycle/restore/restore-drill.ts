@@ -5,6 +5,7 @@ import { isLeaderUnavailable, waitForLeader } from '../../cluster/find-leader.ts
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { systemClock } from '../../core/clock.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
@@ -72,7 +73,14 @@ export async function restoreDrill(
 ): Promise<RestoreDrillReport> {
   checkDurations(options, 'timeoutMs');
   for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
-  return await reportSilence(options, notStarted, watched => new Drill(plan, watched).run());
+  const own = copyOptions(
+    options,
+    ['timeoutMs', 'allowVersionMismatch', 'allowAuditMismatch', 'clock'],
+    ['onStep'],
+  );
+  return await reportSilence(options, notStarted, (signal, onProgress) =>
+    new Drill(plan, { ...own, signal, onProgress }).run(),
+  );
 }
 
 class Drill {

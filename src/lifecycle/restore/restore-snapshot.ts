@@ -4,6 +4,7 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { openerOf, type SnapshotSource } from '../../raft/archive/snapshot-source.ts';
@@ -57,8 +58,23 @@ export async function restoreSnapshot(
   checkOptions(options, { rejects: ['planOnly'] });
   if (options.restart !== undefined && typeof options.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
+  const own = copyOptions(
+    options,
+    [
+      'force',
+      'allowVersionMismatch',
+      'allowAuditMismatch',
+      'allowDowntime',
+      'unsealKey',
+      'addresses',
+      'timeoutMs',
+    ],
+    ['restart', 'probe'],
+  );
   return await withReusableShares(options.shares, shares =>
-    reportSilence({ ...options, shares }, notStarted, watched => restore(vault, source, watched)),
+    reportSilence(options, notStarted, (signal, onProgress) =>
+      restore(vault, source, { ...own, shares, signal, onProgress }),
+    ),
   );
 }
 

@@ -1,5 +1,6 @@
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
@@ -29,6 +30,19 @@ import {
   findEngine,
   type TargetEngine,
 } from './target-engine.ts';
+
+const planKeys = [
+  'mount',
+  'path',
+  'to',
+  'version',
+  'includeDeleted',
+  'overwrite',
+  'planOnly',
+  'signal',
+  'timeoutMs',
+  'concurrency',
+] as const;
 
 /**
  * Restores one secret or a folder from an opened snapshot, including settings and `custom_metadata`, and
@@ -64,8 +78,9 @@ export async function recoverSecrets(
   const access = accessOf(backup);
   const paths = checkPlan(plan);
   rejectMisplacedOptions(options);
-  return await reportSilence(withOptions(plan, options), { done: 0, total: 0 }, watched =>
-    recover(client, access, paths, watched),
+  const request = withOptions(copyOptions(plan, planKeys, ['onProgress']), options);
+  return await reportSilence(request, { done: 0, total: 1 }, (signal, onProgress) =>
+    recover(client, access, paths, { ...request, signal, onProgress }),
   );
 }
 
@@ -113,8 +128,8 @@ async function recover(
  */
 function rejectMisplacedOptions(options: object | undefined): void {
   checkOptions(options, { rejects: ['wrapTtl'] });
-  for (const [name, value] of Object.entries(options ?? {})) {
-    if (value && ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted'].includes(name))
+  for (const name of ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted']) {
+    if (Object(options)[name])
       throw new InvalidInputError(name, 'has no effect here; pass it beside "mount" and "path"');
   }
 }

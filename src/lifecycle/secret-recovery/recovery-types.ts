@@ -1,10 +1,10 @@
 import type { FolderProgress, ReadFolderOptions } from '../../secrets/folders/read-folder.ts';
 import type { VersionChoice } from '../snapshot-reader/snapshot-types.ts';
 
-export interface RunOptions extends Omit<ReadFolderOptions, 'onError' | 'onProgress'> {
-  /** Counts the secrets. `problem` names a node that does not respond; `total` is 0 until the first secret is done. */
+export type RunOptions = Omit<ReadFolderOptions, 'onError' | 'onProgress'> & {
+  /** Counts the secrets. `problem` names a node that does not respond; `total` is 1 until the first secret is done. */
   readonly onProgress?: ((progress: FolderProgress & { readonly problem?: string }) => void) | undefined;
-}
+};
 
 export interface RecoverSecretsOptions extends RunOptions, VersionChoice {
   /** The path of the KV engine in the snapshot. */

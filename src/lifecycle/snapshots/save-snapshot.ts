@@ -8,6 +8,7 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { isShamir, sealTypeOf } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { explainAbort } from '../../core/poll.ts';
@@ -108,7 +109,13 @@ export async function saveSnapshot(
   const vault = clientOf(client);
   checkDurations(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
   checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
-  return await reportSilence(options, { ...notStarted, attempt: 1 }, watched => save(vault, sink, watched));
+  return await reportSilence(options, { ...notStarted, attempt: 1 }, (signal, onProgress) =>
+    save(vault, sink, {
+      ...copyOptions(options, ['attempts', 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs', 'unsealKey']),
+      signal,
+      onProgress,
+    }),
+  );
 }
 
 async function save(

@@ -3,6 +3,7 @@ import { eachNode } from '../../cluster/query-nodes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { matchMembers } from './match-members.ts';
@@ -72,7 +73,8 @@ export async function surveyCluster(
   target: ClientOrSession<VaultClient>,
   options: SurveyOptions = {},
 ): Promise<ClusterSurvey> {
-  const { signal, timeoutMs = 10_000, depth = 'full', lookUpTokens, onProgress } = options;
+  const { signal, timeoutMs = 10_000, depth = 'full', lookUpTokens } = options;
+  const { onProgress } = copyOptions(options, [], ['onProgress']);
   if (Array.isArray(target))
     throw new InvalidInputError('vault', 'must be one VaultClient that has every node in "nodes"');
   const vault = clientOf(target);

@@ -57,16 +57,17 @@ export async function upgradeCluster(
 ): Promise<UpgradeReport> {
   const client = clientOf(vault).withNamespace('');
   const initial = { step: 'check', done: 0, total: client.nodes.length } as const;
-  return await reportSilence(options, initial, watched => upgrade(client, plan, watched));
+  return await reportSilence(options, initial, (signal, onProgress) =>
+    upgrade(client, checkUpgradePlan(plan), { ...checkUpgradeOptions(options), signal, onProgress }),
+  );
 }
 
 async function upgrade(
   client: VaultClient,
   plan: UpgradePlan,
-  options: UpgradeOptions,
+  options: ReturnType<typeof checkUpgradeOptions>,
 ): Promise<UpgradeReport> {
-  const checked = checkUpgradePlan(plan);
-  const { signal, timeoutMs, pauseMs, onProgress, planOnly, takeOver } = checkUpgradeOptions(options);
+  const { signal, timeoutMs, pauseMs, onProgress, planOnly, takeOver } = options;
   return await withReusableShares(plan.shares, async shares => {
     let progress: UpgradeProgress;
     const onFailure = (error: VaultError): void => {
@@ -74,7 +75,7 @@ async function upgrade(
     };
     const run: UpgradeRun = {
       vault: client,
-      plan: { ...checked, shares },
+      plan: { ...plan, shares },
       planOnly: Boolean(planOnly),
       takeOver: takeOver === true,
       call: { where, signal, timeoutMs, onFailure },

@@ -1,5 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -121,7 +122,7 @@ export function checkUpgradeOptions(
       'has no effect here; pass it in the plan, beside "restart"',
     );
   return {
-    ...options,
+    ...copyOptions(options, ['planOnly', 'takeOver']),
     timeoutMs: checkTimeLimit('timeoutMs', options.timeoutMs ?? 300_000),
     pauseMs: checkNumber('pauseMs', options.pauseMs ?? 5000, { min: 0, unit: 'milliseconds' }),
   };
@@ -152,5 +153,5 @@ export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
   if (admin !== undefined && typeof admin?.login !== 'function')
     throw new InvalidInputError('admin', 'must be a login method, such as appRole(…)');
   if (admin?.loginMs !== undefined) checkTimeLimit('admin.loginMs', admin.loginMs);
-  return { ...plan, to };
+  return { ...copyOptions(plan, planKeys, ['restart']), to };
 }

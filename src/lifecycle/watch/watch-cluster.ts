@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { notify } from '../../core/notify.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { type ClusterEvent, type ClusterView, compareViews, type Findings } from './cluster-view.ts';
@@ -79,10 +80,18 @@ async function* watchUntil(
     for (const node of nodes) node.abort();
   };
   onAbort(signal, abortAll);
+  const settings = {
+    ...copyOptions(
+      options as WatchClusterOptions & WatchEventOptions,
+      ['format', 'intervalMs', 'limits', 'nodeTimeoutMs'],
+      ['snapshotAgeMs', 'onView', 'onEvent', 'onStatus'],
+    ),
+    signal,
+  };
   try {
-    if (options.format === undefined) return yield* watchChanges(nodes, client.clock, { ...options, signal });
-    for await (const event of watchProblems(nodes, client.clock, { ...options, signal })) {
-      notify(options.onEvent, event);
+    if (options.format === undefined) return yield* watchChanges(nodes, client.clock, settings);
+    for await (const event of watchProblems(nodes, client.clock, settings)) {
+      notify(settings.onEvent, event);
       yield event;
     }
   } finally {

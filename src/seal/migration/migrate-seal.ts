@@ -1,6 +1,7 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
+import { copyOptions } from '../../core/copy-options.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
@@ -65,8 +66,12 @@ export async function migrateSeal(
   return await withReusableShares(plan.shares, async (shares = plan.shares) => {
     const migration = new MigrationRun(
       nodes,
-      { ...plan, shares },
-      { ...options, timeoutMs, restartTimeoutMs: options.timeoutMs ?? undefined },
+      { ...copyOptions(plan, ['from', 'to', 'allowDowntime'], ['restart']), shares },
+      {
+        ...copyOptions(options, ['signal', 'takeOver'], ['onProgress']),
+        timeoutMs,
+        restartTimeoutMs: options.timeoutMs ?? undefined,
+      },
     );
     try {
       return await migration.run();

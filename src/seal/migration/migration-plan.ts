@@ -99,7 +99,7 @@ export function checkMigrationPlan(plan: SealMigrationPlan<never>): void {
 }
 
 /** A plan whose `restart` may read `address`, and that a program can still call with a node of its own. */
-export interface CallablePlan extends Omit<SealMigrationPlan, 'restart'> {
+export type CallablePlan = Omit<SealMigrationPlan, 'restart'> & {
   // biome-ignore lint/suspicious/noExplicitAny: It is optional for a caller, but a string for the callback.
   restart(node: ClusterNode & { readonly address?: any }, how: SealRestart): void | Promise<void>;
-}
+};

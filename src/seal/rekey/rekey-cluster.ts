@@ -77,14 +77,17 @@ export async function rekeyCluster(
 ): Promise<RekeyReport> {
   const vault = clientOf(source);
   checkRekeyPlan(plan, options);
-  return await reportSilence(options, started, watched => rekey(vault, plan, watched));
+  const call = ceremonyCall(vault, where, options);
+  return await reportSilence(options, started, (signal, onProgress) =>
+    rekey(vault, plan, { ...call, signal, onProgress }),
+  );
 }
 
 async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions): Promise<RekeyReport> {
   let progress = started;
   const onFailure = ({ message: problem }: Error): void =>
     notify(options.onProgress, { ...progress, problem });
-  const call = { ...ceremonyCall(vault, where, options), onFailure };
+  const call = { ...options, where, onFailure };
   const stored = (plan.pgp_keys ?? []).length > 0 ? [] : sharesOf(await plan.keyStore?.load());
   checkStoreScheme(plan.keyStore, plan); // A store that has just opened has a scheme to check.
   const { signal, onProgress } = call;

@@ -26,7 +26,7 @@ export interface FindRootTokensOptions {
         readonly tokens: number;
         readonly done?: number;
         readonly total?: number;
-        /** Names a node that does not respond. The other fields are repeated. */
+        /** Names a node that does not respond. The other fields are repeated, or say 0 of 1 before the first lookup. */
         readonly problem?: string;
       }) => void)
     | undefined;
@@ -57,7 +57,10 @@ export async function findRootTokens(
   options: FindRootTokensOptions = {},
 ): Promise<readonly RootTokenInfo[]> {
   const client = clientOf(source);
-  return await reportSilence(options, { looked: 0, tokens: 0, done: 0 }, watched => search(client, watched));
+  const initial = { looked: 0, tokens: 1, done: 0, total: 1 };
+  return await reportSilence(options, initial, (signal, onProgress) =>
+    search(client, { signal, onProgress }),
+  );
 }
 
 async function search(

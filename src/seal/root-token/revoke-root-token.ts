@@ -42,7 +42,7 @@ export async function revokeRootToken(
   const root = clientOf(source, 'root');
   checkSealOptions(options);
   const { signal } = options;
-  const successor = clientOf(options.successor, 'successor');
+  const successor = clientOf(plan.successor, 'successor');
   const own = await root.auth.token.lookupSelf({ signal });
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');

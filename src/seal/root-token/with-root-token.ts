@@ -4,6 +4,7 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { sleep } from '../../core/wait.ts';
+import type { CeremonyEvent } from '../ceremony-event.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { generateRootToken } from './generate-root-token.ts';
 import type { GenerateRootOptions } from './root-attempt.ts';
@@ -49,7 +50,7 @@ export async function withRootToken<Result>(
     throw error;
   }
   await revokeWithRetries(root, 'withRootToken');
-  notify(options.onEvent, {
+  notify<CeremonyEvent>(event => options.onEvent?.(event), {
     type: 'step',
     at: new Date(vault.clock.nowMs()),
     step: 'root-token-revoked',

@@ -99,7 +99,7 @@ const procedures: readonly (readonly [name: string, slowPath: string, run: Run])
   ],
   [
     'restoreDrill',
-    'sys/init',
+    'sys/storage/raft/snapshot-force',
     async ({ fake, vault, allNodes, shares }, options) => {
       const source = await snapshotOf(vault);
       for (const { id } of fake.nodes) fake.wipe(id);
@@ -170,6 +170,27 @@ describe('a node that keeps a procedure waiting', () => {
     const { problems, options } = observer();
     await run(slowCluster(path, 4000), options);
     expect(problems.filter(problem => problem.includes('not responded'))).toEqual([silent(3)]);
+  });
+
+  it.each(procedures.filter(([name]) => /^(unsealNode|joinNode|findRootTokens|recoverSecrets)$/.test(name)))(
+    'makes no percentage of %s NaN',
+    async (_, path, run) => {
+      const onProgress = vi.fn();
+      await run(slowCluster(path, 4000), { onProgress });
+      const report = onProgress.mock.calls.flat().find(({ problem }) => problem);
+      const { done, total, looked = done, tokens = total, progress = done, threshold = total } = report;
+      expect([done / total, looked / tokens, progress / threshold]).toEqual([0, 0, 0]);
+    },
+  );
+
+  it.each([
+    [11_000, []],
+    [20_000, [silent(13)]],
+  ])('while a drill initializes it for %i ms causes the reports %j', async (delayMs, expected) => {
+    const [, , drill] = procedures.find(([name]) => name === 'restoreDrill')!;
+    const { problems, options } = observer();
+    await drill(slowCluster('sys/init', delayMs), options);
+    expect(problems).toEqual(expected);
   });
 
   it.each([

@@ -30,6 +30,9 @@ export interface Procedure<Prepared = unknown> {
 }
 
 const prepared = <Prepared>(procedure: Procedure<Prepared>): Procedure => procedure;
+/** Adds options in place, because `call` may be an instance of a class. */
+const extend = <const More extends object>(call: Call, more: More): Call & More =>
+  Object.defineProperties(call, Object.getOwnPropertyDescriptors(more)) as Call & More;
 const snapshot = ({ root }: Site): Promise<Uint8Array> => snapshotOf(root);
 const init = { secret_shares: 3, secret_threshold: 2 };
 const folders = { from: { mount: 'secret', path: 'app' }, to: { mount: 'secret', path: 'copy' } };
@@ -88,14 +91,17 @@ export const procedures: Readonly<Record<string, Procedure>> = {
   findLeader: { needs: ['network', 'unsealed'], run: ({ vault }, call) => lifecycle.findLeader(vault, call) },
   surveyCluster: {
     async run({ vault }, call) {
-      const { unseen, nodes, leader } = await lifecycle.surveyCluster(vault, { depth: 'status', ...call });
+      const { unseen, nodes, leader } = await lifecycle.surveyCluster(
+        vault,
+        extend(call, { depth: 'status' }),
+      );
       if (unseen.length > 0 || leader === undefined)
         throw new Reported(JSON.stringify([unseen, nodes.map(node => node.state)]));
     },
   },
   auditCluster: {
     async run({ vault }, call) {
-      const survey = await lifecycle.surveyCluster(vault, { depth: 'status', ...call });
+      const survey = await lifecycle.surveyCluster(vault, extend(call, { depth: 'status' }));
       const audit = lifecycle.auditCluster(survey);
       if (survey.unseen.length > 0 || survey.leader === undefined)
         throw new Reported(
@@ -106,7 +112,9 @@ export const procedures: Readonly<Record<string, Procedure>> = {
   planRecovery: {
     needs: ['network', 'unsealed'],
     async run({ vault }, call) {
-      const plan = lifecycle.planRecovery(await lifecycle.surveyCluster(vault, { depth: 'status', ...call }));
+      const plan = lifecycle.planRecovery(
+        await lifecycle.surveyCluster(vault, extend(call, { depth: 'status' })),
+      );
       if (plan.action !== 'nothing') throw new Reported(lifecycle.renderRunbook(plan));
     },
   },
@@ -150,7 +158,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
 
   initCluster: {
     needs: ['network'],
-    run: (site, call) => lifecycle.initCluster(site.node('node4'), init, { onKeys() {}, ...call }),
+    run: (site, call) => lifecycle.initCluster(site.node('node4'), init, extend(call, { onKeys() {} })),
   },
   'bootstrapCluster, of a new cluster': prepared({
     needs: ['network'],
@@ -163,7 +171,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       return lifecycle.bootstrapCluster(
         members.map(id => site.node(id)),
         plan,
-        { token: site.token, ...call },
+        extend(call, { token: site.token }),
       );
     },
   },
@@ -174,10 +182,12 @@ export const procedures: Readonly<Record<string, Procedure>> = {
   addNode: {
     run: (site, call) => lifecycle.addNode(site.vault, site.node('node4'), { shares: site.shares }, call),
   },
-  removeNode: { run: ({ vault }, call) => lifecycle.removeNode(vault, 'node3', { stepDown: true, ...call }) },
+  removeNode: {
+    run: ({ vault }, call) => lifecycle.removeNode(vault, 'node3', extend(call, { stepDown: true })),
+  },
   demoteNode: {
     only: 'openbao-2.7',
-    run: ({ vault }, call) => lifecycle.demoteNode(vault, 'node3', { stepDown: true, ...call }),
+    run: ({ vault }, call) => lifecycle.demoteNode(vault, 'node3', extend(call, { stepDown: true })),
   },
   promoteNode: {
     only: 'openbao-2.7',
@@ -219,7 +229,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
         login: node => node.withToken(token),
         canary: async node => 'version' in (await node.kv('secret').get('app/db')).data,
       };
-      return lifecycle.restoreDrill(plan, { clock, ...call });
+      return lifecycle.restoreDrill(plan, extend(call, { clock }));
     },
   }),
   recoverSecrets: prepared({
@@ -231,7 +241,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     needs: [],
     prepare: snapshot,
     run: async ({ shares, clock }, call, bytes) =>
-      (await lifecycle.openSnapshot(bytes, { shares, clock, ...call })).close(),
+      (await lifecycle.openSnapshot(bytes, extend(call, { shares, clock }))).close(),
   }),
   spool: { run: async ({ vault }, call) => (await spool(await vault.raft.snapshot(call), call)).close() },
 };
