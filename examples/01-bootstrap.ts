@@ -6,6 +6,8 @@
  *
  * The names are the `node_id`s in the servers' configuration. Beside `keys.json` it writes the credentials of each role,
  * such as `keys.json.admin`. Whoever has that file can administer the cluster.
+ *
+ * It ends by revoking the root token, and with it that token's child tokens and leases.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { VaultClient } from '@org/vault-lifecycle';

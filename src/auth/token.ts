@@ -149,7 +149,7 @@ export class TokenApi {
   }
 
   /**
-   * Revokes a token by its accessor. An unknown token is not an error.
+   * Revokes a token by its accessor, with its children and its leases. An unknown token is not an error.
    *
    * Request: `POST /auth/token/revoke-accessor`. Permissions: update. Retries: yes.
    */

@@ -74,6 +74,7 @@ export function writeTokenLetter(facts: LetterFacts): string {
     '',
     'This token may do everything in the cluster, without a limit in time. Revoke it as soon as the cluster is set up;',
     'the holders of the key shares can make a new one. On OpenBao and Vault 2 they also need a login for that.',
+    'Revoking it also revokes its child tokens and leases, so create lasting tokens with "token create -orphan".',
     '',
     ...decryptInstructions(facts),
     'The result is the token: one line.',

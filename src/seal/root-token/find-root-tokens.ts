@@ -5,7 +5,10 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
 
-/** A root token that is still valid. Revoke it with `vault.auth.token.revokeAccessor`. */
+/**
+ * A root token that is still valid. `vault.auth.token.revokeAccessor` revokes it with its child tokens and leases, so
+ * first replace those that are in use.
+ */
 export interface RootTokenInfo {
   readonly accessor: string;
   readonly createdAt: Date;
@@ -39,6 +42,8 @@ const concurrency = 8;
  * Lists all valid root tokens except the client's own. A cluster should have none, because root tokens do not
  * expire by themselves. It pauses for a second before the lookups, because servers revoke a token that is looked up
  * while it is being issued.
+ *
+ * Revoking a root token also revokes its child tokens and leases.
  *
  * See `docs/reference/inspections.md`.
  *

@@ -11,13 +11,15 @@ import { findWorkingShares } from '../shares/find-working-shares.ts';
 import type { ShareIntake } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
+import { revokedWithIt } from './revoked-with-it.ts';
 import { type GenerateRootOptions, RootAttempt } from './root-attempt.ts';
 
 const where = 'generateRootToken';
 
 /**
  * Generates a root token from key shares, to regain access or for a task that needs one. Revoke it when the
- * task is done, or use `withRootToken`, which does that for you.
+ * task is done, or use `withRootToken`, which does that for you. Its child tokens and leases are revoked with it, so
+ * create lasting tokens with `{ orphan: true }`.
  *
  * All shares are collected first and then sent together. No attempt is pending on the server while people
  * type, and nobody has to enter a share twice if the leader changes. With auto-unseal, pass the recovery
@@ -85,7 +87,11 @@ export async function generateRootToken(
   }
   const token = attempt.token as Secret;
   await untilTokenReplicated(vault.withToken(token), signal);
-  notify(onEvent, { type: 'step', step: 'root-token-made', detail: 'revoke it when the job is done' });
+  notify(onEvent, {
+    type: 'step',
+    step: 'root-token-made',
+    detail: `revoke it when the job is done. ${revokedWithIt}`,
+  });
   return token;
 }
 

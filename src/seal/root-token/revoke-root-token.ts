@@ -14,8 +14,8 @@ export interface RevokeRootTokenOptions {
 /**
  * Revokes a root token, after verifying that its successor can administer the cluster without it.
  *
- * Otherwise only the holders of the key shares could regain access, and on OpenBao perhaps only after a
- * restart.
+ * **This also revokes its child tokens, and its own and their leases.** First replace those that are in use, for
+ * example with `auth.token.create(request, { orphan: true })`. See `docs/bootstrap.md#the-root-token`.
  *
  * The successor must be allowed to update one of their own policies, which lets them grant themselves any
  * other permission. Their token must be an orphan service token of this cluster with unlimited uses.

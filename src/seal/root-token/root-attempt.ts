@@ -210,7 +210,7 @@ function isUnsent(error: VaultError & { readonly unsent?: boolean }): boolean {
 function responseLostError(cause: VaultError): VaultError {
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: the response to the last share was lost (${cause.message}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it`,
+    `${where}: the response to the last share was lost (${cause.message}). There may be a root token now that nobody has: run this again, then find it with findRootTokens and revoke it. Check its creation time, because revoking another root token also revokes that one's child tokens and leases`,
     { retryable: true, cause },
   );
 }

@@ -7,11 +7,13 @@ import { sleep } from '../../core/wait.ts';
 import type { CeremonyEvent } from '../ceremony-event.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { generateRootToken } from './generate-root-token.ts';
+import { revokedWithIt } from './revoked-with-it.ts';
 import type { GenerateRootOptions } from './root-attempt.ts';
 
 /**
  * Generates a root token from key shares, runs `work` with it, and revokes it, whether `work` succeeds,
- * throws or is aborted. The token's child tokens and leases are revoked with it.
+ * throws or is aborted. The token's child tokens and leases are revoked with it, so create lasting tokens with
+ * `{ orphan: true }`.
  *
  * Wire and token: as {@link generateRootToken}; then `POST /auth/token/revoke-self`.
  *
@@ -83,7 +85,7 @@ export async function revokeWithRetries(root: VaultClient, where: string, earlie
       const which = accessor === '' ? '' : ` (accessor ${accessor})`;
       throw new VaultError(
         'NOT_CONVERGED',
-        `${where}: the root token${which} could not be revoked and is still valid; find it with findRootTokens and revoke it (${messageOf(error)})`,
+        `${where}: the root token${which} could not be revoked and is still valid; find it with findRootTokens and revoke it (${messageOf(error)}). ${revokedWithIt}`,
         { cause: earlier ?? error },
       );
     }

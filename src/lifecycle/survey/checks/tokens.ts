@@ -25,7 +25,8 @@ export const tokenChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'critical',
     title: 'No root token exists',
-    advice: 'Revoking a token also revokes the tokens that it created.',
+    advice:
+      'Revoking a token also revokes its child tokens and leases. First replace those in use: "token create -orphan" creates a token without a parent.',
     run(it) {
       const permissions = new NamespacePolicies(it);
       for (const token of tokens(it))
@@ -38,7 +39,7 @@ export const tokenChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'high',
     title: 'Every token expires',
-    advice: 'First give its user another way to log in.',
+    advice: 'First give its user another way to log in. Its child tokens and leases are revoked with it.',
     run(it) {
       const permissions = new NamespacePolicies(it);
       for (const token of tokens(it)) if (!token.expires) report(it, permissions, token, 'never expires');
@@ -49,7 +50,8 @@ export const tokenChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'medium',
     title: 'No old token can be renewed forever',
-    advice: 'First give its user a new token, or a way to log in.',
+    advice:
+      'First give its user a new token, or a way to log in. Its child tokens and leases are revoked with it.',
     run(it) {
       // A token's period can come from its role, so this records a gap if the roles could not be read.
       tokenRoles(it);
