@@ -94,7 +94,8 @@ describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', 
       threshold: 2,
       generation: expect.any(String),
     });
-    expect((await listBackups(backups)).backups[0]?.mark).toEqual(await first.loadMark?.());
+    const listed = (await listBackups(backups)).backups[0]?.mark;
+    expect(await first.loadMark?.()).toEqual({ ...listed, addresses: vault.nodes });
   });
 
   it('bootstrapCluster reports the mismatch if its plan has 3 of 5 key shares and the cluster has 2 of 3', async () => {
@@ -133,13 +134,14 @@ describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', 
     );
     expect([...phases]).toEqual(['verify']);
 
+    const { addresses: _, ...previousMark } = (await second.loadMark?.()) ?? expect.unreachable();
     const report = await restoreSnapshot(admin, source, { force: true });
     expect(report).toMatchObject({
       differences: ['shares'],
       shares: {
         valid: 'snapshot',
         mark: { generation: backup.mark?.generation },
-        previousMark: await second.loadMark?.(),
+        previousMark,
       },
     });
     expect(report.nextSteps.join()).toMatch(/keep the shares from before the restore.*run rekeyCluster/);

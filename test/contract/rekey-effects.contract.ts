@@ -70,7 +70,13 @@ describe('on a cluster with Shamir key shares', () => {
 
   it('rekeyCluster reports no key generation ID if its token cannot take a snapshot, from which that ID is read', async () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
-    expect(mark).toEqual({ clusterId: expect.any(String), seal: 'shamir', shares: 5, threshold: 3 });
+    expect(mark).toEqual({
+      clusterId: expect.any(String),
+      addresses: expect.arrayContaining([...root.nodes]),
+      seal: 'shamir',
+      shares: 5,
+      threshold: 3,
+    });
     expect(compareKeyGenerations(mark, previousMark)).toBe('unknown');
     expect(nextSteps?.[0]).toContain('Check that every member');
   });

@@ -12,7 +12,7 @@ import type { SealStatus } from '../../sys/routes.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
-import { type BootstrapReport, describeCluster } from './bootstrap-report.ts';
+import { type BootstrapReport, describeCluster, reportOnlyConflicts } from './bootstrap-report.ts';
 import { type BootstrapOptions, BootstrapRun, checkBootstrapOptions, notStarted } from './bootstrap-run.ts';
 import { applyAutopilot } from './changes/autopilot.ts';
 import { findLockout } from './changes/lockout.ts';
@@ -20,7 +20,7 @@ import { compareMembers } from './changes/members.ts';
 import { findUnplanned } from './changes/unplanned.ts';
 import { applyEmergencyLogin } from './emergency-login.ts';
 import { findActiveNode } from './find-active-node.ts';
-import { findLogin, isTokenValid, type Login } from './find-login.ts';
+import { findCallerLogin, findLogin, isTokenValid, type Login } from './find-login.ts';
 import { dropsRootToken, expectNoEarlierCluster, initSeed, keyStoreOf } from './init-seed.ts';
 import { checkInitialToken, isStoredRootToken, type RootOutcome } from './initial-root-token.ts';
 import { joinOthers } from './join-others.ts';
@@ -30,7 +30,9 @@ import { reachNodes } from './reach-nodes.ts';
 import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
 import { revokeRoot } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
+import { checkStoreCluster, checkUnsealedCluster } from './store-cluster.ts';
 import { recordKeyGeneration, reviewStoredKeys } from './stored-generation.ts';
+import { findUnjoinedNodes } from './unjoined-nodes.ts';
 import { unsealMember, unsealMembers } from './unseal-members.ts';
 import { untilUsable } from './until-usable.ts';
 
@@ -69,7 +71,7 @@ export function bootstrapCluster(
 ): Promise<Required<BootstrapReport>>;
 /**
  * Initializes, unseals and joins new servers, and applies the plan. It revokes the root token once the plan's
- * `admin` can administer the cluster.
+ * `admin` can administer the cluster, and with it that token's child tokens and leases.
  *
  * It is idempotent and deletes nothing, so run it again after a failure or with a changed plan. Always follow
  * the report's `nextSteps`, which warns of a possible lockout.
@@ -80,6 +82,7 @@ export function bootstrapCluster(
  *
  * @throws {@link InvalidInputError} before anything is sent, {@link NotConvergedError} with what is missing,
  *   {@link VaultError} `NOT_INITIALIZED` when the cluster that the keys belong to does not exist,
+ *   `CLUSTER_MISMATCH` when the key store is another cluster's,
  *   `ALREADY_INITIALIZED` when another caller initialized it first, {@link InitHalfDoneError},
  *   {@link InitResultLostError}, {@link KeysNotHandedOverError}, and the errors of the individual steps.
  *
@@ -131,7 +134,8 @@ async function bootstrap(
   const keys = await findKeys(run, options, isUninitialized);
   try {
     const active = await (isUninitialized ? unsealSeed(run, keys) : unsealCluster(run, statuses, keys));
-    const login = await findLogin(run, active, keys);
+    const login = await (run.isOtherCluster ? findCallerLogin : findLogin)(run, active, keys);
+    if (login === undefined) return await reportOnlyConflicts(run, nodes, active);
     const storeSteps = await (isUninitialized
       ? recordKeyGeneration(run, login.vault)
       : reviewStoredKeys(run, login.vault, keys.stored));
@@ -183,7 +187,12 @@ async function findKeys(
 ): Promise<KnownKeys> {
   const stored = await keyStoreOf(run.plan)?.load();
   const { openShares } = run.plan;
-  if (!isUninitialized) return new KnownKeys(stored, openShares, options);
+  if (!isUninitialized) {
+    run.mark = await keyStoreOf(run.plan)
+      ?.loadMark?.()
+      .catch(() => undefined); // An unreadable mark is unknown.
+    return new KnownKeys(stored, openShares, options);
+  }
   expectNoEarlierCluster(run, options, stored);
   return new KnownKeys(await initSeed(run, run.nodes[0] as ClusterNode), openShares);
 }
@@ -203,9 +212,13 @@ async function unsealCluster(
   const isMember = (_: ClusterNode, index: number): boolean => statuses[index]?.initialized === true;
   const member = run.nodes.find(isMember) as ClusterNode;
   run.report('init', 'skipped', member, 'is initialized already');
+  const clusterId = statuses.find(status => status.cluster_id)?.cluster_id;
+  checkStoreCluster(run, keys, clusterId);
   await unsealMembers(run, statuses, keys);
   const empty = run.nodes.filter((node, index) => !isMember(node, index));
-  return await findActiveNode(run, member, empty);
+  const active = await findActiveNode(run, member, empty);
+  if (clusterId === undefined) await checkUnsealedCluster(run, keys, active);
+  return active;
 }
 
 /** Applies the plan to a cluster that has an active node. */
@@ -226,6 +239,8 @@ async function applyPlan(
       ? before
       : await (run.hasRaft ? joinOthers(run, active, vault, keys) : unsealOthers(run, active, keys));
     await applyConfiguration(run, vault);
+    // This comes after `configure`, which may join them.
+    run.unjoined = await findUnjoinedNodes(run, active, login);
     if (!planOnly) await untilUsable(run, active, login);
     return { configuration, root: await retireRootToken(run, active, login, keys) };
   } catch (error) {

@@ -80,13 +80,20 @@ export interface BootstrapPlan {
    * shares, they can only start and cancel a root token generation.
    */
   readonly emergencyLogin?: boolean | undefined;
-  /** Applies any further configuration. It is called on every run, so it should be idempotent. */
+  /**
+   * Applies any further configuration. It is called on every run, so it should be idempotent. The tokens and
+   * leases that it creates are revoked with the root token, so create lasting tokens with
+   * `root.auth.token.create(request, { orphan: true })`.
+   */
   readonly configure?: ((root: VaultClient) => void | Promise<void>) | undefined;
   /**
    * Logs in as an administrator and returns that client, for example with credentials that `deliver` stored.
    * Its token must be able to write policies and enable auth methods, which is verified before the root token
    * is revoked. After that, later runs call this function with an unauthenticated client, and do their work
    * as this administrator.
+   *
+   * **The root token's child tokens and leases are revoked with it.** On a cluster that is in use, replace
+   * them first. See `docs/bootstrap.md#the-root-token`.
    *
    * The token must also be able to enable secrets engines and update the plan's roles. It must not be a child
    * of the root token, which would revoke it too, and the login must be repeatable, so a single-use secret_id
@@ -98,6 +105,8 @@ export interface BootstrapPlan {
    * Whether to revoke the root token at the end. By default, it is revoked once `admin` has shown that
    * someone else can administer the cluster. `false` keeps it. `true` without `admin` revokes it if there is
    * a `configure`: you then vouch that it has set up a working login, such as OIDC.
+   *
+   * The root token's child tokens and leases are revoked with it. Tokens created with `{ orphan: true }` are not.
    */
   readonly revokeRootToken?: boolean | undefined;
 }

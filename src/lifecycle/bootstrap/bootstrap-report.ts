@@ -50,6 +50,29 @@ export interface BootstrapReport {
   readonly nextSteps: readonly string[];
 }
 
+/** Returns the report of a dry run that has no token with which to compare the plan. */
+export async function reportOnlyConflicts(
+  run: BootstrapRun,
+  nodes: readonly ClusterNode[],
+  active: ClusterNode,
+): Promise<Required<BootstrapReport>> {
+  const { conflicts } = run.ledger;
+  const cluster = await describeCluster(run, nodes, active, undefined);
+  run.advance();
+  return {
+    ...cluster,
+    initialized: false,
+    rootTokenRevoked: false,
+    changes: [],
+    conflicts,
+    unplanned: [],
+    nextSteps: [
+      ...conflicts.map(({ message }) => message),
+      'the members and the plan were not compared, because that needs a "token" of this cluster',
+    ],
+  };
+}
+
 export async function describeCluster(
   run: BootstrapRun,
   nodes: readonly ClusterNode[],

@@ -1,3 +1,4 @@
+import { warn } from '#platform';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
@@ -7,6 +8,7 @@ import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftConfiguration, RaftServer } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
@@ -70,7 +72,8 @@ export interface BootstrapOptions {
   readonly timeoutMs?: number | undefined;
   /**
    * The key shares of an existing cluster, to unseal its nodes. They are not needed if the plan's key store
-   * can read them. Passing them asserts that the cluster exists, so no new one is initialized.
+   * can read them. Passing them asserts that the cluster exists, so no new one is initialized. It also
+   * turns the `CLUSTER_MISMATCH` for another cluster's key store into a warning.
    */
   readonly shares?: ShareSource | undefined;
   /**
@@ -128,6 +131,12 @@ export class BootstrapRun {
   rootRevoked = false;
   /** True if the token of this run is known to be the one that init created. */
   hasInitialToken = false;
+  /** The mark that the key store had when a run on an existing cluster began. */
+  mark: KeyMark | undefined;
+  /** True in a dry run whose key store is for another cluster. A real run throws instead. */
+  isOtherCluster = false;
+  /** The nodes that have not joined an `ha_storage`. They serve no requests, so no step waits for them. */
+  unjoined: readonly ClusterNode[] = [];
   readonly #options: BootstrapOptions;
   #done = 0;
   #step: BootstrapStep = 'reach';
@@ -139,6 +148,10 @@ export class BootstrapRun {
     this.call = { signal: options.signal };
     this.timeoutMs = options.timeoutMs ?? 180_000;
     this.#options = options;
+  }
+
+  get joinedNodes(): readonly ClusterNode[] {
+    return this.nodes.filter(node => !this.unjoined.includes(node));
   }
 
   /** Returns the entry of one of the nodes in the raft configuration. */
@@ -197,6 +210,12 @@ export class BootstrapRun {
       ...(node !== undefined && { node: addressOf(node) }),
       ...(detail !== undefined && { detail }),
     });
+  }
+
+  /** Warns about the key store at once, because the report comes only after the writes. */
+  warn(detail: string): void {
+    warn(`bootstrapCluster: ${detail}`, 'KEYS');
+    this.#publish({ step: this.#step, status: 'progress', detail });
   }
 
   /** Returns the options that forward the progress of `unsealNode` and `joinNode` as bootstrap events. */

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { reveal } from '../../core/secret.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf } from './init-seed.ts';
@@ -64,6 +65,21 @@ export async function findLogin(run: BootstrapRun, active: ClusterNode, keys: Kn
       { cause },
     );
   }
+}
+
+/**
+ * Returns a login only if the caller has passed a valid token. It is for a cluster that must receive neither the stored
+ * token nor the credentials of `admin`.
+ */
+export async function findCallerLogin(
+  run: BootstrapRun,
+  active: ClusterNode,
+  { token, stored }: KnownKeys,
+): Promise<Login | undefined> {
+  if (token === undefined || reveal(token) === stored?.root_token) return undefined;
+  const at = (node: ClusterNode): VaultClient => node.vault.withToken(token);
+  const vault = at(active);
+  return (await isTokenValid(run, vault)) ? { vault, at, hasGivenToken: true } : undefined;
 }
 
 /**

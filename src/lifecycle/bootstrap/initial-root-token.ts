@@ -4,8 +4,8 @@ import { isVaultError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
 import { findRootTokens } from '../../seal/root-token/find-root-tokens.ts';
+import { revokedWithIt } from '../../seal/root-token/revoked-with-it.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-import { keyStoreOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
 
 /** Whether the initial root token is revoked, and what its owner should do if it is not. */
@@ -21,9 +21,7 @@ export async function isStoredRootToken(
   { token, stored }: KnownKeys,
 ): Promise<boolean> {
   if (token === undefined || reveal(token) !== stored?.root_token) return false;
-  const mark = await keyStoreOf(run.plan)
-    ?.loadMark?.()
-    .catch(() => undefined); // An unreadable mark is unknown.
+  const { mark } = run;
   if (!mark?.clusterId) return true;
   return mark.clusterId === (await active.vault.sys.sealStatus(run.call)).cluster_id;
 }
@@ -45,7 +43,7 @@ export async function checkInitialToken(run: BootstrapRun, vault: VaultClient): 
       rootTokenRevoked: left.length === 0,
       nextSteps: left.map(
         ({ accessor, createdAt }) =>
-          `a root token of ${createdAt.toISOString()} is still valid, and may be the one that init created. Revoke it with auth.token.revokeAccessor('${accessor}')`,
+          `a root token of ${createdAt.toISOString()} is still valid, and may be the one that init created. Revoke it with auth.token.revokeAccessor('${accessor}'). ${revokedWithIt}`,
       ),
     };
   } catch (error) {

@@ -35,6 +35,10 @@ export class KnownKeys {
     return this.token === undefined && this.#given === undefined && this.stored === undefined;
   }
 
+  get hasGivenShares(): boolean {
+    return this.#given !== undefined;
+  }
+
   /** True when the shares come from the key store. */
   get areStored(): boolean {
     return this.#given === undefined && this.stored !== undefined;

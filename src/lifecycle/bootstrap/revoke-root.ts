@@ -5,6 +5,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
+import { revokedWithIt } from '../../seal/root-token/revoked-with-it.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { findMissingPermissions } from './admin-permissions.ts';
 import type { BootstrapPlan } from './bootstrap-plan.ts';
@@ -27,22 +28,32 @@ export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootO
   if (admin === undefined && (requested !== true || configure === undefined)) {
     skipped(run, 'nobody else has proven that they can administer');
     return kept(
-      'the root token is still valid, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. Then run this again',
+      `the root token is still valid, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. The next run then revokes the root token. ${revokedWithIt}`,
     );
   }
   const change = { action: 'revoke', kind: 'root-token', name: '', fields: {} } as const;
-  return (await run.ledger.apply(change, () => revoke(run, login))) ?? kept();
+  return (await run.ledger.apply(change, () => revoke(run, login))) ?? kept(...describeLoss(run));
+}
+
+/** Says what is revoked with the root token. In a new cluster, only `configure` can have created anything. */
+function describeLoss({ ledger, plan }: BootstrapRun): string[] {
+  if (!ledger.isNewCluster)
+    return [`the plan revokes the root token, unless it has "revokeRootToken: false". ${revokedWithIt}`];
+  if (plan.configure === undefined) return [];
+  return [
+    'any child tokens and leases that "configure" creates are revoked with the root token. Create lasting tokens with auth.token.create(request, { orphan: true })',
+  ];
 }
 
 async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<RootOutcome> {
   const { admin } = run.plan;
-  run.report('revoke-root', 'started');
+  run.report('revoke-root', 'started', undefined, describeLoss(run)[0]);
   const proof = admin === undefined ? undefined : await verifyAdmin(run, root, admin);
   const { rootTokenRevoked, nextSteps } = await checkInitialToken(run, root);
   if (proof === undefined) await root.auth.token.revokeSelf(run.call);
   else await handOver(run, root, proof.successor);
   run.rootRevoked = true;
-  for (const node of run.nodes) await untilRevoked(run, node, at(node));
+  for (const node of run.joinedNodes) await untilRevoked(run, node, at(node));
   run.report('revoke-root', 'done', undefined, 'every node rejects it');
   return { rootTokenRevoked, nextSteps: [...nextSteps, ...(proof?.nextSteps ?? [])] };
 }

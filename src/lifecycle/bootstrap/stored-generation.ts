@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { addressOf } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import {
@@ -12,14 +13,15 @@ import { nameOfCopies } from '../../seal/stores/store-copies.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf, keyStoresOf } from './init-seed.ts';
+import { hasOtherAddresses } from './store-cluster.ts';
 
 /**
- * Records the cluster ID and key generation in each key store. Returns next steps for the stores that failed.
+ * Records the cluster ID, addresses and key generation in each key store. Returns next steps for the stores that failed.
  */
 export async function recordKeyGeneration(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
   const stores = keyStoresOf(run.plan).filter(store => store.saveMark !== undefined);
   if (stores.length === 0 || run.ledger.planOnly) return [];
-  const mark = await readKeyGeneration(leader, run.call.signal);
+  const mark = { ...(await readKeyGeneration(leader, run.call.signal)), addresses: run.nodes.map(addressOf) };
   const saved = await Promise.allSettled(stores.map(async store => await store.saveMark?.(mark)));
   return stores
     .filter((_, at) => saved[at]?.status === 'rejected')
@@ -39,8 +41,8 @@ export async function reviewStoredKeys(
   stored: ClusterKeys | undefined,
 ): Promise<string[]> {
   const store = keyStoreOf(run.plan);
-  const mark = await store?.loadMark?.().catch(() => undefined); // An unreadable mark is unknown.
-  if (store === undefined) return [];
+  const { mark } = run;
+  if (store === undefined || run.isOtherCluster) return [];
   if (stored === undefined && mark === undefined) {
     // A store that only its holders can read looks empty too, unless it can keep a mark.
     if (store.loadMark === undefined) return [];
@@ -60,9 +62,14 @@ export async function reviewStoredKeys(
       `${nameOfCopies(store)} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
     ];
   }
+  const problem = `${nameOfCopies(store)} is outdated, or belongs to another cluster: this one has other shares (${describeKeyGeneration(present)})`;
+  // The comparison of IDs misses a store that has none, and that of a restored copy, which has the original's.
+  if (!mark?.clusterId || (mark.clusterId === present.clusterId && hasOtherAddresses(run)))
+    run.warn(
+      `${problem}. Unless this cluster was rekeyed or restored, stop, and check the addresses and the key store`,
+    );
   return [
-    `${nameOfCopies(store)} is outdated, or belongs to another cluster: this one has other shares (${describeKeyGeneration(present)}). ` +
-      'Before any node restarts, find those, verify them with rehearseShares, and put their store into the plan. Keep this one for the backups that were taken with its shares',
+    `${problem}. Before any node restarts, find those, verify them with rehearseShares, and put their store into the plan. Keep this one for the backups that were taken with its shares`,
   ];
 }
 

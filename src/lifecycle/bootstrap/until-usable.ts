@@ -21,7 +21,7 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
     isKv2(request) ? [path] : [],
   );
   await Promise.all(
-    run.nodes.map(async node => {
+    run.joinedNodes.map(async node => {
       await expectApplied(run, node, index);
       // The node must serve these reads itself, instead of forwarding them to the leader.
       const vault = login.at(node).withReads('any');

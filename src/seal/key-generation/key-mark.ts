@@ -5,6 +5,11 @@
 export interface KeyMark {
   /** The `cluster_id` of `sys/seal-status`. */
   readonly clusterId?: string | undefined;
+  /**
+   * In a key store and in the report of a rekey: the addresses of the nodes when the shares were created.
+   * `bootstrapCluster` rejects a cluster that has none of them, and another ID.
+   */
+  readonly addresses?: readonly string[] | undefined;
   /** `shamir`, or the type of auto-unseal. */
   readonly seal: string;
   /** With auto-unseal, the key or key version that the KMS needs, such as `v2`. */
@@ -65,10 +70,11 @@ export function describeSeal({ seal, sealKey }: KeyMark): string {
 export function parseMark(value: unknown): KeyMark | undefined {
   const fields = Object(value) as Record<string, unknown>;
   const { clusterId, seal, sealKey, shares, threshold, generation } = fields;
-  const { pendingRekey, previousGeneration, cancelled } = fields;
+  const { addresses, pendingRekey, previousGeneration, cancelled } = fields;
   if (!isLine(seal) || typeof shares !== 'number' || typeof threshold !== 'number') return undefined;
   return {
     ...(isLine(clusterId) && { clusterId }),
+    ...(Array.isArray(addresses) && addresses.every(isLine) && { addresses }),
     seal,
     ...(isLine(sealKey) && { sealKey }),
     shares,

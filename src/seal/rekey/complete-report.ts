@@ -36,7 +36,7 @@ export async function completeReport(
   const { missed = [], isComplete = true } = (isNeeded && replication) || {};
   const areNew = earlier !== 'finished';
   const markSteps: string[] = [];
-  const mark = areNew
+  const present = areNew
     ? await activeNode(vault, { where: call.where })
         .then(readKeyGeneration)
         .catch((error: unknown) => {
@@ -46,6 +46,7 @@ export async function completeReport(
           return undefined;
         })
     : before;
+  const mark = present && { ...present, addresses: run.addresses };
   const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
     ...(isStoreUnproven
@@ -69,7 +70,7 @@ export async function completeReport(
     ...stepsForMissingCopies(plan.keyStore),
     ...stepsForPlaintextCopies(plan.keyStore),
     ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
-    ...(await recordDate(run, mark, areNew)),
+    ...(await recordDate(run, present, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };
 }

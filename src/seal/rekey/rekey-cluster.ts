@@ -9,6 +9,7 @@ import { ceremonyCall } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
+import { readClusterAddresses } from './cluster-addresses.ts';
 import { completeReport } from './complete-report.ts';
 import { oldSharesStillValid, sharesOf } from './new-shares.ts';
 import { checkRekeyPlan, type RekeyPlan } from './rekey-plan.ts';
@@ -99,6 +100,7 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
       plan,
       call,
       before: await readKeyGeneration(leader, signal),
+      addresses: await readClusterAddresses(vault, leader, signal),
       isRaft: (await leader.sys.sealStatus({ signal })).storage_type === 'raft',
       report(next) {
         progress = { ...next, total: 2 };

@@ -40,6 +40,8 @@ export interface RekeyRun {
   readonly call: RekeyCall;
   /** The key generation of the cluster when this run began. */
   readonly before: KeyMark;
+  /** The addresses to record in the new mark. */
+  readonly addresses: readonly string[];
   readonly isRaft: boolean;
   readonly report: (progress: Omit<RekeyProgress, 'total'>) => void;
   /** Set as soon as the new shares may be valid. */
@@ -124,6 +126,7 @@ async function createShares(run: RekeyRun, status: RekeyStatus): Promise<RekeyOu
     await plan.keyStore
       ?.saveMark?.({
         clusterId,
+        addresses: run.addresses,
         seal,
         shares: secret_shares,
         threshold: secret_threshold,

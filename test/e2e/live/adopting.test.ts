@@ -46,6 +46,7 @@ describeOnServers('a cluster that the CLI initialized', ({ id: flavor }) => {
       });
       const mark = {
         clusterId: (await vault.sys.sealStatus()).cluster_id,
+        addresses: [address],
         seal: 'shamir',
         shares: 3,
         threshold: 2,

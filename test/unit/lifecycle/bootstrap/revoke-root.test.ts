@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../../src/client.ts';
 import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
 import type { BootstrapEvent } from '../../../../src/lifecycle/bootstrap/bootstrap-run.ts';
+import { generateRootToken } from '../../../../src/seal/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyServers, runningServers, storeOf } from './servers.ts';
 
@@ -87,6 +88,42 @@ describe('bootstrapCluster does not revoke the root token', () => {
       rootTokenRevoked: false,
       nextSteps: [expect.stringContaining('Add "admin"')],
     });
+    await expectValid(root);
+  });
+});
+
+describe('the warning that child tokens and leases are revoked with the root token', () => {
+  const warning = /child tokens.*leases.*orphan: true/;
+
+  it.each<[string, boolean, typeof emptyServers, Partial<BootstrapPlan>, boolean]>([
+    ['the advice to add "admin"', true, runningServers, {}, false],
+    ['a dry run on an existing cluster', true, runningServers, administrator(), true],
+    ['a first dry run with "configure"', true, emptyServers, vouched, true],
+    ['a first dry run without "configure"', false, emptyServers, administrator(), true],
+    ['a first run', false, emptyServers, administrator(), false],
+    [
+      'a dry run that keeps the token',
+      false,
+      runningServers,
+      { ...administrator(), revokeRootToken: false },
+      true,
+    ],
+  ])('is in the next steps of %s: %s', async (_, isExpected, servers, plan, planOnly) => {
+    const { nextSteps } = await servers().run(plan, { planOnly });
+    expect(warning.test(nextSteps.join())).toBe(isExpected);
+  });
+
+  it('follows the advice to revoke another root token', async () => {
+    const { run, root, shares } = runningServers();
+    await generateRootToken(root, shares);
+    expect((await run(administrator())).nextSteps).toEqual([expect.stringMatching(warning)]);
+  });
+
+  it('reaches onEvent while an abort still keeps the token', async () => {
+    const { run, root } = runningServers();
+    const stop = new AbortController();
+    const onEvent = ({ detail }: BootstrapEvent): unknown => detail?.includes('child tokens') && stop.abort();
+    expect((await failure(run(administrator(), { onEvent, signal: stop.signal }))).code).toBe('ABORTED');
     await expectValid(root);
   });
 });

@@ -20,7 +20,13 @@ export function keysOf(fill: number): ClusterKeys {
   };
 }
 
-const mark = { seal: 'shamir', shares: 2, threshold: 2, generation: 'ea0a4c3e-00000000' };
+const mark = {
+  seal: 'shamir',
+  shares: 2,
+  threshold: 2,
+  generation: 'ea0a4c3e-00000000',
+  addresses: ['https://vault-0:8200'],
+};
 
 /** Runs unchanged on a real API server and on its stand-in. */
 export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {

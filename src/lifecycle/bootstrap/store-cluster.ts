@@ -1,0 +1,48 @@
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { VaultError } from '../../core/errors.ts';
+import { nameOfCopies } from '../../seal/stores/store-copies.ts';
+import type { BootstrapRun } from './bootstrap-run.ts';
+import { keyStoreOf } from './init-seed.ts';
+import type { KnownKeys } from './known-keys.ts';
+
+/**
+ * Checks that the key store is for this cluster, before any credential is sent. Another ID alone causes only a warning,
+ * because a cluster takes the ID of a snapshot that is restored into it.
+ *
+ * @throws {@link VaultError} `CLUSTER_MISMATCH` if all addresses differ too. A dry run records a conflict instead.
+ */
+export function checkStoreCluster(run: BootstrapRun, keys: KnownKeys, clusterId: string | undefined): void {
+  const { mark, ledger } = run;
+  if (!clusterId || !mark?.clusterId || mark.clusterId === clusterId) return;
+  const at = mark.addresses?.length ? ` at ${mark.addresses}` : '';
+  const problem = `${nameOfCopies(keyStoreOf(run.plan))} is for the cluster ${mark.clusterId}${at}, but this is the cluster ${clusterId} at ${run.nodes.map(addressOf)}`;
+  if (keys.hasGivenShares || !hasOtherAddresses(run)) {
+    run.warn(
+      `${problem}. Unless another cluster's snapshot was restored here, stop, and check the addresses and the key store`,
+    );
+    return;
+  }
+  const message =
+    `${problem}. Nothing was changed. Check the addresses, the token and the key store. ` +
+    'Only if the plan is meant for this cluster, as after both a restore and a move, pass its current key shares as "shares"';
+  if (!ledger.planOnly) throw new VaultError('CLUSTER_MISMATCH', `bootstrapCluster: ${message}`);
+  const fields = { cluster_id: { from: clusterId, to: mark.clusterId } };
+  ledger.addFatalConflict({ kind: 'cluster', name: '' }, fields, message);
+  run.isOtherCluster = true;
+}
+
+/** Sealed nodes report no cluster ID, so if all were sealed, the check has to wait until one is active. */
+export async function checkUnsealedCluster(
+  run: BootstrapRun,
+  keys: KnownKeys,
+  active: ClusterNode,
+): Promise<void> {
+  if (run.mark?.clusterId)
+    checkStoreCluster(run, keys, (await active.vault.sys.sealStatus(run.call)).cluster_id);
+}
+
+/** Returns whether the key store has recorded addresses, and no node has any of them. */
+export function hasOtherAddresses({ mark, nodes }: BootstrapRun): boolean {
+  const recorded = mark?.addresses ?? [];
+  return recorded.length > 0 && !nodes.some(node => recorded.includes(addressOf(node)));
+}

@@ -1,0 +1,195 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import {
+  type BootstrapEvent,
+  type KeyStore,
+  keyStores,
+  rekeyCluster,
+  vaultKeyStore,
+} from '../../../../src/lifecycle/index.ts';
+import { holderFiles, keyFile } from '../../../../src/node/index.ts';
+import { type KeyMark, parseMark } from '../../../../src/seal/key-generation/key-mark.ts';
+import { readKeyGeneration } from '../../../../src/seal/key-generation/read-key-generation.ts';
+import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
+import { emptyServers, init, runningServers, storeOf } from './servers.ts';
+
+const here = 'http://127.0.0.1:8200';
+const elsewhere = 'https://staging.example:8200';
+const otherKeys = { clusterId: 'staging', generation: '11111111-00000000' };
+const foreign = { ...otherKeys, addresses: [elsewhere] };
+
+/** Returns a running cluster, and a plan whose read-only store has that cluster's mark with these changes. */
+async function withMark(changes: Partial<KeyMark>) {
+  const servers = runningServers();
+  const mark = { ...(await readKeyGeneration(servers.root)), addresses: [here], ...changes };
+  const saveMark = vi.fn(() => Promise.reject(new Error('read-only')));
+  const keys = { keys: [...servers.shares], root_token: 'stored-token' };
+  const keyStore = storeOf(keys, { loadMark: async () => mark, saveMark });
+  const admin = vi.fn(() => servers.root);
+  servers.sent.length = 0;
+  return {
+    ...servers,
+    plan: { keyStore, admin, policies: { app: '# changed' }, revokeRootToken: false },
+    warnings: captureWarnings(),
+    writes: () =>
+      servers.sent.filter(({ method }) => !['GET', 'LIST'].includes(method)).map(({ path }) => path),
+    hasSentCredentials: () =>
+      admin.mock.calls.length > 0 || JSON.stringify(servers.sent).includes(keys.root_token),
+  };
+}
+
+describe('a bootstrap whose key store has another cluster ID and other addresses', () => {
+  it.each([
+    ["that cluster's token", {}],
+    ['no token', { token: undefined }],
+    ['an empty list of shares', { shares: [] }],
+  ])('throws after reading only the seal status, given %s', async (_, options) => {
+    const { run, plan, sent, hasSentCredentials } = await withMark(foreign);
+    expect(await failure(run(plan, options))).toMatchObject({
+      code: 'CLUSTER_MISMATCH',
+      message: expect.stringContaining(`the safe is for the cluster staging at ${elsewhere}`),
+    });
+    expect(sent.map(({ path }) => path)).toEqual(['/v1/sys/seal-status']);
+    expect(hasSentCredentials()).toBe(false);
+  });
+
+  it('throws if the cluster was still sealed when the run began', async () => {
+    const { fake, run, plan, root, writes, hasSentCredentials } = await withMark(foreign);
+    const sealed = { ...(await root.sys.sealStatus()), sealed: true, cluster_id: undefined };
+    fake.faults.on({ path: '/v1/sys/seal-status' }).respond(200, sealed).times(1);
+    expect((await failure(run(plan, { token: undefined }))).code).toBe('CLUSTER_MISMATCH');
+    expect([writes(), hasSentCredentials()]).toEqual([[], false]);
+  });
+
+  it.each([
+    ["that cluster's token", {}, ['app']],
+    ['no token', { token: undefined }, []],
+    ['a rejected token', { token: 'expired' }, []],
+    ['the stored token', { token: 'stored-token' }, []],
+  ])(
+    'reports a conflict in a dry run with %s, and sends no stored credential',
+    async (_, options, changed) => {
+      const { run, plan, writes, hasSentCredentials } = await withMark(foreign);
+      const { conflicts, changes, nextSteps } = await run(plan, { ...options, planOnly: true });
+      expect(conflicts).toMatchObject([{ kind: 'cluster', stopsRun: true, message: nextSteps[0] }]);
+      expect(changes?.map(({ name }) => name)).toEqual(changed);
+      expect([writes(), hasSentCredentials()]).toEqual([[], false]);
+    },
+  );
+
+  it('warns and applies the plan if it is given shares', async () => {
+    const { run, plan, shares, warnings } = await withMark(foreign);
+    expect((await run(plan, { shares })).changes).toHaveLength(1);
+    expect(warnings).toEqual([expect.stringContaining('is for the cluster staging')]);
+  });
+});
+
+describe('a bootstrap applies its plan', () => {
+  it.each<[string, Partial<KeyMark>]>([
+    ['only the ID differs, as after a restore', otherKeys],
+    ['the ID and some addresses differ', { ...otherKeys, addresses: [elsewhere, here] }],
+    ['the ID differs, and the store has no addresses', { ...otherKeys, addresses: undefined }],
+    ['the ID differs, and the list of addresses is empty', { ...otherKeys, addresses: [] }],
+    [
+      'the store is of a restored and rekeyed copy',
+      { generation: otherKeys.generation, addresses: [elsewhere] },
+    ],
+    ['the store has no ID, and other shares', { ...otherKeys, clusterId: undefined, addresses: undefined }],
+  ])('with one warning before the first write if %s', async (_, mark) => {
+    const { run, plan, warnings, writes } = await withMark(mark);
+    const writesAtWarning: string[][] = [];
+    const onEvent = ({ detail }: BootstrapEvent): unknown =>
+      detail?.includes('the safe') && writesAtWarning.push(writes());
+    expect((await run(plan, { onEvent })).changes).toHaveLength(1);
+    expect(writesAtWarning).toEqual([[]]);
+    expect(warnings).toEqual([expect.stringContaining('another cluster')]);
+  });
+
+  it.each<[string, Partial<KeyMark>]>([
+    ['its own store', {}],
+    ['a store from before a move', { addresses: [elsewhere] }],
+    ['a store without addresses', { addresses: undefined }],
+  ])('with %s, which it only reads, and the next dry run is clean', async (_, mark) => {
+    const { run, plan, warnings, hasSentCredentials } = await withMark(mark);
+    expect((await run(plan, { token: undefined })).changes).toHaveLength(1);
+    expect(await run(plan, { planOnly: true })).toMatchObject({ changes: [], conflicts: [], nextSteps: [] });
+    expect([warnings, hasSentCredentials()]).toEqual([[], true]);
+    expect(plan.keyStore.saveMark).not.toHaveBeenCalled();
+  });
+
+  it('with only a next step if a rekey has outdated the store', async () => {
+    const { run, plan, warnings } = await withMark({ generation: otherKeys.generation });
+    expect((await run(plan)).nextSteps).toEqual([expect.stringContaining('is outdated')]);
+    expect(warnings).toEqual([]);
+  });
+
+  it.each<[string, Partial<KeyStore>]>([
+    ['keeps no mark', {}],
+    ['cannot read its mark', { loadMark: () => Promise.reject(new Error('denied')) }],
+  ])('without a warning if a custom store %s', async (_, methods) => {
+    const { run, plan, shares, warnings } = await withMark({});
+    const report = await run({ ...plan, keyStore: storeOf({ keys: [...shares] }, methods) });
+    expect([report.changes?.length, report.nextSteps, warnings]).toEqual([1, [], []]);
+  });
+});
+
+describe("the nodes' addresses in a mark", () => {
+  const holders = [
+    'age13y07647wjp4lnyh6zg4d7tpvatxqcddxlknds3j9g5kwdkerrs0ssdhgf4',
+    'age1werud40mv008hstl0srnsa8m5maugqax0vnha9nsp6zvw92mspzqttvm06',
+    'age1q8lcwzpm0g4x8cl0qnrxx06w0phxxwurtacvqlvgdhqr7xzyu5eq3jy3w2',
+  ].map((age, index) => ({ name: `holder${index}`, age }));
+
+  async function inVault(): Promise<KeyStore> {
+    const { root } = runningServers({ seed: 99 });
+    await root.sys.mounts.enable('keys', { type: 'kv-v2' });
+    return vaultKeyStore(root, 'keys', 'prod');
+  }
+
+  it.each<[string, (path: string) => KeyStore | Promise<KeyStore>]>([
+    ['keyFile', keyFile],
+    ['holderFiles', path => holderFiles(path, holders, { threshold: 2, rootTokenTo: 'holder0' })],
+    ['vaultKeyStore', inVault],
+    ['keyStores', path => keyStores([keyFile(path), keyFile(`${path}-copy`)])],
+  ])('are saved in %s by a bootstrap and by a rekey, and protect another cluster', async (_, open) => {
+    const folder = mkdtempSync(join(tmpdir(), 'addresses-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const warnings = captureWarnings();
+    const [first, second] = [await open(join(folder, 'first')), await open(join(folder, 'second'))];
+    await emptyServers({ seed: 1 }).run({ keyStore: first });
+    const { root, shares, run } = runningServers({ seed: 2 });
+    await rekeyCluster(root, { ...init, shares, keyStore: second });
+    expect((await run({ keyStore: second, revokeRootToken: false })).nextSteps).toEqual([]);
+
+    const other = runningServers({ seed: 3, basePort: 9200 });
+    for (const keyStore of [first, second]) {
+      expect((await keyStore.loadMark?.())?.addresses).toEqual([here]);
+      expect((await failure(other.run({ keyStore }))).code).toBe('CLUSTER_MISMATCH');
+    }
+    expect(warnings).toEqual([]);
+  });
+
+  it("include the leader's own during and after a rekey through a load balancer", async () => {
+    const { fake, root, token, shares } = runningServers();
+    const vault = new VaultClient({
+      address: elsewhere,
+      token,
+      clock: root.clock,
+      transport: request => fake.transport({ ...request, origin: here }),
+    });
+    const marks: KeyMark[] = [];
+    const keyStore = storeOf(undefined, { saveMark: async mark => void marks.push(mark) });
+    await rekeyCluster(vault, { ...init, shares, keyStore });
+    const addresses = [elsewhere, here];
+    expect(marks).toMatchObject([{ addresses, pendingRekey: expect.any(String) }, { addresses }]);
+  });
+
+  it.each([[here], [null], [[here, 1]]])('are ignored if they are damaged: %j', addresses => {
+    const mark = { seal: 'shamir', shares: 3, threshold: 2 };
+    expect(parseMark({ ...mark, addresses })).toEqual(mark);
+  });
+});
