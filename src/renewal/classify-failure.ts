@@ -20,12 +20,17 @@ export function classifyLogin(error: unknown): Failure {
   if ('remedy' in error)
     return { kind: error.remedy === 'none' ? 'hopeless' : 'unchanged', code, withheldMs };
   if (code === 'CREDENTIALS_REJECTED') return { kind: 'rejected', code, withheldMs };
-  if (code === 'INVALID_INPUT') return { kind: 'unchanged', code };
+  if (code === 'INVALID_INPUT') return { kind: lacksResources(error) ? 'transient' : 'unchanged', code };
   // Each attempt would create another request that people have to approve.
   if (code === 'APPROVAL_PENDING') return { kind: 'hopeless', code };
   if (code === 'LOGIN_FAILED' || rejectionCodes.has(code))
     return { kind: 'denied', code, ...('noLockout' in error && { noLockout: true }) };
   return { kind: 'transient', code, retryAfterMs: retryAfterOf(error) };
+}
+
+/** Whether a credential file could not be read for lack of file descriptors or memory. */
+function lacksResources({ cause }: VaultError): boolean {
+  return /^(?:EMFILE|ENFILE|ENOMEM|EAGAIN)$/.test(String((cause as { code?: unknown } | undefined)?.code));
 }
 
 /** Marks the error of a login with the time for which its method withholds the rejected credentials. */
