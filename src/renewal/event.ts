@@ -65,6 +65,10 @@ export type RenewalEffect =
   | { readonly type: 'adopt'; readonly serial: number; readonly reason: LoginReason }
   /** Stop using this token, and revoke it if it is still valid. */
   | { readonly type: 'retire'; readonly serial: number; readonly alive: boolean }
+  /** Stop using the current token, but keep it for a lookup. */
+  | { readonly type: 'withdraw' }
+  /** Use the withdrawn token again. */
+  | { readonly type: 'restore'; readonly serial: number }
   /** Revoke the token that just arrived: nobody needs it any more. */
   | { readonly type: 'discard' }
   /** Reject the waiting requests, because there will be no token for now. */

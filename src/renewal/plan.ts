@@ -101,6 +101,9 @@ export function planInterimRenewal(context: Context): void {
 }
 
 const lastProbeMs = 2000;
+/** A probe of the directory at this time before the expiry leaves room for a failover, and for replacing leases. */
+const timelyProbeMs = 4 * 60_000;
+const minProbeGapMs = 10 * 60_000;
 
 /** Returns how long before the expiry, which is `leftMs` away, to retry a rejected renewal. 0 means never. */
 export function retryLeftMsAfter(
@@ -110,8 +113,8 @@ export function retryLeftMsAfter(
 ): number {
   if (passwordRejections > 0) {
     // The server does not count these failures, but the directory may. Only the last one decides about the token.
-    const afterDelayMs = leftMs - passwordDelayMs(passwordRejections);
-    if (afterDelayMs >= passwordDelayMs(1)) return afterDelayMs;
+    if (leftMs - timelyProbeMs >= minProbeGapMs)
+      return Math.max(leftMs - passwordDelayMs(passwordRejections), timelyProbeMs);
     return leftMs > 1.5 * lastProbeMs ? lastProbeMs : 0;
   }
   return (code === 'PERMISSION_DENIED' || declined) && leftMs / 2 >= shortestHalfMs ? leftMs / 2 : 0;

@@ -75,12 +75,23 @@ export interface HeldToken extends Grant {
    * confirmed the token.
    */
   readonly unconfirmedSuspendMs?: number;
+  /** How much of its TTL was deducted for suspends that may have been steps of the clock. */
+  readonly assumedSuspendMs?: number;
   readonly firstUses: number;
   /**
    * Uses that no request may consume, because the server immediately revokes a lease created with the last
    * use.
    */
   readonly reserve: number;
+}
+
+/** A token that has expired if the machine was suspended, but is valid if its clock was set forward. */
+interface PresumedExpired {
+  /** Its times assume that the clock was set. */
+  readonly token: HeldToken;
+  readonly lookupAtMs: number;
+  readonly failedLookups: number;
+  readonly wereLoginsSuspended: boolean;
 }
 
 /** Why a login or a renewal failed, as far as it decides what to do next. */
@@ -132,6 +143,8 @@ export type Condition = 'opening' | 'fresh' | 'renewing' | 'degraded' | 'expired
 export interface RenewalState {
   readonly closed: boolean;
   readonly token: HeldToken | undefined;
+  /** Set only while there is no `token`. */
+  readonly presumedExpired: PresumedExpired | undefined;
   readonly work:
     | {
         readonly id: number;
@@ -181,6 +194,7 @@ export const noPlan: RenewalState['plan'] = { atMs: never, action: 'login', reas
 export const initialRenewal: RenewalState = {
   closed: false,
   token: undefined,
+  presumedExpired: undefined,
   work: undefined,
   probe: undefined,
   plan: noPlan,

@@ -7,6 +7,7 @@ import {
   planLogin,
   timeoutMsOf,
 } from './plan.ts';
+import { discardPresumedExpired, presumeExpired, settlePresumedExpiry } from './presumed-expiry.ts';
 import {
   conditionOf,
   type Failure,
@@ -31,6 +32,7 @@ import {
   renewDone,
   renewFailed,
   spent,
+  startProbe,
   wanted,
 } from './transitions.ts';
 
@@ -86,6 +88,7 @@ function close(context: Context): void {
   abortRenewal(context);
   if (draft.token !== undefined)
     effects.push({ type: 'retire', serial: draft.token.serial, alive: draft.token.uses !== 0 });
+  discardPresumedExpired(context);
   draft.closed = true;
   draft.work = undefined;
   draft.probe = undefined;
@@ -98,14 +101,21 @@ function close(context: Context): void {
 function decide(context: Context): void {
   const { draft, effects, nowMs } = context;
   if (draft.work !== undefined && nowMs >= draft.work.untilMs) timeOutWork(context, draft.work);
-  if (draft.probe !== undefined && nowMs >= draft.probe.untilMs) endProbe(context, undefined);
+  if (draft.probe !== undefined && nowMs >= draft.probe.untilMs) {
+    endProbe(context, undefined);
+    settlePresumedExpiry(context, { alive: undefined });
+  }
   if (draft.token !== undefined && nowMs >= draft.token.expiresMs) {
-    dropToken(context, draft.token);
+    const { token } = draft;
+    dropToken(context);
+    if (!presumeExpired(context, token)) effects.push({ type: 'retire', serial: token.serial, alive: false });
     draft.earlyLosses = 0;
     effects.push({ type: 'expired' });
     draft.lastFailure ??= { kind: 'refused', code: 'SESSION_EXPIRED' };
     if (draft.plan.action === 'renew' || draft.plan.atMs === never) planLogin(context, nowMs, 'expired');
   }
+  if (draft.presumedExpired !== undefined && nowMs >= draft.presumedExpired.lookupAtMs)
+    startProbe(context, draft.presumedExpired.token, true);
   if (draft.token?.confirming && nowMs >= confirmationDeadlineMs(draft.token)) {
     draft.token = { ...draft.token, confirming: false };
     abortRenewal(context);
@@ -120,7 +130,7 @@ function decide(context: Context): void {
   draft.wakeMs = Math.min(
     draft.token?.confirming ? confirmationDeadlineMs(draft.token) : (draft.token?.expiresMs ?? never),
     draft.work?.untilMs ?? Math.min(draft.plan.atMs, draft.renewAtMs),
-    draft.probe?.untilMs ?? never,
+    draft.probe?.untilMs ?? draft.presumedExpired?.lookupAtMs ?? never,
   );
 }
 

@@ -11,6 +11,7 @@ import {
   retryLeftMsAfter,
   shortestHalfMs,
 } from './plan.ts';
+import { discardPresumedExpired, settlePresumedExpiry } from './presumed-expiry.ts';
 import {
   type Failure,
   type Grant,
@@ -68,6 +69,7 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
   draft.lost = false;
   endProbe(context, false); // Requests that got a 403 are retried with the new token.
   effects.push({ type: 'adopt', serial: draft.lastSerial, reason });
+  discardPresumedExpired(context);
   if (replaced !== undefined) {
     // The old token lasted until it was replaced, which ends a series of early losses.
     draft.earlyLosses = 0;
@@ -77,7 +79,7 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
 }
 
 export function loginFailed(context: Context, event: EventOf<'loginFailed'>): void {
-  const { draft, effects, config, nowMs } = context;
+  const { draft, config, nowMs } = context;
   if (draft.work?.id !== event.work || draft.work.kind !== 'login') return;
   const { work } = draft;
   const { failure } = event;
@@ -86,7 +88,7 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
   recordFailure(context, failure);
   draft.withheldUntilMs = failure.withheldMs === undefined ? undefined : nowMs + failure.withheldMs;
   draft.loginsRejected = failure.kind !== 'transient' && failure.kind !== 'refused';
-  if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
+  withoutLogin(context);
   // `asked` makes a method send rejected credentials, so retries with that reason would cause a lockout.
   const reason = work.reason === 'asked' && draft.loginsRejected ? 'expired' : work.reason;
   const { maxDelayMs, baseDelayMs, deniedMinMs, deniedMaxMs } = config;
@@ -113,6 +115,13 @@ export function loginFailed(context: Context, event: EventOf<'loginFailed'>): vo
   // Such a login is not retried, so the current token goes back to its normal renewal schedule.
   const noRetry = failure.kind === 'hopeless' || work.reason === 'asked';
   if (noRetry && usable(draft.token, nowMs)) planNext(context, draft.token, nowMs + nextDelayMs(context));
+}
+
+/** Requests fail at once while logins are rejected, unless a lookup may still restore the last token. */
+function withoutLogin({ draft, effects, nowMs }: Context): void {
+  if (draft.presumedExpired !== undefined)
+    draft.presumedExpired = { ...draft.presumedExpired, lookupAtMs: nowMs };
+  else if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
 }
 
 export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
@@ -145,6 +154,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     passwordRejections: 0,
     earlyLimitMs: shortened && token.earlyLimitMs === never ? never : earlyLimitMs(context),
     unconfirmedSuspendMs: 0,
+    assumedSuspendMs: grant.assumedSuspendMs,
   };
   // An interim renewal must not cancel the scheduled login with the new credentials.
   if (work.interim && draft.plan.reason === 'changed') return;
@@ -152,7 +162,8 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
   if (!(capped && token.capped && draft.loginsRejected)) recordSuccess(context);
   planNext(context, draft.token);
   // Nor does it postpone the replacement.
-  if (capped && isConfirmed && token.replaceable) planLogin(context, dueMs(context, token), 'expiring');
+  if (capped && (isConfirmed || token.passwordRejections) && token.replaceable)
+    planLogin(context, dueMs(context, token), 'expiring');
 }
 
 export function renewFailed(context: Context, event: EventOf<'renewFailed'>): void {
@@ -203,7 +214,7 @@ export function refused(context: Context, event: EventOf<'refused'>): void {
   if (token?.serial === event.serial && mayLookUp(token)) startProbe(context, token, false);
 }
 
-function startProbe(context: Context, token: HeldToken, becauseJumped: boolean): void {
+export function startProbe(context: Context, token: HeldToken, becauseJumped: boolean): void {
   const { draft, effects, config, nowMs } = context;
   if (draft.probe?.serial === token.serial) {
     if (becauseJumped) draft.probe = { ...draft.probe, jumped: true };
@@ -218,11 +229,20 @@ export function probeDone(context: Context, event: EventOf<'probeDone'>): void {
   const { probe, token } = draft;
   if (probe?.serial !== event.serial) return;
   endProbe(context, event.alive);
-  if (event.alive === false) {
+  if (draft.presumedExpired !== undefined) {
+    settlePresumedExpiry(context, event);
+  } else if (event.alive === false) {
     lose(context, event.serial);
   } else if (event.alive && probe.jumped && event.grant !== undefined && token?.serial === event.serial) {
     const { sentMs, ttlMs } = event.grant;
-    draft.token = { ...token, sentMs, ttlMs, expiresMs: sentMs + ttlMs, unconfirmedSuspendMs: 0 };
+    draft.token = {
+      ...token,
+      sentMs,
+      ttlMs,
+      expiresMs: sentMs + ttlMs,
+      unconfirmedSuspendMs: 0,
+      assumedSuspendMs: 0,
+    };
     if (draft.work === undefined) planNext(context, draft.token);
   }
 }
@@ -238,9 +258,9 @@ export function spent(context: Context, event: EventOf<'spent'>): void {
 }
 
 export function wanted(context: Context): void {
-  const { draft, effects, nowMs } = context;
+  const { draft, nowMs } = context;
   if (usable(draft.token, nowMs)) return;
-  if (draft.loginsRejected) effects.push({ type: 'refuseCallers' });
+  if (draft.loginsRejected) withoutLogin(context);
   if (draft.work === undefined && draft.plan.atMs < never) {
     const soonest = Math.max(draft.wantedAtMs, draft.notBeforeMs);
     if (soonest < draft.plan.atMs) draft.plan = { ...draft.plan, atMs: soonest };
@@ -266,7 +286,12 @@ export function jumped(context: Context, { byMs }: EventOf<'jumped'>): void {
   // Either the machine was suspended or its clock was set. Assume a suspend, but do not drop a token that
   // cannot be replaced on that assumption alone.
   draft.token = token.replaceable
-    ? { ...token, sentMs: token.sentMs - byMs, expiresMs: token.expiresMs - byMs }
+    ? {
+        ...token,
+        sentMs: token.sentMs - byMs,
+        expiresMs: token.expiresMs - byMs,
+        assumedSuspendMs: (token.assumedSuspendMs ?? 0) + byMs,
+      }
     : { ...token, unconfirmedSuspendMs: (token.unconfirmedSuspendMs ?? 0) + byMs };
   draft.plan = { ...draft.plan, atMs: draft.plan.atMs - byMs };
   draft.renewAtMs -= byMs;
@@ -279,7 +304,8 @@ export function lose(context: Context, serial: number): void {
   const { draft, effects, config, nowMs, event } = context;
   const { token } = draft;
   if (token?.serial !== serial) return;
-  dropToken(context, token);
+  dropToken(context);
+  effects.push({ type: 'retire', serial, alive: false });
   draft.lost = true;
   draft.lastFailure ??= { kind: 'refused', code: 'PERMISSION_DENIED' };
   effects.push({ type: 'lost' });
@@ -291,8 +317,8 @@ export function lose(context: Context, serial: number): void {
   planLogin(context, Math.max(nowMs, draft.notBeforeMs), 'lost');
 }
 
-function adjustForSuspend(grant: Grant, sleptMs = 0): Grant {
-  return { ...grant, sentMs: grant.sentMs - sleptMs };
+function adjustForSuspend(grant: Grant, sleptMs = 0): Grant & { readonly assumedSuspendMs: number } {
+  return { ...grant, sentMs: grant.sentMs - sleptMs, assumedSuspendMs: sleptMs };
 }
 
 function recordFailure({ draft, nowMs }: Context, failure: Failure): void {
@@ -311,14 +337,13 @@ function recordSuccess({ draft }: Context): void {
   draft.loginsRejected = false;
 }
 
-/** Drops an invalid token, and cancels its renewal and its lookup. */
-export function dropToken(context: Context, token: HeldToken): void {
-  const { draft, effects } = context;
+/** Drops the current token, and cancels its renewal and its lookup. */
+export function dropToken(context: Context): void {
+  const { draft } = context;
   draft.token = undefined;
   draft.renewAtMs = never;
   endProbe(context, false);
   abortRenewal(context);
-  effects.push({ type: 'retire', serial: token.serial, alive: false });
 }
 
 /** Ends the lookup of the current token, if there is one, and reports its result. */

@@ -181,6 +181,14 @@ export class RenewalRunner {
         for (const delivery of this.#deliveries) delivery.loggedIn();
         this.report.loggedIn(this.live, effect.reason);
         break;
+      case 'withdraw':
+        this.live = undefined;
+        break;
+      case 'restore':
+        this.live = this.tokens.bySerial(effect.serial) as SessionToken;
+        // After `token-expired`, listeners wait for this event.
+        this.report.loggedIn(this.live, 'expired');
+        break;
       case 'retire': {
         const token = this.tokens.bySerial(effect.serial);
         if (token === this.live) this.live = undefined;

@@ -66,8 +66,8 @@ export class SessionReport {
 
   loggedIn({ accessor, policies }: SessionToken, reason: LoginReason): void {
     this.accessor = accessor;
-    this.#lastError = undefined;
     const held = this.#state().token;
+    if (!loginsSuspended(this.#state())) this.#lastError = undefined;
     const { expiresAt } = this;
     const renewable = held?.renewable ?? false;
     this.emit({

@@ -85,7 +85,7 @@ describe('a rejected renewal', () => {
   it('resends a wrong password after 16, 32 and 64 minutes, and once just before the expiry', () => {
     const run = opened({ ttlMs: 750 * minute });
     expect(failUntilExpiry(run, { renew: wrongPassword, login: hopeless })).toEqual([
-      ...[250, 234, 202, 138, 74].map(minutes => minutes * minute),
+      ...[250, 234, 202, 138, 74, 10].map(minutes => minutes * minute),
       2000,
     ]);
   });

@@ -490,7 +490,7 @@ describe('the renewal state machine', () => {
   it('logs in when the machine slept past the expiry of the token', () => {
     const run = new Run();
     run.open({});
-    expect(kinds(run.at(1000, { type: 'jumped', byMs: 8 * hour }))).toEqual(['retire', 'expired', 'login']);
+    expect(kinds(run.at(1000, { type: 'jumped', byMs: 8 * hour }))).toEqual(['withdraw', 'expired', 'login']);
   });
 
   it('aborts a login that hangs, and schedules a retry', () => {
@@ -888,6 +888,7 @@ describe(`the invariants of the renewal state machine, in ${trials} runs`, () =>
             }
             must(state.work?.kind === running, 'state.work matches the work in flight');
             const { token, plan } = state;
+            must(!token || !state.presumedExpired, 'no token is presumed expired beside a current one');
             if (usable(token, nowMs) && token.expiresMs < Infinity && state.work === undefined) {
               const isWorthIt = token.retryLeftMs === undefined || state.loginsRejected || !token.replaceable;
               const can = token.renewable && mayLookUp(token) && isWorthIt && !state.renewalNeedsApproval;

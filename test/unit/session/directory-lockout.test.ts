@@ -98,6 +98,18 @@ it('a token at its maximum TTL is replaced in time if a renewal finds the direct
   ]);
 });
 
+it.each(['1h', '24h'])(
+  'after a short outage, a one-hour token is renewed or replaced with minutes to spare (maximum TTL %s)',
+  async token_max_ttl => {
+    const { fake, clock, sessions, setPassword } = await replicas(1, 0, { token_ttl: '1h', token_max_ttl });
+    fake.setDirectory('ldap', {});
+    await clock.advance(46 * minute);
+    setPassword('first');
+    await clock.advance(10.1 * minute);
+    expect(Number(sessions[0]?.expiresAt) - clock.nowMs()).toBeGreaterThan(59 * minute);
+  },
+);
+
 it('renewals that succeed while logins fail cause one more login, not a lockout', async () => {
   const { fake, clock, rejected } = await replicas(1, 0, { token_ttl: '1h', token_max_ttl: '1h' });
   fake.faults.on({ path: 'auth/ldap/login/shop' }).respond(400, { errors: ['failed to bind as user'] });

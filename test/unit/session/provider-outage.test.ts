@@ -136,7 +136,7 @@ describe('a rejected password', () => {
     const { clock, server, failed } = await opened(ldap(ada), 3 * 3600 + 30);
     server.errors = noBind;
     await clock.advance(190 * minute);
-    expect(failed).toEqual({ renewal: [120, 136, 180], login: [120, 180] });
+    expect(failed).toEqual({ renewal: [120, 136, 168, 180], login: [120, 180] });
   });
 
   it('starts its backoff anew once a renewal has succeeded', async () => {
