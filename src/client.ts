@@ -235,9 +235,10 @@ export class VaultClient implements Requester {
     return this.#derive({ authority });
   }
 
-  /** @internal Whether the token may depend on the caller's async context. */
+  /** @internal Whether the token, or a gateway's credential, may depend on the caller's async context. */
   get hasCallerTokens(): boolean {
-    const { authority } = this.#scope;
+    const { authority, pipeline } = this.#scope;
+    if (typeof pipeline.options.headers === 'function') return true;
     return authority !== undefined && !authority.isFixed && linkedSession(this) === undefined;
   }
 

@@ -1,7 +1,7 @@
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { runAtMost } from '../../core/wait.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { IssuedLease, RenewingLease } from '../../secrets/leases/lease.ts';
+import type { CallOrigin, RenewingLease } from '../../secrets/leases/lease.ts';
 import type { DatabaseCredentials } from './database-types.ts';
 
 type ReadCredentials = (call: CallOptions) => Promise<DatabaseCredentials>;
@@ -42,6 +42,7 @@ export interface PoolSource {
 /** How long a new connection waits for the server, if it could try the last password instead. */
 const briefWaitMs = 1000;
 const longestReadMs = 30_000;
+const background: CallOrigin = { isBackground: true };
 
 export function poolSource(credentials: PoolCredentials): PoolSource {
   if (typeof credentials === 'function') return functionSource(credentials);
@@ -53,7 +54,7 @@ export function poolSource(credentials: PoolCredentials): PoolSource {
 }
 
 function leasedSource(
-  lease: RenewingLease<DatabaseCredentials> & Partial<Pick<IssuedLease, 'reissue'>>,
+  lease: RenewingLease<DatabaseCredentials> & { reissue?(origin: CallOrigin): void },
 ): PoolSource {
   let failure: unknown;
   /** A denial stands until there are new credentials, even while the lease retries or the server is down. */
@@ -70,7 +71,7 @@ function leasedSource(
     // `problem` may come from a renewal. Only the response to the next attempt shows whether new credentials
     // are denied.
     const timeoutMs = isDenial(lease.problem) && !hasEnded() ? briefWaitMs : 1;
-    failure = await lease.ready({ verify, timeoutMs }).then(
+    failure = await lease.ready({ ...background, verify, timeoutMs }).then(
       () => undefined,
       (error: unknown) => error,
     );
@@ -102,7 +103,7 @@ function leasedSource(
     poll,
     reissue() {
       const wasUsable = lease.usable;
-      lease.reissue?.();
+      lease.reissue?.(background);
       return wasUsable && !lease.usable;
     },
     hold: () => lease.hold(),

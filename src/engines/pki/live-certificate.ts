@@ -23,6 +23,7 @@ import { step } from '../../renewal/step.ts';
 import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token-follower.ts';
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
 import type { CallOptions } from '../../routes.ts';
+import { CallerFallback, fallbackPatienceMs } from '../../secrets/caller-fallback.ts';
 import type { Session } from '../../session/session.ts';
 import { renewalConfig } from '../../session/session-options.ts';
 import type {
@@ -63,6 +64,7 @@ export class LiveCertificate implements CertificateHandle {
   readonly #replacementWait = new ReplacementWait();
   /** A session's event or another caller may wake the certificate, and `headers` may depend on the context. */
   readonly #inContext = captureContext();
+  readonly #callers: CallerFallback;
   #state: RenewalState = initialRenewal;
   #attempt: AbortController | undefined;
   #nodeAtClose: string | undefined;
@@ -83,6 +85,7 @@ export class LiveCertificate implements CertificateHandle {
     } = options;
     this.#vault = vault;
     this.#clock = vault.clock;
+    this.#callers = new CallerFallback(vault);
     this.#config = renewalConfig(
       { operationMs, backoff, identity, renewalFraction, deniedBackoff },
       vault.random,
@@ -131,26 +134,35 @@ export class LiveCertificate implements CertificateHandle {
     return { ready, state: lastFailure || this.#held.listenerFails ? 'degraded' : 'fresh', renewsAt };
   }
 
-  async ready({ signal, timeoutMs = 30_000 }: CallOptions = {}): Promise<CertificateVersion> {
+  ready(options: CallOptions = {}): Promise<CertificateVersion> {
+    return this.#callers.during(() => this.#ready(options));
+  }
+
+  async #ready({ signal, timeoutMs = 30_000 }: CallOptions): Promise<CertificateVersion> {
     checkTimeLimit('timeoutMs', timeoutMs);
     this.#catchUp();
     if (this.#state.closed) throw closedError();
-    if (this.#waitMs() === 0) return this.current;
+    const fallbackUntilMs = this.#time.nowMs() + fallbackPatienceMs;
+    const waitMs = (): number =>
+      Math.max(this.#waitMs(), this.#callers.mayHelp ? fallbackUntilMs - this.#time.nowMs() : 0);
+    if (waitMs() === 0) return this.current;
     const left = new AbortController();
     const next = abortable<CertificateVersion>(left, (resolve, reject) =>
       this.#outcomes.listen(() => {
         if (this.#state.closed) reject(closedError());
-        else if (this.#waitMs() === 0) resolve(this.current);
+        else if (waitMs() === 0) resolve(this.current);
       }),
     );
     const wait = { clock: this.#clock, signal, where: 'certificate' };
     try {
       // The wait is split into short slices, so that a process freeze does not use up the timeout.
       for (let leftMs = timeoutMs; leftMs > 0; ) {
-        const sliceMs = Math.min(leftMs, this.#waitMs(), 1000);
+        // The backoff after an invalid token does not apply to a caller that has another one.
+        if (this.#callers.mayHelp && !this.#state.work) this.#step({ type: 'ask', reason: 'changed' });
+        const sliceMs = Math.min(leftMs, waitMs(), 1000);
         const found = await waitAtMost(sliceMs, next, wait);
         if (found) return found.value;
-        if (this.#waitMs() === 0) break;
+        if (waitMs() === 0) break;
         leftMs -= sliceMs;
       }
     } catch (error) {
@@ -165,9 +177,11 @@ export class LiveCertificate implements CertificateHandle {
   }
 
   renew({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<CertificateVersion> {
-    return this.obtain(() => false, signal).catch((error: unknown) => {
-      throw withAwaitedNode(error, this.awaitedNode);
-    });
+    return this.#callers
+      .during(() => this.obtain(() => false, signal))
+      .catch((error: unknown) => {
+        throw withAwaitedNode(error, this.awaitedNode);
+      });
   }
 
   /**
@@ -282,7 +296,9 @@ export class LiveCertificate implements CertificateHandle {
     const { signal } = this.#attempt;
     const binding = this.#tokens?.bind() ?? noBinding;
     try {
-      const issued = await issueVersion(this.#vault, { ...this.#call, signal }, this.#time);
+      const issued = await this.#callers.send(() =>
+        issueVersion(this.#vault, { ...this.#call, signal }, this.#time),
+      );
       signal.throwIfAborted();
       binding.requestFinished();
       await this.#adopt(work, issued, binding);

@@ -139,6 +139,7 @@ export function protocolError(
   problem: string,
   exchange: Exchange,
   responder?: Responder,
+  status?: number,
 ): RequestFailedError {
   const { route, node, attempts } = exchange;
   const error = new RequestFailedError('PROTOCOL', `${describeRequest(exchange)}: ${node} ${problem}`, {
@@ -148,5 +149,8 @@ export function protocolError(
     unsent: false,
     retryable: responder === 'lost-route',
   });
-  return Object.defineProperty(error, 'responder', { value: responder });
+  return Object.defineProperties(error, {
+    responder: { value: responder },
+    responderStatus: { value: status },
+  });
 }

@@ -146,6 +146,11 @@ export function isGatewayFailure(error: object): boolean {
   return status === 408 || (errors.length === 0 && (status === 502 || status === 503 || status === 504));
 }
 
+/** Returns whether a gateway has rejected the credential that it requires, such as an expired JWT. */
+export function isUnauthorizedAtGateway(error: unknown): boolean {
+  return (error as { readonly responderStatus?: number } | undefined)?.responderStatus === 401;
+}
+
 /** Returns whether a gateway had no route for a request. If it has lost that route, the error is `retryable`. */
 export function isUnrouted(error: unknown): boolean {
   const responder = (error as { readonly responder?: Responder } | undefined)?.responder;

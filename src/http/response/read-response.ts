@@ -52,7 +52,7 @@ export function readResponse(
   const advice = adviceOnGateway(request.method, received);
   const problem = protocolProblem(received, accepted, exchange.node, advice);
   if (problem !== undefined)
-    throw protocolError(quote ? `${problem} (${quote})` : problem, exchange, responder);
+    throw protocolError(quote ? `${problem} (${quote})` : problem, exchange, responder, response.status);
   const warnings = redacted(stringsOf(body, 'warnings'), call, sent, received);
   const pendingApproval =
     isSuccess && isWrapped(body) ? pendingApprovalWrapInfo(body, request, request.headers) : undefined;

@@ -8,6 +8,7 @@ import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
 import { Outage, type RunningRead, watchReachability } from '../cache/outage.ts';
+import type { Send } from '../caller-fallback.ts';
 import { Poller } from '../watch/poller.ts';
 import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
 import { readFallback, reasonToFallBack } from './config-fallback.ts';
@@ -157,7 +158,9 @@ export async function loadConfig<Config>(
     report.delivered();
   }
 
-  async function check(reading = read()): Promise<void> {
+  const check = (send: Send): Promise<void> => update(send(() => read()));
+
+  async function update(reading: Promise<Layer[]>): Promise<void> {
     const next = await load(reading, version);
     if (next === version) return;
     version = next;
@@ -175,7 +178,7 @@ export async function loadConfig<Config>(
   onAbort(call.signal, () => void listener.close());
   if (first.outage) {
     report.fellBack(first.outage);
-    void poller.pollOnce(() => check(first.reading));
+    void poller.pollOnce(() => update(first.reading));
   }
   if (watch) void poller.poll(check);
   // Not enumerable, so that loggers do not see it.

@@ -21,6 +21,7 @@ export interface LeaseHost {
   readonly vault: LeaseClient;
   readonly config: RenewalConfig;
   readonly revokeAfterMs: number | undefined;
+  readonly staticRoleIntervalMs: number | undefined;
   /** The time by which leases expire. It includes the time for which the machine was suspended. */
   nowMs(): number;
   dateOf(atMs: number): Date | undefined;

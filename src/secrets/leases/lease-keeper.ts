@@ -25,6 +25,7 @@ export interface LeaseKeeperOptions {
   readonly incrementMs: number | undefined;
   readonly renewalFraction: number | undefined;
   readonly revokeAfterMs: number | undefined;
+  readonly staticRoleIntervalMs: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -33,6 +34,7 @@ export class LeaseKeeper implements LeaseHost {
   readonly vault: LeaseClient;
   readonly config: RenewalConfig;
   readonly revokeAfterMs: number | undefined;
+  readonly staticRoleIntervalMs: number | undefined;
   readonly leases: Set<HostedLease> = new Set();
   readonly feed: EventFeed<LeaseEvent> = new EventFeed();
   readonly #clock: Clock;
@@ -63,6 +65,7 @@ export class LeaseKeeper implements LeaseHost {
     const { concurrency, incrementMs, renewalFraction, revokeAfterMs, signal } = options;
     this.vault = clientOf(source);
     this.revokeAfterMs = revokeAfterMs;
+    this.staticRoleIntervalMs = options.staticRoleIntervalMs;
     this.#holder = sessionOf<LeaseHolder>(source);
     this.#time = new ElapsedTime(this.vault.clock);
     this.#clock = this.vault.clock;

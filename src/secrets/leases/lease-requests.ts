@@ -72,11 +72,11 @@ export function isInvalidLeaseError(error: unknown): boolean {
   );
 }
 
-/** Looks up whether a lease has expired or was revoked. Returns false unless the server confirms that. */
-export function isLeaseInvalid(vault: Requester, lease_id: string): Promise<boolean> {
+/** Throws unless the server confirms that the lease is valid. */
+export async function lookUpLease(vault: Requester, lease_id: string): Promise<void> {
   const { signal } = priorityController('renewal');
   const call = { body: { lease_id }, repeat: 'safe', retryWaits: false, timeoutMs: 10_000, signal } as const;
-  return vault.send({ ...call, route: 'POST /sys/leases/lookup' }).then(() => false, isInvalidLeaseError);
+  await vault.send({ ...call, route: 'POST /sys/leases/lookup' });
 }
 
 /** Revokes a lease, with `token` in place of the client's own if there is one. */

@@ -29,6 +29,12 @@ export interface LeaseSetOptions {
    * minute has passed since `ready()` last returned them.
    */
   readonly revokeAfterMs?: number | undefined;
+  /**
+   * The time between the routine reads of a static role, which find a manual rotation. At least 1,000. `Infinity`
+   * turns them off, as a token with limited uses needs; the role is still read when its rotation is due. Default
+   * 295,000, or `Infinity` if the role's response has `rotated_on_read`.
+   */
+  readonly staticRoleIntervalMs?: number | undefined;
   /** Closes the set when it fires. */
   readonly signal?: AbortSignal | undefined;
   /** Called for every event. Its errors are ignored. */
@@ -64,7 +70,7 @@ export class LeaseSet implements AsyncDisposable {
   readonly #keeper: LeaseKeeper;
 
   constructor(source: LeaseClient | LeaseHolder, options: LeaseSetOptions = {}) {
-    const { concurrency = 8, increment, revokeAfterMs, signal, onEvent } = options;
+    const { concurrency = 8, increment, revokeAfterMs, staticRoleIntervalMs, signal, onEvent } = options;
     checkOptions(options, { rejects: ['wrapTtl'] });
     checkInteger('concurrency', concurrency, { min: 1 });
     if (revokeAfterMs !== undefined)
@@ -77,6 +83,7 @@ export class LeaseSet implements AsyncDisposable {
       incrementMs,
       renewalFraction,
       revokeAfterMs,
+      staticRoleIntervalMs: checkStaticRoleInterval(staticRoleIntervalMs),
       signal,
     });
     if (onEvent !== undefined) this.#keeper.feed.listen(onEvent);
@@ -102,8 +109,8 @@ export class LeaseSet implements AsyncDisposable {
    * function that sends the request.
    *
    * A static role of any engine, such as `database/static-creds/reports`, gets the same handle. It is read
-   * again when its rotation is due, every five minutes and after `reissue`. Its last password is kept during an
-   * outage.
+   * again when its rotation is due, after `reissue`, and by default every five minutes. Its last password is kept
+   * during an outage.
    *
    * Throws the error of the first request, or `PROTOCOL` if its response has no lease and is not from a static
    * role. Later failures are reported as events.
@@ -171,6 +178,14 @@ export class LeaseSet implements AsyncDisposable {
       return reply.body as Envelope<Data>;
     };
   }
+}
+
+function checkStaticRoleInterval(value: unknown): number | undefined {
+  if (value === undefined || (typeof value === 'number' && value >= 1000)) return value;
+  throw new InvalidInputError(
+    'staticRoleIntervalMs',
+    'must be at least 1000 milliseconds, or Infinity to turn routine reads off',
+  );
 }
 
 function closedError(): VaultError {

@@ -133,6 +133,15 @@ export interface IssuedLease<Data = SecretData> extends RenewingLease<Data> {
   reissue(): void;
 }
 
+/** @internal What `ready` and `reissue` also take. */
+export interface CallOrigin {
+  /** Set by a pool. It runs in the async context of whoever needs a connection, and must not use that token. */
+  readonly isBackground?: boolean;
+}
+
+/** @internal */
+export type ReadyOptions = NonNullable<Parameters<RenewingLease['ready']>[0]> & CallOrigin;
+
 /** An event of a lease, for logs and metrics. It has the path of the credentials, never the credentials. */
 export interface LeaseEvent {
   readonly type:

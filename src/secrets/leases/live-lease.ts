@@ -16,16 +16,17 @@ import {
 } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
-import type { IssuedLease, LeaseIssue, RenewingLease } from './lease.ts';
+import { CallerFallback, fallbackPatienceMs } from '../caller-fallback.ts';
+import type { CallOrigin, IssuedLease, LeaseIssue, ReadyOptions, RenewingLease } from './lease.ts';
 import type { HostedLease, InContext, LeaseHost } from './lease-host.ts';
 import {
   type Issuance,
   isInvalidLeaseError,
-  isLeaseInvalid,
   leaseGrant,
   renewLease,
   requestCredentials,
 } from './lease-requests.ts';
+import { LeaseVerification } from './lease-verification.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 import { ReadyWaiters } from './ready-waiters.ts';
 import { ReissueLimit } from './reissue-limit.ts';
@@ -41,6 +42,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   /** The context of the `issue` call. The set's timer, its session and other callers each have another. */
   readonly #inContext = captureContext();
   readonly #waiting: ReadyWaiters;
+  readonly #callers: CallerFallback;
   readonly #reissues = new ReissueLimit();
   readonly #replacementWait = new ReplacementWait();
   #state: RenewalState = initialRenewal;
@@ -49,7 +51,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   #operation = new Operation('renewal');
   /** Whether a request for credentials was in flight when the lease was stopped. */
   #wasIssuing = false;
-  #verifying: Promise<void> | undefined;
+  #verification: LeaseVerification | undefined;
   #hasHadTtl = false;
   #problem: unknown;
   #stopped = false;
@@ -60,6 +62,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#host = host;
     this.#name = name;
     this.#issue = issue;
+    this.#callers = new CallerFallback(host.vault);
     this.#waiting = new ReadyWaiters(name, host.vault.clock, () => this.#lastFailure);
     this.#step({ type: 'open' });
     const { version, grant } = this.#accept(first);
@@ -101,20 +104,22 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     return this.#versions.hold();
   }
 
-  async ready({
-    signal,
-    timeoutMs = 30_000,
-    verify,
-  }: Parameters<RenewingLease['ready']>[0] = {}): Promise<Data> {
+  ready(options: ReadyOptions = {}): Promise<Data> {
+    return options?.isBackground ? this.#ready(options) : this.#callers.during(() => this.#ready(options));
+  }
+
+  async #ready({ signal, timeoutMs = 30_000, verify, isBackground }: ReadyOptions): Promise<Data> {
     const { clock } = this.#host.vault;
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
-    if (verify && !this.#stopped) this.#verifying ??= this.#inContext(() => this.#verify());
+    const fallbackUntilMs = clock.monotonicMs() + fallbackPatienceMs;
+    if (verify && !this.#stopped) this.#verify(isBackground);
     for (;;) {
       this.#host.catchUp();
+      const fallbackMs = this.#retryAsCaller() ? fallbackUntilMs - clock.monotonicMs() : 0;
       const { newest } = this.#versions;
       const works = this.#works(newest);
-      const patienceMs = works ? Math.min(leftMs, this.#waitForReplacementMs()) : 0;
-      if (works && patienceMs <= 0 && !(verify && this.#verifying)) {
+      const patienceMs = works ? Math.min(leftMs, Math.max(fallbackMs, this.#waitForReplacementMs())) : 0;
+      if (works && patienceMs <= 0 && !(verify && this.#verification)) {
         newest.returnedMs = clock.monotonicMs();
         return newest.data;
       }
@@ -126,13 +131,18 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     }
   }
 
-  reissue(): void {
+  reissue(origin?: CallOrigin): void {
     this.#host.catchUp();
     const { token } = this.#state;
-    if (this.#stopped || token === undefined) return;
-    if (!this.#reissues.take(token.obtainedMs, this.#host.nowMs())) return;
-    this.#versions.newest.isRejected = true;
-    this.#lose();
+    if (this.#stopped) return;
+    if (token !== undefined) {
+      if (!this.#reissues.take(token.obtainedMs, this.#host.nowMs())) return;
+      this.#versions.newest.isRejected = true;
+      this.#lose();
+    }
+    if (origin?.isBackground) return;
+    this.#callers.beginReissue();
+    this.#retryAsCaller();
   }
 
   async revoke(): Promise<void> {
@@ -215,6 +225,13 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     if (token !== undefined) this.#step({ type: 'lost', serial: token.serial });
   }
 
+  /** Skips the backoff after an invalid token if a caller has another one. Returns whether that is being tried. */
+  #retryAsCaller(): boolean {
+    const { mayHelp } = this.#callers;
+    if (mayHelp && this.#state.work?.kind !== 'login') this.#step({ type: 'ask', reason: 'changed' });
+    return mayHelp;
+  }
+
   #waitForReplacementMs(): number {
     const nowMs = this.#host.nowMs();
     const tokenMs = nowMs + this.#host.renewingTokenLeftMs(this.#issue);
@@ -281,6 +298,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   #adopt(arrived: LeaseVersion<Data>): void {
     const host = this.#host;
     this.#problem = undefined;
+    this.#callers.endReissue();
     this.#issued?.add(arrived);
     this.#issued ??= new LeaseVersions(arrived, {
       name: this.#name,
@@ -319,7 +337,8 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   async #issueAgain(work: number): Promise<void> {
     const { call } = this.#operation;
     try {
-      const { version, grant } = this.#accept(await requestCredentials(this.#host, this.#issue, call));
+      const issuance = await this.#callers.send(() => requestCredentials(this.#host, this.#issue, call));
+      const { version, grant } = this.#accept(issuance);
       if (this.#stopped) return await this.#discard(version);
       this.#step({ type: 'loginDone', work, grant }, version);
       this.followToken(); // The token may have changed during the request.
@@ -352,11 +371,15 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     }
   }
 
-  async #verify(): Promise<void> {
+  #verify(isBackground: boolean | undefined): void {
     const { leaseId } = this;
-    if ((await isLeaseInvalid(this.#host.vault, leaseId)) && leaseId === this.leaseId) this.#lose();
-    this.#verifying = undefined;
-    this.wakeWaiting();
+    const onResult = (isRevoked: boolean): void => {
+      if (isRevoked && leaseId === this.leaseId) this.#lose();
+      this.#verification = undefined;
+      this.wakeWaiting();
+    };
+    this.#verification ??= this.#inContext(() => new LeaseVerification(this.#host.vault, leaseId, onResult));
+    if (!isBackground) this.#verification.addCaller();
   }
 
   #accept({ response, binding, sentMs }: Issuance<Data>): { version: LeaseVersion<Data>; grant: Grant } {

@@ -10,7 +10,15 @@ import { classifyLogin } from '../../renewal/classify-failure.ts';
 import { Operation } from '../../renewal/operation.ts';
 import { never } from '../../renewal/state.ts';
 import { noBinding } from '../../renewal/token-follower.ts';
-import type { IssuedLease, LeaseEvent, LeaseIssue, RenewingLease } from './lease.ts';
+import { CallerFallback } from '../caller-fallback.ts';
+import type {
+  CallOrigin,
+  IssuedLease,
+  LeaseEvent,
+  LeaseIssue,
+  ReadyOptions,
+  RenewingLease,
+} from './lease.ts';
 import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
 import { ReadyWaiters } from './ready-waiters.ts';
@@ -51,7 +59,8 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
   /** The context of the `issue` call. The set's timer, its session and other callers each have another. */
   readonly #inContext = captureContext();
   readonly #waiting: ReadyWaiters;
-  #schedule = new StaticSchedule();
+  readonly #callers: CallerFallback;
+  #schedule: StaticSchedule;
   #reading: Reading | undefined;
   #changedMs: number = -never;
   /** When `reissue` was called, until a read has replaced or confirmed the password. */
@@ -65,6 +74,8 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#host = host;
     this.#name = name;
     this.#issue = issue;
+    this.#callers = new CallerFallback(host.vault);
+    this.#schedule = new StaticSchedule(host.staticRoleIntervalMs);
     this.#versions = new LeaseVersions(versionOf(data), { name, clock, revokeAfterMs: 0, onUnused() {} });
     this.#waiting = new ReadyWaiters(
       name,
@@ -105,11 +116,11 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     return () => {};
   }
 
-  async ready({
-    signal,
-    timeoutMs = 30_000,
-    verify,
-  }: Parameters<RenewingLease['ready']>[0] = {}): Promise<Data> {
+  ready(options: ReadyOptions = {}): Promise<Data> {
+    return options?.isBackground ? this.#ready(options) : this.#callers.during(() => this.#ready(options));
+  }
+
+  async #ready({ signal, timeoutMs = 30_000, verify }: ReadyOptions): Promise<Data> {
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
     if (verify) this.#isVerifying = true;
     for (;;) {
@@ -126,10 +137,13 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     }
   }
 
-  reissue(): void {
-    if (this.#stopped || this.#isRejected) return;
-    this.#rejectedMs = this.#host.nowMs();
-    this.#emit('lost', { code: 'CREDENTIALS_REJECTED' });
+  reissue(origin?: CallOrigin): void {
+    if (this.#stopped) return;
+    if (!origin?.isBackground) this.#callers.beginReissue();
+    if (!this.#isRejected) {
+      this.#rejectedMs = this.#host.nowMs();
+      this.#emit('lost', { code: 'CREDENTIALS_REJECTED' });
+    }
     this.wake();
   }
 
@@ -156,7 +170,8 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
       // A routine read that hangs, or that a freeze has interrupted, would return the previous password.
       this.#reading.operation.abort();
     }
-    const readMs = Math.min(this.#schedule.pollMs, isCheck ? this.#schedule.checkMs : never);
+    const pollMs = this.#callers.mayHelp ? nowMs : this.#schedule.pollMs;
+    const readMs = Math.min(pollMs, isCheck ? this.#schedule.checkMs : never);
     this.#host.plan(this, readMs > nowMs ? readMs : never);
     if (readMs > nowMs) return;
     if (isRoutine) this.#host.plan(this, this.#schedule.dueMs);
@@ -191,8 +206,9 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   /** A process that was frozen through a rotation must not get the old password from a healthy server. */
   #waitForReadMs(): number {
-    if (!this.#reading?.isAwaited || this.#problem !== undefined) return 0;
-    return this.#reading.sinceMs + patienceMs - this.#host.nowMs();
+    const reading = this.#reading;
+    const isPromising = this.#callers.mayHelp || (reading?.isAwaited && this.#problem === undefined);
+    return reading && isPromising ? reading.sinceMs + patienceMs - this.#host.nowMs() : 0;
   }
 
   async #read(reading: Reading): Promise<void> {
@@ -216,7 +232,9 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     const { signal } = operation.call;
     const { config, vault } = this.#host;
     const issue = this.#issue;
-    const request = Promise.resolve(issue(isRoutine ? addedCheck(operation.call) : uncached(operation.call)));
+    const request = this.#callers.send(
+      async () => await issue(isRoutine ? addedCheck(operation.call) : uncached(operation.call)),
+    );
     const response = await waitAtMost(config.operationMs, request, { clock: vault.clock, signal });
     if (response === undefined) {
       operation.abort();
@@ -241,7 +259,8 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     const isLate = sinceMs >= this.#rejectedMs && this.#rejectedMs - this.#changedMs < lateRejectionMs;
     this.#problem = undefined;
     if (isNew || isConfirmed || isLate) this.#rejectedMs = never;
-    if (isNew) this.#schedule = new StaticSchedule();
+    if (!this.#isRejected) this.#callers.endReissue();
+    if (isNew) this.#schedule = new StaticSchedule(this.#host.staticRoleIntervalMs);
     const rotation = rotationOf(data, this.#host.vault.clock.nowMs());
     // After a freeze, the response is old, and must not postpone the rotation.
     this.#schedule.responded(nowMs, {

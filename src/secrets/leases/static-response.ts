@@ -24,10 +24,12 @@ export interface Rotation {
   readonly cycle: string | undefined;
   /** Whether a scheduled time may have passed since the last rotation, which the response would not show. */
   readonly mayBeOverdue: boolean;
+  /** Whether a read may cause a rotation, as with `rotate_on_read` of Vault Enterprise. */
+  readonly mayRotateOnRead: boolean;
 }
 
 export function rotationOf(data: unknown, wallClockMs: number): Rotation {
-  const { ttl, expiration, rotation_schedule, last_vault_rotation } = Object(data);
+  const { ttl, expiration, rotation_schedule, last_vault_rotation, rotated_on_read } = Object(data);
   const leftMs = typeof ttl === 'number' ? ttl * 1000 : Date.parse(expiration) - wallClockMs;
   const cycle = rotation_schedule ? `${rotation_schedule} ${last_vault_rotation}` : undefined;
   // A schedule is in the server's time zone, which is unknown. In every zone, its times are whole minutes.
@@ -37,6 +39,7 @@ export function rotationOf(data: unknown, wallClockMs: number): Rotation {
     leftMs: Number.isNaN(leftMs) ? never : leftMs,
     cycle,
     mayBeOverdue: cycle !== undefined && !isThisMinute,
+    mayRotateOnRead: rotated_on_read !== undefined,
   };
 }
 
@@ -50,5 +53,7 @@ export function wasRotatedBefore(one: unknown, other: unknown): boolean {
 
 function credentialsOf(data: unknown): object {
   const fields = Object.entries(Object(data));
-  return Object.fromEntries(fields.filter(([name]) => !/^(?:ttl|expiration|metadata)$|rotation/.test(name)));
+  return Object.fromEntries(
+    fields.filter(([name]) => !/^(?:ttl|expiration|metadata|rotated_on_read)$|rotation/.test(name)),
+  );
 }

@@ -34,6 +34,12 @@ export class StaticSchedule {
   #announcedMs: number = never;
   /** The time of the first response, if a rotation may have been overdue then. */
   #unsureSinceMs: number = -never;
+  readonly #intervalMs: number | undefined;
+
+  /** @param intervalMs - The time between routine reads, if the caller has chosen it. */
+  constructor(intervalMs: number | undefined) {
+    this.#intervalMs = intervalMs;
+  }
 
   /** Whether the server has announced a rotation, and that is not due yet. */
   isBeforeRotation(nowMs: number): boolean {
@@ -41,7 +47,7 @@ export class StaticSchedule {
   }
 
   /** Plans the next poll after a response. */
-  responded(nowMs: number, { leftMs, cycle, mayBeOverdue }: Rotation): void {
+  responded(nowMs: number, { leftMs, cycle, mayBeOverdue, mayRotateOnRead }: Rotation): void {
     const announcedMs = nowMs + leftMs;
     if (cycle !== this.#cycle) this.#unsureSinceMs = mayBeOverdue ? nowMs : -never;
     if (cycle === undefined || cycle !== this.#cycle) {
@@ -58,8 +64,14 @@ export class StaticSchedule {
     const delayMs =
       this.dueMs <= nowMs
         ? Math.min(Math.max((nowMs - this.dueMs) / 2, minPollMs), maxPollMs)
-        : Math.min(Math.max(nowMs - this.#unsureSinceMs, firstFollowUpMs), routinePollMs);
+        : this.#routineDelayMs(nowMs, mayRotateOnRead);
     this.pollMs = nowMs + Math.min(delayMs, leftMs > 0 ? leftMs + roundingMs : never);
+  }
+
+  #routineDelayMs(nowMs: number, mayRotateOnRead: boolean): number {
+    const intervalMs = this.#intervalMs ?? (mayRotateOnRead ? never : routinePollMs);
+    if (intervalMs === never) return never;
+    return Math.min(Math.max(nowMs - this.#unsureSinceMs, firstFollowUpMs), intervalMs);
   }
 
   failed(nowMs: number, jitter: number): void {

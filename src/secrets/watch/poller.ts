@@ -8,11 +8,13 @@ import { sessionOf } from '../../core/session-link.ts';
 import { abortable } from '../../core/wait.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
+import { CallerFallback, type Send } from '../caller-fallback.ts';
 import { isPastDeadline } from '../deadline.ts';
 import { WatchReport } from './watch-report.ts';
 import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';
 
-type Check = () => Promise<void>;
+/** It passes its reads to `send`, which may run them in the async context of a caller of `check`. */
+type Check = (send: Send) => Promise<void>;
 
 /** Runs the checks of a watch one at a time, until it is closed, its signal fires, or its session closes. */
 export class Poller {
@@ -32,6 +34,8 @@ export class Poller {
   #deferredDeadline: AbortSignal | undefined;
   #running: Promise<void> | undefined;
   #queued: Promise<void> | undefined;
+  /** Those who have called `check` since the last check began. */
+  #callers: CallerFallback;
 
   constructor(where: string, source: WatchSource, options: PollOptions) {
     const { intervalMs = 10_000, timeoutMs, signal } = options;
@@ -44,6 +48,7 @@ export class Poller {
     const session = 'vault' in source ? source : sessionOf<{ vault: unknown; signal: AbortSignal }>(source);
     this.#signals = [signal, session?.signal].flatMap(each => each ?? []);
     this.#where = where;
+    this.#callers = new CallerFallback(this.client);
     this.vault = this.client.withReads('leader');
     this.call = { signal: this.#own.signal, timeoutMs };
     this.report = new WatchReport(where, this.client.clock, options);
@@ -92,13 +97,13 @@ export class Poller {
   }
 
   /** Returns the methods that the caller gets. */
-  handle(check: Check): WatchHandle & { check: Check } {
+  handle(check: Check): WatchHandle & { check: () => Promise<void> } {
     const { feed } = this.report;
     return {
       events: feed,
       onEvent: listener => feed.listen(listener),
       health: () => this.report.health(this.closed),
-      check: () => inForeground(this.#inContext(() => this.#enqueue(check))),
+      check: () => inForeground(this.#callers.during(() => this.#inContext(() => this.#enqueue(check)))),
       close: () => this.#close(),
       [Symbol.asyncDispose]: async () => this.#close(),
     };
@@ -110,8 +115,10 @@ export class Poller {
    */
   #enqueue(check: Check): Promise<void> {
     const start = (): Promise<void> => {
+      const { send } = this.#callers;
+      this.#callers = new CallerFallback(this.client);
       this.#queued = undefined;
-      this.#running = this.#run(check)
+      this.#running = this.#run(() => check(send))
         .catch((error: unknown) => {
           this.report.checkFailed(error);
           throw error;

@@ -1,5 +1,7 @@
+import { captureContext } from '#platform';
 import { inForeground } from '../../core/background.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { Send } from '../caller-fallback.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { asFolder } from '../kv/walk-folders.ts';
 import type { SecretData } from '../routes.ts';
@@ -95,19 +97,26 @@ async function watch(
   const reader = secretReader(vault, mount, path, call);
   const changes = new SecretChanges({ vault, clock: poller.client.clock, mount, path, call, reader });
   let current = await poller.open(() => changes.newest());
+  const inContext = captureContext();
 
-  async function check(): Promise<void> {
-    for await (const secret of changes.next(latestOnly)) {
-      if (poller.closed) return;
-      current = secret;
-      report.emit({ type: 'changed' });
-      try {
-        if (!poller.closed) await onChange(secret);
-        report.delivered();
-      } catch (error) {
-        report.listenerFailed(error);
-      }
+  async function deliver(secret: AnyKvSecret | undefined): Promise<void> {
+    current = secret;
+    report.emit({ type: 'changed' });
+    try {
+      if (!poller.closed) await onChange(secret);
+      report.delivered();
+    } catch (error) {
+      report.listenerFailed(error);
     }
+  }
+
+  async function check(send: Send): Promise<void> {
+    await send(async () => {
+      for await (const secret of changes.next(latestOnly)) {
+        if (poller.closed) return;
+        await inContext(() => deliver(secret));
+      }
+    });
     // The countdown is no change, but it stays up to date.
     if (reader.clockField() && !poller.closed) current = changes.last;
   }

@@ -6,6 +6,8 @@ import type { LeaderReader } from '../leader-reader.ts';
 /** The client that a watch needs. `VaultClient` satisfies it. */
 export interface WatchSecretClient extends LeaderReader {
   readonly random: Random;
+  /** @internal */
+  readonly hasCallerTokens?: boolean;
 }
 
 export type WatchSource =
