@@ -235,7 +235,7 @@ function interopProject(): TestProjectInlineConfiguration {
 
 /** The slow tests that `.ci/run` runs. `.ci/nightly` runs the others. */
 const slowInCi = [
-  'test/{package,compat/contract,compat/stored,servers/vitest}/**/*.slow.ts',
+  'test/{package,compat/contract,compat/stored,model/credentials/comparison,servers/vitest}/**/*.slow.ts',
   'test/{compat/public-api,e2e/failover/fake,model/cluster/fixed-seeds}.slow.ts',
 ];
 

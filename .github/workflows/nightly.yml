@@ -21,7 +21,8 @@ jobs:
         stage: [long-openbao, long-vault, histories, load, previous, interop, slow, soak, install]
     steps:
       - uses: actions/checkout@v5
-        with: { persist-credentials: false }
+        # Earlier releases are built from the history.
+        with: { persist-credentials: false, fetch-depth: 0 }
       - uses: actions/setup-node@v5
         with: { node-version: 20 }
       - uses: actions/setup-go@v6

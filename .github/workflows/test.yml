@@ -23,7 +23,8 @@ jobs:
           - { stage: unit, node: 24 }
     steps:
       - uses: actions/checkout@v5
-        with: { persist-credentials: false }
+        # Earlier releases are built from the history.
+        with: { persist-credentials: false, fetch-depth: 0 }
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}

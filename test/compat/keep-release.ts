@@ -3,6 +3,7 @@
  * examples, its contract tests and recordings of its behaviour to `test/compat/VERSION`. CONTRIBUTING.md says what to
  * store beside them.
  */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordBehaviour } from './behaviour/record.ts';
@@ -14,6 +15,12 @@ import { keptPath, lastRelease, root, writeFiles, writeKept } from './releases.t
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
 if (existsSync(keptPath(version)))
   throw new Error(`test/compat/${version} exists; raise the version in package.json, or delete that folder`);
+
+const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
+if (git('status', '--porcelain', 'src') !== '')
+  throw new Error(
+    'src has uncommitted changes; commit them, because later tests build this release from git',
+  );
 
 const dist = join(root, 'dist');
 const subpaths = subpathsOf(join(root, 'package.json'));
@@ -31,5 +38,5 @@ const ofLastReleaseOnly = {
 for (const [name, value] of Object.entries({ declarations, examples, ...ofLastReleaseOnly }))
   writeKept(version, name, value);
 for (const name of Object.keys(ofLastReleaseOnly)) rmSync(keptPath(lastRelease, `${name}.json.gz`));
-writeFiles(keptPath(version), { 'stored/expected.json': '{}\n' });
+writeFiles(keptPath(version), { commit: git('rev-parse', 'HEAD'), 'stored/expected.json': '{}\n' });
 console.log(`kept ${version}; add samples of its new file formats to test/compat/${version}/stored`);

@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import { buildClient, commitOf } from './builds.ts';
+import { findRegression } from './compare.ts';
+import type { Cost } from './costs.ts';
+import { type History, historyOf } from './history.ts';
+import { play } from './play.ts';
+import { tradeOffs } from './trade-offs.ts';
+
+const good = buildClient('0.7.0', commitOf('0.7.0'));
+const bad = buildClient('0.8.0', commitOf('0.8.0'));
+const histories = Array.from({ length: 1000 }, (_, index) => historyOf(index + 1));
+
+const hasOnly = ({ incidents }: History, type: string) =>
+  incidents.length === 1 && incidents[0]?.type === type;
+
+describe('the comparison of 0.8.0 with 0.7.0 finds', () => {
+  it.each<[string, Cost, (history: History) => boolean]>([
+    [
+      'the late retry after a short LDAP outage',
+      'tokenMarginMs',
+      history => history.tokenTtl === 3600 && hasOnly(history, 'directory outage'),
+    ],
+    [
+      "the handle that keeps an ended job's token",
+      'failedCalls',
+      ({ login, handle, tokenTtl, reportsRejections }) =>
+        login === 'per-job' && handle === 'static' && tokenTtl <= 300 && reportsRejections,
+    ],
+    [
+      'the routine reads that use up a token',
+      'tokenUses',
+      ({ login, handle, tokenUses }) => login !== 'per-job' && handle === 'static' && tokenUses > 0,
+    ],
+    [
+      'the routine reads that rotate a password',
+      'rotations',
+      ({ login, handle }) => login === 'reusable' && handle === 'rotate-on-read',
+    ],
+  ])('%s', async (_, cost, isCandidate) => {
+    let report: string | undefined;
+    for (const history of histories.filter(isCandidate)) {
+      const regression = await findRegression(good, bad, history, tradeOffs);
+      report = regression?.costs.includes(cost) ? regression.report : undefined;
+      if (report !== undefined) break;
+    }
+    expect(report).toMatch(/^Seed \d+ got worse.*\n0\.7\.0: .*\n {2}0:00:00.*\n0\.8\.0: .*\n {2}0:00:00/s);
+  });
+});
+
+it('a history has the same outcome each time', async () => {
+  for (const history of histories.filter(({ tokenTtl }) => tokenTtl === 300).slice(0, 10))
+    expect(await play(bad, history)).toEqual(await play(bad, history));
+});
