@@ -17,9 +17,8 @@ import { type GenerateRootOptions, RootAttempt } from './root-attempt.ts';
 const where = 'generateRootToken';
 
 /**
- * Generates a root token from key shares, to regain access or for a task that needs one. Revoke it when the
- * task is done, or use `withRootToken`, which does that for you. Its child tokens and leases are revoked with it, so
- * create lasting tokens with `{ orphan: true }`.
+ * Generates a root token from key shares. Revoke it when your task is done, or use `withRootToken`.
+ * Its child tokens and leases are revoked with it; orphans are not.
  *
  * All shares are collected first and then sent together. No attempt is pending on the server while people
  * type, and nobody has to enter a share twice if the leader changes. With auto-unseal, pass the recovery
