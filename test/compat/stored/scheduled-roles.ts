@@ -5,16 +5,16 @@ import { VaultClient } from '../../../src/index.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/index.ts';
 import { fileSource } from '../../../src/node/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../src/testing/index.ts';
+import { createFakeVault, type FakeFlavor, type FakeVault } from '../../../src/testing/index.ts';
 import { seededCluster } from './fake.ts';
 import { ndjson, type StoredFiles, testSamples } from './samples.ts';
 
 const role = 'database/static-creds/nightly';
 
 async function seededServer(
-  flavor: Flavor,
+  flavor: FakeFlavor,
   { json }: StoredFiles,
-): Promise<{ fake: FakeVault; root: VaultClient }> {
+): Promise<{ fake: FakeVault<FakeFlavor>; root: VaultClient }> {
   const fake = createFakeVault({ flavor, seed: 7, now: () => Date.UTC(2030, 0, 1) });
   await fake.seed(json('fixture.json'));
   const { url: address, transport, keys, clock } = fake;
@@ -30,7 +30,7 @@ async function expectContents(root: VaultClient): Promise<void> {
   expect(data).not.toHaveProperty('rotation_period');
 }
 
-const tasks: Readonly<Record<string, (fake: FakeVault) => void>> = {
+const tasks: Readonly<Record<string, (fake: FakeVault<FakeFlavor>) => void>> = {
   'the fixture': () => {},
   'a week in one step': ({ clock }) => clock.advance('7d'),
   'three rotations that a listener sees': fake => {
