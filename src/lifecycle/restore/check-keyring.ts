@@ -3,6 +3,7 @@ import { optionalRequest } from '../../cluster/optional-request.ts';
 import { toHex } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { leaderPrefix, rootKeyCopies } from '../../seal/key-generation/key-records.ts';
+import { forceWarning } from './key-change.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 
@@ -33,7 +34,8 @@ export async function checkKeyring(
   throw new VaultError(
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: this restore ${seals} seal every node; nothing was changed. The snapshot is encrypted with a key that the running cluster ${has} have (keyring term ${term}), ` +
-      'as after a restore to before a keyring rotation. Have the key shares ready, set "force", and unseal each node afterwards',
+      'as after a restore to before a keyring rotation. Have the key shares ready, set "force", and unseal each node afterwards. ' +
+      forceWarning,
   );
 }
 

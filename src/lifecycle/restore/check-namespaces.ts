@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { VaultError } from '../../core/errors.ts';
+import { forceWarning } from './key-change.ts';
 
 /**
  * Checks that the namespaces whose keyrings the restore replaces are sealed. The leader would go on encrypting
@@ -31,7 +32,7 @@ export async function expectSealedNamespaces(
       'RESTORE_NOT_APPLIED',
       `restoreSnapshot: later writes to the namespace ${path ?? `with the UUID ${uuid}`} could be lost; nothing was changed. ` +
         'The snapshot has other keys for its seal, as from before a rotation, and the leader would go on using the current ones. ' +
-        `Have its key shares ready, seal that namespace, and ${sealed === false ? 'retry the restore' : 'set "force", since its seal status cannot be read'}`,
+        `Have its key shares ready, seal that namespace, and ${sealed === false ? 'retry the restore' : `set "force", since its seal status cannot be read. ${forceWarning}`}`,
     );
   }
 }

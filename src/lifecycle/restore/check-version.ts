@@ -4,6 +4,7 @@ import { compareVersions } from '../../core/compare-versions.ts';
 import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
+import { forceWarning } from './key-change.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 const names = { openbao: 'OpenBao', vault: 'Vault' } as const;
@@ -52,7 +53,7 @@ export async function checkVersion(
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: the snapshot was written by ${needed}, but ${leader.nodes[0]} runs ${names[product]} ${health.version}. Nothing was changed. ` +
       'A server that cannot read the data never becomes active, and then no other snapshot can be restored. ' +
-      `Restore it on ${needed} or later, or choose a backup of this version. To try it anyway, set "${isMigration ? 'force' : 'allowVersionMismatch'}"`,
+      `Restore it on ${needed} or later, or choose a backup of this version. To try it anyway, set ${isMigration ? `"force". ${forceWarning}` : '"allowVersionMismatch"'}`,
   );
 }
 

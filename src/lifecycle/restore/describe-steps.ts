@@ -1,6 +1,7 @@
 import { setupAdvice } from '../../cluster/standby-setup.ts';
 import { describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { ExternalState } from './external-state.ts';
+import { beforeNextRestore, storageCause } from './failed-leader.ts';
 import { shareSteps } from './key-change.ts';
 import type { RestoredNode } from './restore-report.ts';
 import { needsOtherSeal, type RestartStep, type RestoreResult, type RestoreStep } from './restore-steps.ts';
@@ -33,6 +34,8 @@ export function describeSteps(steps: readonly RestoreStep[], result: RestoreResu
 
 function describeStep(step: RestoreStep, result: RestoreResult): string | readonly string[] {
   switch (step.do) {
+    case 'check-outcome':
+      return describeUnknownOutcome(result);
     case 'isolate':
       return (
         'if the snapshot is of another cluster that still runs, this copy must reach nothing but its KMS: it revokes and ' +
@@ -95,6 +98,15 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
     case 'unseal-namespaces':
       return 'unseal every namespace that has its own seal and is sealed, with the key shares that it had when the snapshot was taken';
   }
+}
+
+function describeUnknownOutcome({ nodes, leader }: RestoreResult): string {
+  const isSealed = nodes.some(({ address, state }) => address === leader && state === 'sealed');
+  return (
+    `it is unknown whether anything was restored: ${leader} ${isSealed ? 'sealed itself' : 'became unreachable'} after the upload, which left no leader. ` +
+    `${storageCause}. A snapshot with other keys seals it too, so search its log for "error while restoring raft snapshot". ` +
+    `If that line reports a disk or file error, skip the other steps, and expect the previous data, seal and key shares. ${beforeNextRestore(leader)}`
+  );
 }
 
 function describeRestart(step: RestartStep, result: RestoreResult): string | readonly string[] {

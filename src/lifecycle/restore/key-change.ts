@@ -6,6 +6,10 @@ import {
   type KeyMark,
 } from '../../seal/key-generation/key-mark.ts';
 
+/** Ends all advice to use `force`, because that also turns off the only check of whose snapshot it is. */
+export const forceWarning: string =
+  'The snapshot may be another cluster\'s, which "force" accepts too, so first check that you have the right snapshot and the right address';
+
 export interface RestoredShares {
   /**
    * Which key shares are valid after the restore.
@@ -76,7 +80,8 @@ function forceRequiredError(mark: KeyMark, current: KeyMark): VaultError {
     'RESTORE_NOT_APPLIED',
     `restoreSnapshot: the snapshot was taken under ${mark.seal === current.seal ? 'other unseal keys' : 'another seal'} than this cluster has now; nothing was changed. ` +
       `It needs ${describeSeal(mark)} and ${describeKeyGeneration(mark)}; the cluster has ${describeSeal(current)} and ${describeKeyGeneration(current)}. ` +
-      'Make sure that you have what it needs, take a backup, then set "force". Afterwards the shares of the snapshot\'s time are valid, including those of holders who have left',
+      'Make sure that you have what it needs, take a backup, then set "force". Afterwards the shares of the snapshot\'s time are valid, including those of holders who have left. ' +
+      forceWarning,
   );
 }
 

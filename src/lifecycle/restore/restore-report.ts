@@ -2,7 +2,7 @@ import { VaultError } from '../../core/errors.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { ApplyStatus } from './apply-watcher.ts';
 import type { RestoredShares } from './key-change.ts';
-import type { ApplyOutcome } from './until-restored.ts';
+import type { ApplyOutcome, ApplyResult } from './until-restored.ts';
 
 const where = 'restoreSnapshot';
 
@@ -27,7 +27,8 @@ export interface RestoredNode {
 export interface RestoreReport {
   /**
    * `restart-needed` means that nodes have sealed themselves, are stale or may hold keys from before the
-   * restore, or that the data needs a different seal. Follow `nextSteps` in either state.
+   * restore, or that the data needs a different seal. Follow `nextSteps` in either state. If only the leader has sealed
+   * itself and no other node leads, it is unknown whether anything was restored, and the first step says so.
    */
   readonly state: 'applied' | 'restart-needed';
   /** The address that received the snapshot. After restarts, another node may lead. */
@@ -58,20 +59,17 @@ export function stateOf(
 
 /** Returns the error for a snapshot that the server accepted, but that no leader was seen to have applied. */
 export function unconfirmedRestoreError(
-  outcome: 'lost' | 'unknown',
   uploadedTo: string,
-  { leader }: ApplyStatus,
+  { outcome, view, leaderFailure }: ApplyResult,
 ): VaultError {
+  const upload = leaderFailure ?? `${uploadedTo} accepted the snapshot`;
   if (outcome === 'lost')
     return new VaultError(
       'RESTORE_NOT_APPLIED',
-      `${where}: ${uploadedTo} accepted the snapshot and became unreachable before the others had it. ${leader?.address} leads now, with the data from before; run this again`,
+      `${where}: nothing was restored: ${view.leader?.address} leads now, with the data from before. ${upload}`,
     );
-  const change =
-    leader?.address === uploadedTo ? '' : ` and became unreachable, and ${leader?.address} leads now`;
   return new VaultError(
     'NOT_CONVERGED',
-    `${where}: ${uploadedTo} accepted the snapshot${change}. It is unknown whether the snapshot was applied, ` +
-      'since this token may not write to its cubbyhole: check the data, or pass a "probe"',
+    `${where}: it is unknown whether the snapshot was applied, since this token may not write to its cubbyhole: check the data, or pass a "probe". ${upload}`,
   );
 }

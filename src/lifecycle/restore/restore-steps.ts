@@ -52,6 +52,7 @@ export type RestoreStep =
   | { readonly do: 'bring-back' | 'replace'; readonly node: RestoredNode }
   | {
       readonly do:
+        | 'check-outcome'
         | 'isolate'
         | 'seal-namespaces'
         | 'configure-seal'
@@ -82,7 +83,13 @@ export function planRestoreSteps(result: RestoreResult): RestoreStep[] {
   ];
   const reviewShares = when(shares.valid !== 'same', { do: 'review-shares' });
   const needsNewConfiguration = changesSeal(shares) || (shares.mark && shares.mark.seal !== 'shamir');
+  // A standby seals itself only once it has the snapshot, whereas the leader also does if it cannot store it.
+  const hasReachedStandby = nodes.some(
+    ({ address, state }) => state === 'sealed' && address !== result.leader,
+  );
   return [
+    // The other steps assume that the snapshot is in place.
+    ...when(isSealed && !hasReachedStandby, { do: 'check-outcome' }),
     ...when(otherSeal || result.hasOtherServers, { do: 'isolate' }),
     ...when(replaced.namespaces && !onlyUnseal, { do: 'seal-namespaces' }),
     // A demoted voter is one less to spare, but a change of roles needs a leader.

@@ -57,6 +57,7 @@ type Settled = Pick<RestoreReport, 'state' | 'nodes' | 'nextSteps'>;
 interface Observed extends CheckedStandbys {
   readonly leader: string;
   readonly outcome: ApplyOutcome;
+  readonly leaderFailure?: string | undefined;
 }
 
 /** Waits until the outcome is known for each node, plans the next steps, and executes those that it can. */
@@ -73,9 +74,8 @@ export async function settleRestore(
     ? await finish(uploaded, observed, watcher, { ...options, restart })
     : advise(observed, resultOf(uploaded, observed, options));
   if (observed.outcome === 'sealed' && restart === undefined) return settled;
-  const prefix = observed.outcome === 'applied' ? 'the snapshot was applied, but ' : '';
   for (const node of addressesInState('applied', settled.nodes))
-    await probeNode(uploaded, node, prefix, options).catch((error: unknown) => {
+    await probeNode(uploaded, node, observed, options).catch((error: unknown) => {
       // The error replaces the report, so it has to name the nodes that are sealed or stale.
       throw settled.nextSteps.length > 0
         ? withUnfinished(error, `These steps remain: ${settled.nextSteps.join('; ')}`)
@@ -91,7 +91,7 @@ async function observe(
 ): Promise<Observed> {
   const { vault, address: leader, available, good, shares, replaced, isOpenBao } = uploaded;
   const { signal, timeoutMs = 120_000, probe, restart } = options;
-  const { outcome, view } = await untilRestored(watcher, {
+  const result = await untilRestored(watcher, {
     vault,
     where,
     available,
@@ -101,8 +101,9 @@ async function observe(
     onPoll: ({ applied }, failure) =>
       reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied, failure),
   });
+  const { outcome, view, leaderFailure } = result;
   if (outcome === 'lost' || (outcome === 'unknown' && probe === undefined))
-    throw unconfirmedRestoreError(outcome, leader, view);
+    throw unconfirmedRestoreError(leader, result);
   const observed = vault.nodes.map(
     (address): RestoredNode => ({ address, state: stateOf(address, available, outcome, view) }),
   );
@@ -112,17 +113,18 @@ async function observe(
     const nodes = observed.map(
       (node): RestoredNode => (hasSameShares && node.state === 'applied' ? { ...node, state: 'away' } : node),
     );
-    return { outcome, leader, nodes, replaced, problems: [] };
+    return { outcome, leader, leaderFailure, nodes, replaced, problems: [] };
   }
 
   const active = view.leader?.address ?? leader;
   // The proven shares unseal only the snapshot, so no node is restarted until that is known to be in place.
-  if (outcome === 'unknown' && restart) await probeNode(uploaded, active, '', options);
+  if (outcome === 'unknown' && restart) await probeNode(uploaded, active, result, options);
   // A node reloads its policies and mounts when it applies a snapshot as the leader, and when it becomes the leader.
   const standbys = addressesInState('applied', observed).filter(node => node !== leader && node !== active);
   return {
     outcome,
     leader: active,
+    leaderFailure,
     ...(await checkStandbys(uploaded, observed, isOpenBao ? standbys : [], options)),
   };
 }
@@ -180,12 +182,17 @@ async function finish(
 async function probeNode(
   { vault }: Uploaded,
   node: string,
-  prefix: string,
+  { outcome, leaderFailure }: Pick<Observed, 'outcome' | 'leaderFailure'>,
   { probe, signal, timeoutMs = 120_000 }: RestoreSnapshotOptions,
 ): Promise<void> {
-  const missing = `${prefix}the probe did not succeed on ${node}`;
-  if (probe !== undefined)
-    await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing });
+  if (probe === undefined) return;
+  const isApplied = outcome === 'applied';
+  const missing = `${isApplied ? 'the snapshot was applied, but ' : ''}the probe did not succeed on ${node}`;
+  await untilProbed(vault.withNode(node), probe, { where, timeoutMs, signal, missing }).catch(
+    (error: unknown) => {
+      throw isApplied || leaderFailure === undefined ? error : withUnfinished(error, leaderFailure);
+    },
+  );
 }
 
 function resultOf(

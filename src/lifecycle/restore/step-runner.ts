@@ -12,6 +12,7 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { type Poll, pollNode, withoutSession } from '../../seal/watch/poll-node.ts';
 import type { ApplyWatcher } from './apply-watcher.ts';
 import { describeSteps } from './describe-steps.ts';
+import { beforeNextRestore, storageCause } from './failed-leader.ts';
 import { onLeader, quorumRisk, readNodes, replicate, workingNodes } from './restart-checks.ts';
 import type { Members } from './restore-members.ts';
 import type { RestoreProgress } from './restore-options.ts';
@@ -92,6 +93,7 @@ export class StepRunner {
         return await this.#verify();
       case 'check-data':
         await this.#expectRestoredData();
+        this.#remaining = this.#remaining.filter(one => one.do !== 'check-outcome');
         return this.#replace(step);
     }
   }
@@ -271,7 +273,7 @@ export class StepRunner {
   }
 
   async #expectRestoredData(): Promise<void> {
-    const { watcher, call, hasProbe } = this.#context;
+    const { watcher, call, hasProbe, result } = this.#context;
     const data = await watcher.recheck();
     if (data === 'unknown' && !hasProbe)
       throw new VaultError(
@@ -281,7 +283,7 @@ export class StepRunner {
     if (data !== 'old') return;
     throw new VaultError(
       'RESTORE_NOT_APPLIED',
-      `${call.where}: the nodes sealed themselves and were restarted, but have the data from before; their logs say why`,
+      `${call.where}: nothing was restored: the nodes sealed themselves and were restarted, but have the data from before. ${storageCause}. ${beforeNextRestore(result.leader)}`,
     );
   }
 }

@@ -5,6 +5,7 @@ import { expectPause } from '../../cluster/report-silence.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { pollUntil, type RecordFailure } from '../../core/poll.ts';
 import type { ApplyStatus, ApplyWatcher } from './apply-watcher.ts';
+import { describeFailedLeader } from './failed-leader.ts';
 
 /**
  * The outcome of a restore whose upload the leader accepted.
@@ -30,6 +31,13 @@ export interface ApplyWaitOptions {
   readonly onPoll: (view: ApplyStatus, failure?: VaultError) => void;
 }
 
+export interface ApplyResult {
+  readonly outcome: ApplyOutcome;
+  readonly view: ApplyStatus;
+  /** How the leader that received the snapshot has failed, and what to do. */
+  readonly leaderFailure: string | undefined;
+}
+
 /**
  * Waits until the outcome of a restore is certain. Once the other nodes have the snapshot, it does not wait
  * for nodes that seal themselves or die, because those will get it from the leader.
@@ -37,16 +45,17 @@ export interface ApplyWaitOptions {
  * @throws {@link VaultError} `NOT_CONVERGED` if no leader was seen to have the snapshot within the time
  *   limit.
  */
-export async function untilRestored(
-  watcher: ApplyWatcher,
-  wait: ApplyWaitOptions,
-): Promise<{ readonly outcome: ApplyOutcome; readonly view: ApplyStatus }> {
+export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOptions): Promise<ApplyResult> {
   const { vault, where, timeoutMs, signal, onPoll } = wait;
   const { clock } = vault;
   let last: ApplyStatus | undefined;
   let candidate: { readonly outcome: ApplyOutcome; readonly sinceMs: number } | undefined;
+  let wasSealed = false;
+  let leaderFailure: string | undefined;
   const isCertain = (view: ApplyStatus): boolean => {
     last = view;
+    wasSealed ||= view.sealed.includes(wait.uploadedTo);
+    leaderFailure = describeFailedLeader(wait.uploadedTo, wasSealed, view);
     const current = outcomeOf(view, wait);
     if (current?.outcome !== candidate?.outcome)
       candidate = current && { outcome: current.outcome, sinceMs: clock.monotonicMs() };
@@ -73,17 +82,18 @@ export async function untilRestored(
         `applied on ${seen?.applied.join(', ') || 'no node'} of ${vault.nodes.join(', ')}` +
         `${seen !== undefined && seen.sealed.length > 0 ? `; sealed: ${seen.sealed.join(', ')}` : ''}`,
     });
-    return { outcome: (candidate as { readonly outcome: ApplyOutcome }).outcome, view };
+    return { outcome: (candidate as { readonly outcome: ApplyOutcome }).outcome, view, leaderFailure };
   } catch (error) {
+    if (leaderFailure !== undefined && last?.leader?.data !== 'new') withUnfinished(error, leaderFailure);
     const accepted = 'The server accepted the snapshot and may still apply it';
     if (!isVaultError(error, 'NOT_CONVERGED')) throw withUnfinished(error, accepted);
     // The cluster has the snapshot once the leader has it, even if a follower is still behind.
-    if (last?.leader?.data === 'new') return { outcome: 'applied', view: last };
-    if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last };
+    if (last?.leader?.data === 'new') return { outcome: 'applied', view: last, leaderFailure };
+    if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last, leaderFailure };
     const advice =
       isVaultError(error.cause) && !isOutage(error.cause)
         ? ''
-        : `. If ${wait.uploadedTo} stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
+        : `. If a standby has "no space left on device", free its disk, and the restore continues. Otherwise, if ${wait.uploadedTo} stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
     const balancer =
       vault.nodes.length === 1
         ? '. If the address is that of a load balancer, an OpenBao standby may have received the snapshot, restored nothing and sealed itself'

@@ -5,6 +5,7 @@ import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.t
 import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
+import { forceWarning } from './key-change.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
 
 const where = 'restoreSnapshot';
@@ -75,9 +76,9 @@ function adviceFor(error: VaultError, { provesKmsKey }: UploadOptions): string {
     return 'the leader was sealed, or a load balancer sent the upload to another node; nothing was changed';
   const hasOtherKeys = /could not verify hash file/.test(error.message);
   if (hasOtherKeys && provesKmsKey)
-    return 'the snapshot needs another KMS key than this cluster has, and recovery shares cannot replace it; nothing was changed. If you have that key, take a backup, and restore with "force" and without "restart"';
+    return `the snapshot needs another KMS key than this cluster has, and recovery shares cannot replace it; nothing was changed. If you have that key, take a backup, and restore with "force" and without "restart". ${forceWarning}`;
   if (hasOtherKeys)
-    return 'the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace';
+    return `the snapshot was taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway, and then only the key shares and the seal of the snapshot can unseal this cluster. Make sure that you have them, and take a backup first. With auto-unseal it needs another KMS key, which recovery shares cannot replace. ${forceWarning}`;
   const remedy =
     'Download the snapshot first and restore it from a machine near the leader, or raise http_read_timeout of the listener ("httpReadTimeout" of renderServerConfig) and restart the nodes';
   if (!isRejectedByServer(error))

@@ -192,6 +192,7 @@ describe('checkKeyChange, which compares the unseal keys of snapshot and cluster
     ['another seal', transit, /under another seal.*needs the seal "transit" \(key v2\)/],
   ])('rejects a snapshot with %s', (_, mark, message) => {
     expect(() => checkKeyChange(mark, shamir, false)).toThrow(message);
+    expect(() => checkKeyChange(mark, shamir, false)).toThrow("may be another cluster's");
   });
 
   it.each<[string, KeyMark | undefined, KeyMark | undefined, string]>([

@@ -54,7 +54,7 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
   cluster.responses.set('sys/health', { initialized: true, sealed: false, standby: false, version: '2.7.2' });
   const { bytes } = fixture('vault-1.21');
   const error = await failure(restoreSnapshot(cluster.client(), bytes));
-  expect(error.message).toMatch(/written by Vault 1\.21.* set "force"$/);
+  expect(error.message).toMatch(/written by Vault 1\.21.* set "force".*may be another cluster's/);
   const { differences, nextSteps } = await restoreSnapshot(cluster.client(), bytes, { force: true });
   expect(differences).toContain('product');
   expect(nextSteps.at(-1)).toContain('written by the other product');

@@ -121,7 +121,7 @@ describe('restoreSnapshot does not report the snapshot as applied', () => {
 
   it('merely because a standby is unresponsive, if the cubbyhole marker that detects a restore could not be written', async () => {
     const error = await failure(restore({ before: ['leader', 'standby', 'dead'], intercept: denyMarker }));
-    expect(error.message).toContain('It is unknown whether the snapshot was applied');
+    expect(error.message).toContain('restoreSnapshot: it is unknown whether the snapshot was applied');
   });
 
   it('if the "probe" callback returns false and the cubbyhole marker that detects a restore could not be written', async () => {
@@ -202,7 +202,7 @@ it('restoreSnapshot that is aborted after the upload says what to do if the snap
 it('restoreSnapshot adds no next steps to the error of a restore that was not applied', async () => {
   const before: States = ['leader', 'standby', 'dead'];
   const error = await failure(restore({ before, after: { 0: ['standby', 'leader'] } }));
-  expect(error.message).toMatch(/run this again$/);
+  expect(error.message).toMatch(/can lose its quorum$/);
 });
 
 it.each([
@@ -275,4 +275,41 @@ describe('a failed upload of restoreSnapshot', () => {
 it('restoreSnapshot fails if the old leader is sealed and the new leader has the data from before the restore', async () => {
   const error = await failure(restore({ after: { 0: ['sealed', 'leader', 'dead'] } }));
   expect(error.message).toContain('leads now, with the data from before');
+});
+
+describe('restoreSnapshot says what became of a leader that has restored nothing', () => {
+  const sealed: States = ['sealed', 'standby', 'standby'];
+
+  it.each<[string, NonNullable<Script['after']>, string]>([
+    ['is sealed', { 0: ['sealed', 'leader'] }, 'sealed itself'],
+    ['was unsealed meanwhile', { 0: sealed, 2: ['standby', 'leader'] }, 'sealed itself'],
+    ['was unsealed and elected meanwhile', { 0: sealed, 2: ['leader'] }, 'sealed itself'],
+    ['is down', { 0: ['dead', 'leader'] }, 'became unreachable'],
+    ['is a standby', { 0: ['standby', 'leader'] }, 'lost the leadership'],
+  ])('if it %s', async (_, after, event) => {
+    const { message } = await failure(restore({ after }));
+    expect(message).toContain(`http://10.0.0.1:8200 accepted the snapshot and ${event}`);
+    expect(message.includes('disk is full')).toBe(event === 'sealed itself');
+  });
+});
+
+it.each<[string, States, boolean]>([
+  ['only the leader has sealed itself', ['sealed', 'standby', 'dead'], true],
+  ['a standby has sealed itself too', ['sealed', 'sealed', 'dead'], false],
+])(
+  'the first step after a restore says whether its outcome is unknown, if %s',
+  async (_, after, isUnknown) => {
+    const { nextSteps } = await restore({ before: ['leader', 'standby', 'dead'], after: { 0: after } });
+    expect(nextSteps[0]?.startsWith('it is unknown whether anything was restored')).toBe(isUnknown);
+  },
+);
+
+it('restoreSnapshot does not blame the disk of a sealed leader whose successor has the snapshot', async () => {
+  const restoring = restore(
+    { after: { 0: ['sealed', 'leader'] }, appliedAt: 0 },
+    { probe: async () => false },
+  );
+  const { message } = await failure(restoring);
+  expect(message).toContain('the snapshot was applied, but');
+  expect(message).not.toContain('disk');
 });

@@ -218,7 +218,7 @@ describe('restoreSnapshot with a namespace that has its own seal', () => {
   it.each([
     ['is unsealed', false, false, /namespace a\/b\/ .*retry the restore$/],
     ['is unsealed, even with force', false, true, /namespace a\/b\/ .*retry the restore$/],
-    ['may be unsealed', undefined, false, /set "force"/],
+    ['may be unsealed', undefined, false, /set "force".*may be another cluster's/],
   ])('rejects a snapshot with another keyring while the namespace %s', async (_, sealed, force, message) => {
     const { cluster, restore } = await rotated(sealed);
     const error = await failure(restore(force));

@@ -65,7 +65,7 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
     };
     const vault = cluster.client({ transport });
     await expect(restoreSnapshot(vault, archive, { timeoutMs: 1000 })).rejects.toThrow(
-      'accepted the snapshot. It is unknown whether the snapshot was applied',
+      'it is unknown whether the snapshot was applied',
     );
     const report = await restoreSnapshot(vault, archive, { timeoutMs: 1000, probe: async () => true });
     expect(report.state).toBe('applied');

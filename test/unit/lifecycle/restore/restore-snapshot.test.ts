@@ -279,7 +279,7 @@ describe('the upload of restoreSnapshot', () => {
     const error = await failure(restoreSnapshot(cluster.client(), archive));
     expect(error.code).toBe('RESTORE_NOT_APPLIED');
     expect(error.message).toMatch(
-      /taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway/,
+      /taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway.*may be another cluster's/,
     );
     expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
@@ -417,7 +417,10 @@ describe('a restore that seals nodes', () => {
     };
     const { state, nextSteps } = await restoreSnapshot(cluster.client(), archive);
     expect(state).toBe('restart-needed');
-    expect(nextSteps[0]).toContain('unseal http://10.0.0.1:8200 with the same key shares as before');
+    expect(nextSteps[0]).toContain(
+      'unknown whether anything was restored: http://10.0.0.1:8200 sealed itself',
+    );
+    expect(nextSteps[1]).toContain('unseal http://10.0.0.1:8200 with the same key shares as before');
   });
 });
 
@@ -462,9 +465,7 @@ describe('a restore whose leader fails right after the upload', () => {
   it('fails with RESTORE_NOT_APPLIED if the new leader has the old data', async () => {
     const error = await failure(restored('dead', 'nobody else'));
     expect(error.code).toBe('RESTORE_NOT_APPLIED');
-    expect(error.message).toContain(
-      'http://10.0.0.2:8200 leads now, with the data from before; run this again',
-    );
+    expect(error.message).toContain('http://10.0.0.2:8200 leads now, with the data from before');
   });
 
   it('needs the "probe" callback for confirmation if the cubbyhole marker that detects a restore cannot be written', async () => {
@@ -496,6 +497,6 @@ it('a restore that is never applied times out with the last observed state', asy
   const error = await failing;
   expect(error.code).toBe('NOT_CONVERGED');
   expect(error.message).toBe(
-    `restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. That limit is the "timeoutMs" of restoreSnapshot. The server accepted the snapshot and may still apply it; check the logs of these nodes. If http://10.0.0.1:8200 stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data. If no node becomes active, ${auditAdvice}`,
+    `restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. That limit is the "timeoutMs" of restoreSnapshot. The server accepted the snapshot and may still apply it; check the logs of these nodes. If a standby has "no space left on device", free its disk, and the restore continues. Otherwise, if http://10.0.0.1:8200 stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data. If no node becomes active, ${auditAdvice}`,
   );
 });

@@ -375,7 +375,9 @@ describe('restoring a snapshot whose encryption key the cluster lost in an earli
   it('is rejected without "force" because it would seal every node, even if the token may not read the key status', async () => {
     const { connect, newer, count } = await rolledBack({}, '3m');
     const vault = connect(({ path }) => (path.endsWith('key-status') ? response(403) : undefined));
-    expect((await failure(restoreSnapshot(vault, newer))).message).toContain('would seal every node');
+    expect((await failure(restoreSnapshot(vault, newer))).message).toMatch(
+      /would seal every node.*may be another cluster's/,
+    );
     expect(count('sys/storage/raft/snapshot')).toBe(1);
     expect(states(await restoreSnapshot(vault, newer, { force: true }))).toEqual([
       'sealed',

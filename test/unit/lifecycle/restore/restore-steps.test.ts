@@ -110,7 +110,7 @@ it.each<[string, RestoredNode['state'][], Partial<RestoreResult>, string]>([
     'a total loss',
     ['sealed'],
     { ...tls, shares: changed(shamir), unjoined: ['node2', 'node3'] },
-    'isolate, restart 1 outage, log-in, verify, add 2 3, review-shares',
+    'check-outcome, isolate, restart 1 outage, log-in, verify, add 2 3, review-shares',
   ],
 ])(
   'the steps after a restore are in a safe order, and announce an outage: %s',
