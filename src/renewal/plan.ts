@@ -57,8 +57,8 @@ function mayRenew({ renewalNeedsApproval }: RenewalState, token: HeldToken): boo
  * Returns when a renewal finds out whether a shortened TTL is the maximum. That is before the token would have to be
  * replaced, and over a second after the last renewal, because servers count in seconds.
  */
-function confirmationMs({ shortened, sentMs, ttlMs }: HeldToken): number {
-  return shortened ? sentMs + Math.max(ttlMs * 0.4, 1100) : never;
+function confirmationMs({ ttlState, sentMs, ttlMs }: HeldToken): number {
+  return ttlState === 'full' ? never : sentMs + Math.max(ttlMs * 0.4, 1100);
 }
 
 /** Returns when to replace a token whose shortened TTL may be the maximum, if renewals fail or hang until then. */

@@ -46,6 +46,17 @@ export function warnsOfMaximum({ warnings }: { readonly warnings?: unknown }): b
   return Array.isArray(warnings) && warnings.some(text => /TTL value is capped/.test(text));
 }
 
+/** What renewals have shown about the maximum TTL of a token. */
+type TtlState =
+  /** The last login or renewal granted as much as expected. */
+  | 'full'
+  /** The last renewal granted less than before: the maximum TTL is near, or the role has changed. */
+  | 'shortened'
+  /** A renewal has been sent to find out which, and has not succeeded yet. */
+  | 'confirming'
+  /** The token is known to expire at its maximum TTL. */
+  | 'capped';
+
 /** The times and use count of the current token. The state machine never sees the token itself. */
 export interface HeldToken extends Grant {
   readonly serial: number;
@@ -55,12 +66,7 @@ export interface HeldToken extends Grant {
   /** The TTL of the last renewal. A lookup changes only `ttlMs`. */
   readonly renewedTtlMs?: number;
   readonly expiresMs: number;
-  /** Whether the last renewal granted less than before: the maximum TTL is near, or the role has changed. */
-  readonly shortened?: boolean;
-  /** Whether a renewal has been sent to find out which, and has not succeeded yet. */
-  readonly confirming?: boolean;
-  /** Whether the token is known to expire at its maximum TTL. */
-  readonly capped: boolean;
+  readonly ttlState: TtlState;
   /**
    * Set while a renewal is unlikely to help. If no login can replace the token, a renewal is still attempted this
    * long before the expiry, because a limit may be raised, a policy corrected or a directory back by then.

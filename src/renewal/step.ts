@@ -116,8 +116,8 @@ function decide(context: Context): void {
   }
   if (draft.presumedExpired !== undefined && nowMs >= draft.presumedExpired.lookupAtMs)
     startProbe(context, draft.presumedExpired.token, true);
-  if (draft.token?.confirming && nowMs >= confirmationDeadlineMs(draft.token)) {
-    draft.token = { ...draft.token, confirming: false };
+  if (draft.token?.ttlState === 'confirming' && nowMs >= confirmationDeadlineMs(draft.token)) {
+    draft.token = { ...draft.token, ttlState: 'shortened' };
     abortRenewal(context);
     planLogin(context, nowMs, 'expiring');
   }
@@ -128,7 +128,9 @@ function decide(context: Context): void {
   if (draft.work === undefined && nowMs >= Math.min(draft.plan.atMs, draft.renewAtMs)) startWork(context);
   planInterimRenewal(context);
   draft.wakeMs = Math.min(
-    draft.token?.confirming ? confirmationDeadlineMs(draft.token) : (draft.token?.expiresMs ?? never),
+    draft.token?.ttlState === 'confirming'
+      ? confirmationDeadlineMs(draft.token)
+      : (draft.token?.expiresMs ?? never),
     draft.work?.untilMs ?? Math.min(draft.plan.atMs, draft.renewAtMs),
     draft.probe?.untilMs ?? draft.presumedExpired?.lookupAtMs ?? never,
   );
@@ -161,11 +163,11 @@ function startWork(context: Context): void {
     return;
   }
   if (!interim) draft.plan = noPlan;
-  if (token?.shortened && token.replaceable && !draft.loginsRejected)
-    draft.token = {
-      ...token,
-      confirming: action === 'renew' && !interim && nowMs < confirmationDeadlineMs(token),
-    };
+  const isUnconfirmed = token?.ttlState === 'shortened' || token?.ttlState === 'confirming';
+  if (isUnconfirmed && token.replaceable && !draft.loginsRejected) {
+    const confirms = action === 'renew' && !interim && nowMs < confirmationDeadlineMs(token);
+    draft.token = { ...token, ttlState: confirms ? 'confirming' : 'shortened' };
+  }
   const id = ++draft.lastWork;
   draft.work = { id, kind: action, reason, untilMs: nowMs + timeoutMsOf(action, config), interim };
   if (action === 'login') effects.push({ type: 'login', work: id, reason });

@@ -57,7 +57,7 @@ export function loginDone(context: Context, event: EventOf<'loginDone'>): void {
     obtainedMs: nowMs,
     fullTtlMs: grant.ttlMs,
     expiresMs,
-    capped: false,
+    ttlState: 'full',
     earlyLimitMs: gainsNoTime ? never : earlyLimitMs(context),
     firstUses: uses,
     reserve: grant.replaceable && uses > 1 ? 1 : 0,
@@ -138,7 +138,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     grant.ttlMs < Math.min(token.fullTtlMs, token.renewedTtlMs ?? never, config.incrementMs ?? never);
   // An administrator can shorten the TTL too, and by chance so that the expiry stays the same once.
   const isConfirmed =
-    token.shortened === true && Math.abs(expiresMs - token.expiresMs) < roundingMs + nowMs - grant.sentMs;
+    token.ttlState !== 'full' && Math.abs(expiresMs - token.expiresMs) < roundingMs + nowMs - grant.sentMs;
   const capped = shortened && (grant.warnsOfMaximum === true || isConfirmed || isLastSecond);
   draft.token = {
     ...token,
@@ -147,9 +147,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
     renewable: grant.renewable && !(capped && isLastSecond),
     expiresMs,
     renewedTtlMs: grant.ttlMs,
-    shortened,
-    confirming: false,
-    capped,
+    ttlState: capped ? 'capped' : shortened ? 'shortened' : 'full',
     retryLeftMs: capped ? grant.ttlMs / 4 : undefined,
     passwordRejections: 0,
     earlyLimitMs: shortened && token.earlyLimitMs === never ? never : earlyLimitMs(context),
@@ -159,7 +157,7 @@ export function renewDone(context: Context, event: EventOf<'renewDone'>): void {
   // An interim renewal must not cancel the scheduled login with the new credentials.
   if (work.interim && draft.plan.reason === 'changed') return;
   // A renewal that gains no time does not make up for rejected logins.
-  if (!(capped && token.capped && draft.loginsRejected)) recordSuccess(context);
+  if (!(capped && token.ttlState === 'capped' && draft.loginsRejected)) recordSuccess(context);
   planNext(context, draft.token);
   // Nor does it postpone the replacement.
   if (capped && (isConfirmed || token.passwordRejections) && token.replaceable)

@@ -85,7 +85,8 @@ export class SessionReport {
   renewed(accessor: string): void {
     const { token, lastFailure } = this.#state();
     if (lastFailure === undefined) this.#lastError = undefined;
-    this.emit({ type: 'renewed', accessor, expiresAt: this.expiresAt, capped: token?.capped ?? true });
+    const capped = token === undefined || token.ttlState === 'capped';
+    this.emit({ type: 'renewed', accessor, expiresAt: this.expiresAt, capped });
   }
 
   /**

@@ -55,7 +55,7 @@ describe('the renewal state machine', () => {
       work: 2,
       grant: granted(renewAt, { ttlMs: 1_200_000, warnsOfMaximum: true }),
     });
-    expect(run.state.token).toMatchObject({ capped: true, expiresMs: renewAt + 1_200_000 });
+    expect(run.state.token).toMatchObject({ ttlState: 'capped', expiresMs: renewAt + 1_200_000 });
     const loginAt = run.state.wakeMs;
     expect(loginAt).toBeLessThan(renewAt + 1_200_000);
     expect(kinds(run.at(loginAt, { type: 'tick' }))).toEqual(['login']);
@@ -523,7 +523,7 @@ describe('the renewal state machine', () => {
     const at = run.state.wakeMs;
     run.at(at, { type: 'tick' });
     run.at(at, { type: 'renewDone', work: 2, grant: granted(at, { ttlMs: hour }) });
-    expect(run.state.token?.capped).toBe(false);
+    expect(run.state.token?.ttlState).toBe('full');
   });
 
   it('lets a request use a token that has only one use', () => {
