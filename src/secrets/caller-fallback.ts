@@ -1,17 +1,28 @@
 import { captureContext } from '#platform';
+import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
 import { isUnauthorizedAtGateway } from '../http/errors/intermediary.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
 
+export type InContext = <Result>(work: () => Result) => Result;
+
 interface Caller {
-  readonly inContext: ReturnType<typeof captureContext>;
+  readonly inContext: InContext;
 }
 
-/** Runs a request as the creator of a handle, or else as one of its callers. */
-export type Send = <Result>(request: () => Promise<Result>) => Promise<Result>;
+/** Runs a request as the creator of a handle, or else as one of its callers, whose context it then receives. */
+export type Send = <Result>(request: (asCaller?: InContext) => Promise<Result>) => Promise<Result>;
 
 /** How long `ready` waits for a request with its caller's token, if it could return the last credentials instead. */
 export const fallbackPatienceMs = 2000;
+
+/** After this time, which is also the default timeout of `ready`, the retries of a `reissue` are background work. */
+const reissueOfferMs = 30_000;
+const maxReissueOffers = 16;
+
+/** Callers may all have the same invalid token. After some denials in a row, they cause one attempt a second. */
+const freeDenials = 3;
+const deniedGapMs = 1000;
 
 /**
  * A handle sends its requests in the async context of its creator, whose token may end with a job. A request that
@@ -20,16 +31,21 @@ export const fallbackPatienceMs = 2000;
 export class CallerFallback {
   readonly #isEnabled: boolean;
   readonly #callers = new Set<Caller>();
+  readonly #clock: Clock;
+  readonly #reissues: (() => void)[] = [];
   #lacksToken = false;
-  #endReissue: (() => void) | undefined;
+  #denials = 0;
+  #deniedMs = 0;
 
-  constructor(client: { readonly hasCallerTokens?: boolean }) {
+  constructor(client: { readonly clock: Clock; readonly hasCallerTokens?: boolean }) {
+    this.#clock = client.clock;
     this.#isEnabled = client.hasCallerTokens === true;
   }
 
-  /** Whether the last request found no valid token, and a caller's has not been tried yet. */
+  /** Whether the last request found no valid token, and a caller's should be tried now. */
   get mayHelp(): boolean {
-    return this.#lacksToken && this.#callers.size > 0;
+    if (!this.#lacksToken || this.#callers.size === 0) return false;
+    return this.#denials <= freeDenials || this.#clock.monotonicMs() >= this.#deniedMs + deniedGapMs;
   }
 
   /** Offers the token of the current async context, until it is denied or the returned function is called. */
@@ -47,32 +63,41 @@ export class CallerFallback {
     return call().finally(withdraw);
   }
 
-  /** Offers that token until `endReissue`, because `reissue` returns before its requests are sent. */
+  /** Offers that token until `endReissues`, because `reissue` returns before its requests are sent. */
   beginReissue(): void {
-    this.endReissue();
-    this.#endReissue = this.offer();
+    if (!this.#isEnabled) return;
+    const withdraw = this.offer();
+    const cancel = this.#clock.schedule(reissueOfferMs, withdraw);
+    this.#reissues.push(() => {
+      cancel();
+      withdraw();
+    });
+    if (this.#reissues.length > maxReissueOffers) this.#reissues.shift()?.();
   }
 
-  endReissue(): void {
-    this.#endReissue?.();
+  endReissues(): void {
+    for (const end of this.#reissues.splice(0)) end();
   }
 
   /** Call this in the creator's async context. */
   readonly send: Send = request => (this.#isEnabled ? this.#send(request) : request());
 
-  async #send<Result>(request: () => Promise<Result>): Promise<Result> {
+  async #send<Result>(request: (asCaller?: InContext) => Promise<Result>): Promise<Result> {
     let lacksToken = false;
     try {
       return await request();
     } catch (error) {
       if (!isUnauthenticated(error)) throw error;
       let denial = error;
-      for (const caller of this.#callers) {
+      for (const caller of [...this.#callers]) {
+        if (!this.#callers.has(caller)) continue;
         try {
-          return await caller.inContext(request);
+          return await caller.inContext(() => request(caller.inContext));
         } catch (cause) {
           if (!isCallersFailure(cause)) throw cause;
           this.#callers.delete(caller);
+          this.#denials++;
+          this.#deniedMs = this.#clock.monotonicMs();
           // A valid token that lacks a permission is the more useful error.
           if (isVaultError(cause, 'PERMISSION_DENIED') && !isInvalidTokenError(cause)) denial = cause;
         }
@@ -81,6 +106,7 @@ export class CallerFallback {
       throw denial;
     } finally {
       this.#lacksToken = lacksToken;
+      if (!lacksToken) this.#denials = 0;
     }
   }
 }

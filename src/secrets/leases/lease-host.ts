@@ -1,9 +1,8 @@
 import type { VaultErrorCode } from '../../core/errors.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
+import type { InContext } from '../caller-fallback.ts';
 import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
-
-export type InContext = <Result>(work: () => Result) => Result;
 
 /** What a `LeaseSet` needs from each of its leases. */
 export interface HostedLease {
@@ -37,7 +36,7 @@ export interface LeaseHost {
   /**
    * Revokes a lease in the background. A closing set aborts that when its time is up.
    *
-   * @param asCaller - The async context of `close` or `revoke`, whose token may be allowed what the lease's own is not.
+   * @param asCaller - The async context of a call on the lease, whose token may be allowed what the creator's is not.
    */
   revoke(leaseId: string, asCaller?: InContext): Promise<void>;
   /** Runs `work` in the caller's async context, as soon as the concurrency limit allows. */

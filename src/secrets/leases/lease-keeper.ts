@@ -15,9 +15,10 @@ import { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import { never } from '../../renewal/state.ts';
 import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token-follower.ts';
 import { type ObservedSession, renewingTokenLeftMs } from '../../renewal/wait-for-replacement.ts';
+import type { InContext } from '../caller-fallback.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
-import type { HostedLease, InContext, LeaseFailure, LeaseHost } from './lease-host.ts';
+import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { revokeLease } from './lease-requests.ts';
 
 export interface LeaseKeeperOptions {

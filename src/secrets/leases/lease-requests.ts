@@ -5,6 +5,7 @@ import { uncached } from '../../http/request/uncached.ts';
 import { type Grant, lifetimeOf, warnsOfMaximum } from '../../renewal/state.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
+import type { InContext } from '../caller-fallback.ts';
 import type { LeaseIssue } from './lease.ts';
 import type { LeaseHost } from './lease-host.ts';
 
@@ -13,6 +14,7 @@ export interface Issuance<Data> {
   readonly response: Envelope<Data>;
   readonly binding: TokenBinding;
   readonly sentMs: number;
+  readonly asCaller?: InContext | undefined;
 }
 
 /** Requests credentials, and keeps the token of that request from being revoked. */

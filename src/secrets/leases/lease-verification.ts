@@ -10,7 +10,7 @@ export class LeaseVerification {
   readonly #callers: CallerFallback;
   #hasCaller = false;
 
-  /** Call this in the async context of the lease's creator. */
+  /** Call this in the async context that has requested the lease. */
   constructor(vault: LeaseClient, leaseId: string, onResult: (isRevoked: boolean) => void) {
     this.#callers = new CallerFallback(vault);
     void this.#isRevoked(vault, leaseId).then(onResult);

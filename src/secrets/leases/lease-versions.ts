@@ -5,12 +5,15 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { printWarning } from '../../core/warn.ts';
 import type { TokenBinding } from '../../renewal/token-follower.ts';
 import { useMs } from '../../renewal/wait-for-replacement.ts';
+import type { InContext } from '../caller-fallback.ts';
 
 /** One set of credentials. */
 export interface LeaseVersion<Data> {
   readonly data: Data;
   readonly leaseId: string;
   readonly binding: TokenBinding;
+  /** The async context of the call that has requested it, if the creator's token had ended. */
+  readonly asCaller?: InContext | undefined;
   /** When the lease expires or expired. */
   expiresMs: number;
   holds: number;

@@ -16,9 +16,9 @@ import {
 } from '../../renewal/state.ts';
 import { step } from '../../renewal/step.ts';
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
-import { CallerFallback, fallbackPatienceMs } from '../caller-fallback.ts';
+import { CallerFallback, fallbackPatienceMs, type InContext } from '../caller-fallback.ts';
 import type { CallOrigin, IssuedLease, LeaseIssue, ReadyOptions, RenewingLease } from './lease.ts';
-import type { HostedLease, InContext, LeaseHost } from './lease-host.ts';
+import type { HostedLease, LeaseHost } from './lease-host.ts';
 import {
   type Issuance,
   isInvalidLeaseError,
@@ -140,7 +140,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       this.#versions.newest.isRejected = true;
       this.#lose();
     }
-    if (origin?.isBackground) return;
+    if (origin?.isBackground || this.#stopped) return;
     this.#callers.beginReissue();
     this.#retryAsCaller();
   }
@@ -156,6 +156,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
+    this.#callers.endReissues();
     this.#wasIssuing = this.#state.work?.kind === 'login' && this.#operation.isInFlight;
     this.#operation.abort();
     this.#left = this.#versions.close();
@@ -298,7 +299,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   #adopt(arrived: LeaseVersion<Data>): void {
     const host = this.#host;
     this.#problem = undefined;
-    this.#callers.endReissue();
+    this.#callers.endReissues();
     this.#issued?.add(arrived);
     this.#issued ??= new LeaseVersions(arrived, {
       name: this.#name,
@@ -337,7 +338,10 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   async #issueAgain(work: number): Promise<void> {
     const { call } = this.#operation;
     try {
-      const issuance = await this.#callers.send(() => requestCredentials(this.#host, this.#issue, call));
+      const issuance = await this.#callers.send(async asCaller => ({
+        ...(await requestCredentials(this.#host, this.#issue, call)),
+        asCaller,
+      }));
       const { version, grant } = this.#accept(issuance);
       if (this.#stopped) return await this.#discard(version);
       this.#step({ type: 'loginDone', work, grant }, version);
@@ -372,23 +376,29 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   #verify(isBackground: boolean | undefined): void {
-    const { leaseId } = this;
+    const { leaseId, asCaller = this.#inContext } = this.#versions.newest;
+    // The creator's token cannot look up a caller's lease, and a pool must use no other.
+    if (isBackground && asCaller !== this.#inContext) return;
     const onResult = (isRevoked: boolean): void => {
       if (isRevoked && leaseId === this.leaseId) this.#lose();
       this.#verification = undefined;
       this.wakeWaiting();
     };
-    this.#verification ??= this.#inContext(() => new LeaseVerification(this.#host.vault, leaseId, onResult));
+    this.#verification ??= asCaller(() => new LeaseVerification(this.#host.vault, leaseId, onResult));
     if (!isBackground) this.#verification.addCaller();
   }
 
-  #accept({ response, binding, sentMs }: Issuance<Data>): { version: LeaseVersion<Data>; grant: Grant } {
+  #accept({ response, binding, sentMs, asCaller }: Issuance<Data>): {
+    version: LeaseVersion<Data>;
+    grant: Grant;
+  } {
     let version: LeaseVersion<Data> | undefined;
     try {
       version = {
         leaseId: this.#newLeaseId(response?.lease_id, response?.data),
         data: response.data,
         binding,
+        asCaller,
         expiresMs: 0,
         holds: 0,
       };
@@ -418,8 +428,8 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     );
   }
 
-  async #discard({ leaseId, binding }: LeaseVersion<Data>): Promise<void> {
-    await this.#revoke(leaseId);
+  async #discard({ leaseId, binding, asCaller }: LeaseVersion<Data>): Promise<void> {
+    await this.#revoke(leaseId, asCaller);
     binding.release();
   }
 

@@ -154,6 +154,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   stop(): void {
     this.#stopped = true;
+    this.#callers.endReissues();
     this.#reading?.operation.abort();
     this.#versions.close();
     this.wakeWaiting();
@@ -259,7 +260,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     const isLate = sinceMs >= this.#rejectedMs && this.#rejectedMs - this.#changedMs < lateRejectionMs;
     this.#problem = undefined;
     if (isNew || isConfirmed || isLate) this.#rejectedMs = never;
-    if (!this.#isRejected) this.#callers.endReissue();
+    if (!this.#isRejected) this.#callers.endReissues();
     if (isNew) this.#schedule = new StaticSchedule(this.#host.staticRoleIntervalMs);
     const rotation = rotationOf(data, this.#host.vault.clock.nowMs());
     // After a freeze, the response is old, and must not postpone the rotation.

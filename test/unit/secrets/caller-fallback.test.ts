@@ -21,8 +21,8 @@ async function tenants(via: 'authority' | 'headers' = 'authority') {
     data: { username: 'app', password: String(count++), ttl: 600 },
     ...(!path.includes('static') && { lease: { ttl: '10m' } }),
   }));
-  const rules = ['database', 'pki', 'secret'].map(
-    at => `path "${at}/*" { capabilities = ["read", "update"] }`,
+  const rules = ['database/*', 'pki/*', 'secret/*', 'sys/leases/revoke'].map(
+    at => `path "${at}" { capabilities = ["read", "update"] }`,
   );
   await fake.seed({
     mounts: { pki: 'pki' },
@@ -162,21 +162,66 @@ describe.each(Object.entries({ ...refreshes, ...waits }))(
 describe("a lease whose creator's token has ended", () => {
   async function issued(path = 'database/creds/app') {
     const world = await tenants();
-    const user = await world.tenant.run('ada', () => new LeaseSet(world.vault).issue<Login>(path));
+    const leases = new LeaseSet(world.vault);
+    const user = await world.tenant.run('ada', () => leases.issue<Login>(path));
     await world.clock.advance(40_000);
     await world.endToken('ada');
     const readyAs = async (name: string | undefined, verify = false) =>
       (await world.tenant.run(name!, () => user.ready({ verify }))).password;
-    return { ...world, user, readyAs };
+    return { ...world, leases, user, readyAs };
   }
 
   it.each(['bob', 'cy'])('is replaced by ready({ verify: true }) of %s', async caller => {
     expect(await (await issued()).readyAs(caller, true)).toBe('1');
   });
 
-  it('is kept by ready({ verify: true }) once a valid token has replaced it', async () => {
-    const { readyAs } = await issued();
-    expect([await readyAs('bob', true), await readyAs('bob', true)]).toEqual(['1', '1']);
+  it.each(['bob', 'cy'])(
+    'is kept by ready({ verify: true }) of %s while its own token is valid',
+    async caller => {
+      const { readyAs } = await issued();
+      expect([await readyAs(caller, true), await readyAs(caller, true)]).toEqual(['1', '1']);
+    },
+  );
+
+  it('is revoked with the token that has requested it, once it is replaced', async () => {
+    const { tenant, clock, root, user, readyAs } = await issued();
+    await readyAs('bob', true);
+    const { leaseId } = user;
+    await clock.advance(40_000);
+    tenant.run('cy', () => user.reissue());
+    await clock.advance(30_000);
+    await expect(root.sys.leases.lookup(leaseId)).rejects.toThrow('invalid lease');
+  });
+
+  describe.each(['creds', 'static-creds'])('at %s', kind => {
+    it('backs off if all callers are denied, and serves a valid one a second later', async () => {
+      const { fake, tenant, clock, leases, user, readyAs } = await issued(`database/${kind}/app`);
+      const sent = () => fake.requests.match({ path: `database/${kind}/app` }).length;
+      leases.onEvent(({ type }) => type === 'issue-failed' && sent() < 100 && user.reissue());
+      tenant.run('ada', () => user.reissue());
+      await clock.advance(0);
+      for (let call = 0; call < 50; call++) await expect(readyAs('ada')).rejects.toThrow('permission denied');
+      expect(sent()).toBeLessThan(12);
+      clock.freeze(1000);
+      expect(await readyAs('bob')).toBe('1');
+    });
+
+    it('is replaced by reissue(), although another call without a token follows', async () => {
+      const { tenant, clock, user } = await issued(`database/${kind}/app`);
+      for (const caller of ['bob', undefined]) tenant.run(caller!, () => user.reissue());
+      await clock.advance(0);
+      expect(user.data.password).toBe('1');
+    });
+
+    it('is not requested with the token of a reissue() from before a long outage', async () => {
+      const { fake, tenant, clock, user, senders } = await issued(`database/${kind}/app`);
+      fake.faults.on({ path: `database/${kind}/app` }).respond(500, { errors: ['internal error'] });
+      tenant.run('bob', () => user.reissue());
+      await clock.advance(60_000);
+      fake.faults.clear();
+      await clock.advance(60_000);
+      expect([[...senders], Object(user.problem).code]).toEqual([['ada'], 'PERMISSION_DENIED']);
+    });
   });
 
   it.each(['eve', undefined])('is denied to the caller %s, and still serves the next', async caller => {
