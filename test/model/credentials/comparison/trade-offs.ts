@@ -15,10 +15,12 @@ export const tradeOffs: readonly TradeOff[] = [
     applies: ({ history: { login, handle } }) => login === 'per-job' && handle === 'static',
   },
   {
-    reason: 'Only a read finds a manual rotation, and with rotate_on_read each read would cause another.',
+    reason:
+      'With rotate_on_read, reads no longer rotate. So a manual rotation is missed, and a scheduled one can fall into an outage.',
     costs: ['failedCalls', 'deadMs'],
     applies: ({ history: { handle, incidents } }) =>
-      handle === 'rotate-on-read' && incidents.some(({ type }) => type === 'manual rotation'),
+      handle === 'rotate-on-read' &&
+      incidents.some(({ type }) => type === 'manual rotation' || type === 'Vault outage'),
   },
   {
     reason: 'The renewal that probes the directory minutes before the expiry fails if that is still down.',
