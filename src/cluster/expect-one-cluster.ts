@@ -22,9 +22,10 @@ export interface NodeStatus {
  * @throws {@link VaultError} `CLUSTER_MISMATCH`, naming the nodes of each cluster.
  */
 export async function expectOneCluster(
-  vault: VaultClient,
+  vault: VaultClient | readonly VaultClient[],
   where: string,
   options: { readonly signal?: AbortSignal | undefined; readonly nodeTimeoutMs?: number } = {},
+  advice = 'nothing was done. Give it the nodes of one cluster',
 ): Promise<readonly NodeStatus[]> {
   const { signal, nodeTimeoutMs = 3000 } = options;
   const sentMs = systemClock.monotonicMs();
@@ -48,6 +49,6 @@ export async function expectOneCluster(
   const details = [...clusters].map(([id, addresses]) => `${addresses.join(', ')} to ${id}`).join('; ');
   throw new VaultError(
     'CLUSTER_MISMATCH',
-    `${where}: the nodes of this client belong to ${clusters.size} clusters: ${details}; nothing was done. Give it the nodes of one cluster`,
+    `${where}: the nodes of this client belong to ${clusters.size} clusters: ${details}; ${advice}`,
   );
 }

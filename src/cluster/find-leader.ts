@@ -46,7 +46,7 @@ export interface LeaderWait extends FindLeaderOptions {
  * Retries: until `timeoutMs`.
  *
  * @throws {@link VaultError} `SEALED` or `NOT_INITIALIZED` when that applies to all nodes; `NO_ACTIVE_NODE`,
- *   with the state of each node, and a failed request as its `cause`.
+ *   with the state of each node, and a failed request as its `cause`; `CLUSTER_MISMATCH`.
  *
  * @example
  * ```ts
@@ -110,7 +110,16 @@ export async function waitForLeader(
     if (discover !== undefined) known = vault.withNodes(await discover());
     return known;
   };
-  const search = { nodes, clock, where, timeoutMs, nodeTimeoutMs, signal, onFailure };
+  const search = {
+    nodes,
+    clock,
+    where,
+    timeoutMs,
+    nodeTimeoutMs,
+    signal,
+    onFailure,
+    isDiscovery: discover !== undefined,
+  };
   try {
     return await searchLeader(search, async ({ leader, views, limits }) => {
       if (leader !== undefined) return known.withNode(leader);

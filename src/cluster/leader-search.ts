@@ -1,11 +1,12 @@
 import type { VaultClient } from '../client.ts';
 import { amendError } from '../core/amend-error.ts';
 import { type PollOptions, pollUntil, type RecordFailure } from '../core/poll.ts';
-import type { Leader } from '../sys/routes.ts';
-import { describeNoLeader, type LeaderView } from './no-leader.ts';
+import { expectOneCluster } from './expect-one-cluster.ts';
+import { describeNoLeader, type LeaderView, leads } from './no-leader.ts';
 import { isOutage, mainFailure } from './node-failure.ts';
 import {
   defaultNodeTimeoutMs,
+  eachNode,
   longerNodeTimeoutMs,
   type QueryNodesOptions,
   queryNodes,
@@ -14,11 +15,16 @@ import {
 
 type Nodes = VaultClient | readonly VaultClient[];
 
+const twoClustersAdvice =
+  'each has an active node. Check the addresses. A server that is to join must not be initialized';
+
 export interface LeaderSearch extends Omit<PollOptions<unknown>, 'intervalMs' | 'onPoll' | 'missing'> {
   /** Describes the last poll, for the error message. Default: the state of each node, with advice. */
   readonly missing?: (views: readonly LeaderView[]) => string;
   /** Returns the nodes to query. Called before each poll. */
   readonly nodes: () => Nodes | Promise<Nodes>;
+  /** True if `nodes` may list two clusters for a while, as discovery does during a switch. */
+  readonly isDiscovery?: boolean;
   /** Default: 1,500 at first, and more while nodes time out. */
   readonly nodeTimeoutMs?: number | undefined;
 }
@@ -38,7 +44,7 @@ export interface LeaderPoll {
 /**
  * Polls `sys/leader` on all nodes until `choose` returns a value or throws.
  *
- * @throws {@link VaultError} `NOT_CONVERGED` when the timeout expires.
+ * @throws {@link VaultError} `NOT_CONVERGED` when the timeout expires, `CLUSTER_MISMATCH` for the leaders of two clusters.
  */
 export async function searchLeader<Found>(
   search: LeaderSearch,
@@ -68,6 +74,10 @@ export async function searchLeader<Found>(
       view => lasting.find(({ address }) => address === view.address && timedOut(view)) ?? view,
     );
     const [first, second] = views.filter(leads);
+    if (second !== undefined && !search.isDiscovery) {
+      const leaders = eachNode(nodes).filter((_, at) => leads(views[at] as LeaderView));
+      await expectOneCluster(leaders, search.where, limits, twoClustersAdvice);
+    }
     const failure = mainFailure(views);
     failed(failure && !first ? amendError(failure, { message: describeNoLeader(views, []) }) : failure);
     return await choose({ leader: second === undefined ? first?.address : undefined, views, limits });
@@ -88,17 +98,6 @@ export async function queryLeaderViews(
     problem: error?.code,
     error,
   }));
-}
-
-/**
- * Returns whether a node is active. Without HA there is no leader, and the only node always counts as active.
- */
-export function isActive(leader: Leader): boolean {
-  return leader.is_self === true || !leader.ha_enabled;
-}
-
-function leads({ leader }: LeaderView): boolean {
-  return leader !== undefined && isActive(leader);
 }
 
 /** `SESSION_EXPIRED` counts, because the time may have run out during a login. */

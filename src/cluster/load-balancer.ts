@@ -2,7 +2,7 @@
 import type { VaultClient } from '../client.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 import type { Leader } from '../sys/routes.ts';
-import { isActive } from './leader-search.ts';
+import { isActive } from './no-leader.ts';
 import { queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 
 type Role = 'active' | 'standby' | 'sealed';

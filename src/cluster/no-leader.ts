@@ -10,6 +10,17 @@ export interface LeaderView {
   readonly error?: VaultError | undefined;
 }
 
+/**
+ * Returns whether a node is active. Without HA there is no leader, and the only node always counts as active.
+ */
+export function isActive(leader: Leader): boolean {
+  return leader.is_self === true || !leader.ha_enabled;
+}
+
+export function leads({ leader }: LeaderView): boolean {
+  return leader !== undefined && isActive(leader);
+}
+
 export function noLeaderError(
   where: string,
   views: readonly LeaderView[],
@@ -28,6 +39,8 @@ export function describeNoLeader(
   advice: readonly string[] = adviceOn(views),
 ): string {
   const states = views.map(view => describe(view, views)).join('; ');
+  if (views.filter(leads).length > 1)
+    return `several addresses are active: ${states}; if this lasts, they belong to two clusters, to a node and its clone, or to one node, so give the client each node of one cluster once`;
   if (views.some(({ error }) => error && !isOutage(error))) return `found no active node: ${states}`;
   return [`no node is active: ${states}`, ...advice].join('; ');
 }
@@ -69,6 +82,7 @@ function describe(view: LeaderView, views: readonly LeaderView[]): string {
     const first = views.find(one => one.error?.message.replaceAll(one.address, address) === error.message);
     return first === view ? describeFailure(address, error) : `${address} fails like ${first?.address}`;
   }
+  if (leads(view)) return `${address} is active`;
   const named = leader?.leader_address ?? '';
   return `${address} is a standby and names ${named === '' ? 'nobody' : named}`;
 }

@@ -2,7 +2,7 @@ import type { VaultClient } from '../client.ts';
 import type { VaultError } from '../core/errors.ts';
 import type { Leader, SealStatus } from '../sys/routes.ts';
 import { appliedIndexOf } from './applied-index.ts';
-import { isActive } from './leader-search.ts';
+import { isActive } from './no-leader.ts';
 import { describeFailure } from './node-failure.ts';
 import { queryNode } from './query-nodes.ts';
 

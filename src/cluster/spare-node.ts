@@ -54,7 +54,16 @@ export async function checkSpareIfAllowed<Node extends Replica>(
   leader: VaultClient,
   wait: SpareCheck<Node>,
 ): Promise<CheckResult<ReplicationStatus<Node>>> {
-  const call = { signal: wait.signal };
+  const entry = await commitEntry(leader, wait, { signal: wait.signal });
+  return entry.blockedBy ? entry : { value: await untilApplied(entry.value, wait) };
+}
+
+/** Writes a new entry, and returns an index that a node reaches only if it receives writes. */
+export async function commitEntry(
+  leader: VaultClient,
+  wait: Pick<SpareCheck<Replica>, 'where' | 'earlierIndex'>,
+  call: CallOptions,
+): Promise<CheckResult<bigint>> {
   const commit = await confirmCommit(leader, wait.where, call);
   if (commit.blockedBy) return commit;
   const { value: status, blockedBy } = await runWithRetries(
@@ -67,7 +76,7 @@ export async function checkSpareIfAllowed<Node extends Replica>(
   // A standby reports its own index, and it may be the very node that is stuck.
   const { earlierIndex = -1n } = wait;
   const index = status?.is_self || reported > earlierIndex ? reported : earlierIndex + 1n;
-  return { value: await untilApplied(index, wait) };
+  return { value: index };
 }
 
 /** Proves that the leader's earlier entries are committed, by committing another. */

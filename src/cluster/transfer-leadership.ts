@@ -5,7 +5,7 @@ import { addedCheck } from '../http/request/added-check.ts';
 import type { CallOptions } from '../routes.ts';
 import { addressOf, type ClusterNode } from './cluster-node.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
-import { isActive } from './leader-search.ts';
+import { isActive } from './no-leader.ts';
 import { mainFailure } from './node-failure.ts';
 import { graceMs, type NodeWaits } from './poll-nodes.ts';
 import { defaultNodeTimeoutMs, longerNodeTimeoutMs, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';

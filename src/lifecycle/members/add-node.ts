@@ -8,6 +8,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
+import type { RaftServer } from '../../raft/routes.ts';
 import { previewVersion } from './check-version.ts';
 import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
 import { copyJoin } from './join-plan.ts';
@@ -18,6 +19,7 @@ import {
   type MembershipResult,
 } from './membership-options.ts';
 import { addSteps, planning, stepReporter } from './membership-progress.ts';
+import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -50,7 +52,7 @@ export function addNode(
  *
  * @throws {@link QuorumAtRiskError} if so many voters are dead that adding one would lose the quorum.
  * @throws {@link InvalidInputError} if another member has this id, or the node's version cannot lead.
- * @throws {@link VaultError} `NOT_CONVERGED` if the node does not join or become a voter.
+ * @throws {@link VaultError} `NOT_CONVERGED` if the node does not join, become a voter or receive writes.
  *
  * @example
  * ```ts
@@ -72,6 +74,7 @@ export async function addNode(
 ): Promise<unknown> {
   const all = withNewNode(clientOf(vault), node);
   checkMisplacedOptions(node, join, options);
+  warnOfMisplacedOptions('addNode', join, options);
   return await reportSilence(options, planning(addSteps, node.id), async (signal, onProgress) => {
     const watched = { ...copyMembershipOptions(options), signal, onProgress };
     if (watched.planOnly)
@@ -136,13 +139,13 @@ async function planAddition(
   return join.nonVoter === true ? { ...plan, after: plan.before, refusals: [] } : plan;
 }
 
-/** Rejects a join that would lose the quorum, or put an empty server in the place of a member. */
+/** Rejects a join that would lose the quorum, or put an empty server in the place of a member. Returns the members. */
 async function expectSafeJoin(
   leader: VaultClient,
   node: ClusterNode,
   join: Join,
   options: AddOptions,
-): Promise<void> {
+): Promise<readonly RaftServer[]> {
   const { signal } = options;
   const { servers: members } = await leader.raft.configuration({ signal });
   const id = await memberIdOf(node, members, signal);
@@ -156,6 +159,7 @@ async function expectSafeJoin(
     const plan = await planAddition(leader, id, join, options);
     if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   }
+  return members;
 }
 
 async function joinAndCatchUp(
@@ -168,7 +172,7 @@ async function joinAndCatchUp(
   const report = stepReporter(addSteps, node.id, options.onProgress);
   report('plan');
   const leader = await raftLeader(vault, 'addNode', options, failure => report('plan', failure));
-  await expectSafeJoin(leader, node, join, options).catch((error: unknown) => {
+  const members = await expectSafeJoin(leader, node, join, options).catch((error: unknown) => {
     // A plan rejects its id only if the leader lists that member, as when it has just joined through retry_join.
     if (!(error instanceof InvalidInputError && error.where === 'id')) throw error;
     return expectSafeJoin(leader, node, join, options);
@@ -184,6 +188,7 @@ async function joinAndCatchUp(
   report('catch-up');
   const caughtUp = await untilCaughtUp(vault, leader, node, {
     index,
+    wasMember: members.some(({ node_id }) => node_id === joined.server.node_id),
     needsVote: join.nonVoter !== true,
     signal,
     timeoutMs,
@@ -195,7 +200,11 @@ async function joinAndCatchUp(
   const cannotLead =
     isOpenBaoStandby && join.nonVoter !== true && (await hasFailedSetup(waits, addressOf(node), graceMs));
   const mountSteps = isOpenBaoStandby ? await staleMountSteps(caughtUp.leader, node, signal) : [];
-  const added = { id: joined.server.node_id, cannotLead, nextSteps: [...joined.nextSteps, ...mountSteps] };
+  const added = {
+    id: joined.server.node_id,
+    cannotLead,
+    nextSteps: [...joined.nextSteps, ...caughtUp.nextSteps, ...mountSteps],
+  };
   const warnings = warningsOf(node, added);
   report('finished', warnings.length > 0 ? { message: warnings.join('\n') } : undefined);
   return added;

@@ -4,10 +4,10 @@ import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
 /**
- * How many join requests in a row may fail while the node has another seal. They take about 8 s, which leaves
- * time for the node's own `retry_join`.
+ * How many join requests in a row may fail while the node has another seal, or a TLS setting is misplaced. They take
+ * about 8 s, which leaves time for the node's own `retry_join`.
  */
-export const maxSealMismatches = 16;
+export const maxMisconfiguredJoins = 16;
 
 /** Returns advice for a failed join request. A missing CA or a wrong address looks the same as a network outage. */
 export function joinAdvice(request: RaftJoinRequest, node: SealStatus, cluster: SealStatus): string {
@@ -15,7 +15,7 @@ export function joinAdvice(request: RaftJoinRequest, node: SealStatus, cluster: 
     return `Its seal is ${node.type} and the cluster's is ${cluster.type}, so give it the seal configuration of the members`;
   const { leader_api_addr: address = '', leader_ca_cert } = request;
   if (!address.startsWith('https:') || leader_ca_cert !== undefined) return addressAdvice(address);
-  return `If the cluster has a private CA, it needs that as "leader_ca_cert". ${addressAdvice(address)}`;
+  return `If the cluster has a private CA, it needs that as "leader_ca_cert" in "tls", or in the "join" of a bootstrap or drill. ${addressAdvice(address)}`;
 }
 
 function addressAdvice(leaderApiAddress: string): string {

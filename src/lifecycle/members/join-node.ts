@@ -16,6 +16,7 @@ import { reportUnsealSilence } from '../../seal/unseal-node.ts';
 import { copyJoin, type JoinOptions, type JoinPlan } from './join-plan.ts';
 import { JoinRun } from './join-run.ts';
 import { joinWithShares } from './join-with-shares.ts';
+import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { nonVoterSteps } from './non-voter-steps.ts';
 
 export type { JoinOptions, JoinPlan };
@@ -53,6 +54,7 @@ export async function joinNode(
 ): Promise<RaftServer> {
   for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
   checkNonVoter(plan, options);
+  warnOfMisplacedOptions('joinNode', plan, options);
   const waiting = { node: addressOf(node), progress: 0, threshold: 0, done: 0, total: 1, sealed: true };
   const own = copyOptions(options, ['signal', 'timeoutMs'], ['onProgress']);
   const onFailure: OnFailure = ({ message }) => notify(own.onProgress, { ...waiting, problem: message });

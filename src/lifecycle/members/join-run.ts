@@ -16,9 +16,10 @@ import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
 import { discardChallenge } from './join-challenge.ts';
-import { joinAdvice, maxSealMismatches } from './join-failure.ts';
+import { joinAdvice, maxMisconfiguredJoins } from './join-failure.ts';
 import type { JoinOptions, JoinPlan } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
+import { misplacedTls } from './misplaced-join-options.ts';
 import { requestChallenge } from './request-challenge.ts';
 
 /** A node that has passed the checks, and is unsealed or lacks only the key shares. */
@@ -56,7 +57,8 @@ export class JoinRun {
   /** Where the next attempt continues. After a failure, it begins with the checks again. */
   #waiting: CheckedNode | undefined;
   #problem = '';
-  #sealMismatches = 0;
+  #usesTls = false;
+  #misconfiguredJoins = 0;
   /** The node has not responded since it was sent shares. */
   #isSilent = false;
   /** The node has no data yet, so only the cluster's current shares can unseal it. */
@@ -152,9 +154,12 @@ export class JoinRun {
     this.#problem = `${address} did not join (${error.message})`;
     if (isVaultError(error, 'SERVER_ERROR')) this.#problem += '; its log says why';
     if (advice !== undefined) this.#problem += `. ${advice}`;
-    this.#sealMismatches =
-      advice === undefined || isSameSeal(status, this.#target) ? 0 : this.#sealMismatches + 1;
-    if (this.#sealMismatches >= maxSealMismatches)
+    const misplaced = advice !== undefined && this.#usesTls ? misplacedTls(this.#plan) : [];
+    this.#problem = [this.#problem, ...misplaced].join('. ');
+    const isMisconfigured =
+      misplaced.length > 0 || (advice !== undefined && !isSameSeal(status, this.#target));
+    this.#misconfiguredJoins = isMisconfigured ? this.#misconfiguredJoins + 1 : 0;
+    if (this.#misconfiguredJoins >= maxMisconfiguredJoins)
       throw new VaultError('NOT_CONVERGED', `joinNode: ${this.#problem}`, { cause: error });
     return amendError(error, { message: this.#problem });
   }
@@ -206,6 +211,7 @@ export class JoinRun {
       // OpenBao keeps `non_voter` only if `retry` is set too.
       ...(nonVoter === true && { non_voter: true, retry: true }),
     };
+    this.#usesTls = request.leader_api_addr?.startsWith('https:') === true;
     const onFailure = (error: unknown): void => {
       if (isVaultError(error, 'SERVER_ERROR'))
         tracker.failureAdvice = joinAdvice(request, status, this.#target);

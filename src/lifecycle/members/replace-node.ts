@@ -21,6 +21,7 @@ import {
   type MembershipResult,
 } from './membership-options.ts';
 import { addSteps, changeSteps, partOfReplacement, planning, stepReporter } from './membership-progress.ts';
+import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -61,6 +62,7 @@ export async function replaceNode(
   const client = clientOf(vault);
   checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
   checkMisplacedOptions(change.node, change.join, options);
+  warnOfMisplacedOptions('replaceNode', change.join, change, options);
   const initial = planning([...addSteps, ...changeSteps], change.node.id);
   return await reportSilence(options, initial, (signal, onProgress) =>
     replace(client, change, { ...copyMembershipOptions(options), signal, onProgress }),

@@ -2,9 +2,11 @@
  * Makes sure that a snapshot is as recent as the leader's data. A client's only address may be a load balancer, where
  * each request can reach another node: a standby of Vault redirects the download, and one of OpenBao serves its own data.
  */
+
 import type { VaultClient } from '../../client.ts';
 import { findLeader, type LeaderWait, waitForLeader } from '../../cluster/find-leader.ts';
-import { isActive, queryLeaderViews } from '../../cluster/leader-search.ts';
+import { queryLeaderViews } from '../../cluster/leader-search.ts';
+import { isActive } from '../../cluster/no-leader.ts';
 import { isOutage } from '../../cluster/node-failure.ts';
 import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';

@@ -77,3 +77,29 @@ export async function checkMembers(
     );
   return voters;
 }
+
+/**
+ * Rejects two addresses of one node, which would leave a member with the old seal. A standby does not report its ID, so
+ * this shows only after a restart. Another node that has restarted by chance is sealed, because it has had no shares.
+ */
+export function expectDistinctNodes(
+  before: readonly MigratingNode[],
+  after: readonly MigratingNode[],
+  restarted: ClusterNode | undefined,
+): void {
+  const twin = after.find(({ node, seal }) => {
+    const earlier = before.find(state => state.node === node)?.seal;
+    return (
+      node !== restarted &&
+      earlier?.sealed === false &&
+      seal?.sealed === false &&
+      seal.migration &&
+      seal.type !== earlier.type
+    );
+  });
+  if (restarted === undefined || twin === undefined) return;
+  throw new VaultError(
+    'CLUSTER_MISMATCH',
+    `migrateSeal: the restart of ${restarted.id} has also changed the seal of ${twin.node.id}, so ${addressOf(restarted)} and ${addressOf(twin.node)} seem to reach one server. Do not resume until each node has its own address, because a later run cannot detect this`,
+  );
+}

@@ -21,7 +21,7 @@ import { type RollingRestart, rollingRestart, stepDown } from '../rolling-restar
 import { rehearseShares } from '../shares/rehearse-shares.ts';
 import { unsealEach } from '../unseal-each.ts';
 import { unsealNode } from '../unseal-node.ts';
-import { checkMembers, checkSeals } from './check-migration.ts';
+import { checkMembers, checkSeals, expectDistinctNodes } from './check-migration.ts';
 import {
   type AddressedNode,
   describeNode,
@@ -185,7 +185,9 @@ export class MigrationRun {
     await rollingRestart({
       ...this.#round(voters),
       candidates: async () => {
+        const before = states;
         states = await this.#readStates(signal);
+        expectDistinctNodes(before, states, restarted.at(-1));
         stored = storedSealOf(states) ?? stored;
         // These come first, because the cluster cannot continue once such a node is elected.
         const unprepared = storedSealOf(states) === from ? await findUnprepared(states, to, signal) : [];

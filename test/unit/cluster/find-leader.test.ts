@@ -4,6 +4,7 @@ import { findLeader, leaderFor } from '../../../src/cluster/find-leader.ts';
 import { systemClock } from '../../../src/core/clock.ts';
 import { isVaultError } from '../../../src/core/errors.ts';
 import { TransportTimeout } from '../../../src/http/transport.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ScriptedCluster } from '../lifecycle/scripted-cluster.ts';
 
@@ -232,4 +233,36 @@ it('findLeader still finds the leader if its discover callback uses half of time
   const finding = findLeader(vault, { timeoutMs: 2000, nodeTimeoutMs: 20_000, discover });
   await vi.advanceTimersByTimeAsync(2000);
   expect((await finding).nodes).toEqual(['http://10.0.0.2:8200']);
+});
+
+describe('findLeader with the leaders of two clusters', () => {
+  const both = ['http://127.0.0.1:8200', 'http://127.0.0.1:9200'];
+  function client(): VaultClient {
+    const [blue, green] = [unsealedCluster({ seed: 1 }), unsealedCluster({ seed: 2, basePort: 9200 })];
+    return blue
+      .connect({ transport: request => (request.origin === both[0] ? blue : green).fake.transport(request) })
+      .withNodes(both);
+  }
+
+  it('names the cluster of each', async () => {
+    await expect(findLeader(client())).rejects.toMatchObject({
+      code: 'CLUSTER_MISMATCH',
+      retryable: false,
+      message: expect.stringMatching(/2 clusters: \S+:8200 to \S+; \S+:9200 to /),
+    });
+  });
+
+  it('waits until discovery lists only one', async () => {
+    const lists = [both, both];
+    const discover = () => lists.pop() ?? both.slice(1);
+    expect((await findLeader(client(), { discover, timeoutMs: 5000 })).nodes).toEqual(both.slice(1));
+  });
+
+  it('calls both active in a retryable error if discovery keeps listing them', async () => {
+    await expect(findLeader(client(), { discover: () => both })).rejects.toMatchObject({
+      code: 'NO_ACTIVE_NODE',
+      retryable: true,
+      message: expect.stringMatching(/8200 is active; \S+ is active; .*two clusters/),
+    });
+  });
 });

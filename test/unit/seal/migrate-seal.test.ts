@@ -383,3 +383,17 @@ describe('an abort of migrateSeal', () => {
     expect((await failure(migrate({}, { signal: probe.signal }))).code).toBe('ABORTED');
   });
 });
+
+it('migrateSeal does not mistake a node that restarts beside another for a second address of that one', async () => {
+  const { fake, allNodes, token, shares, vault } = unsealedCluster({ nodes: 5 });
+  const crashing = ['node5'];
+  await migrateSeal(allNodes({ token }), {
+    from: 'shamir',
+    to: 'transit',
+    shares,
+    restart({ id }) {
+      for (const one of [id, ...crashing.splice(0)]) fake.restart(one, { seal: { type: 'transit' } });
+    },
+  });
+  expect(await vault.sys.sealStatus()).toMatchObject({ type: 'transit', migration: false });
+});

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { promoteNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
@@ -121,3 +121,50 @@ describe('addNode with an empty server that has the ID of an existing non-voter'
     expect((await failure(addNode(vault, node, join))).message).toContain('node4 is a member already');
   });
 });
+
+describe.each(['openbao-2.7', 'vault-2.0'] as const)(
+  'addNode for a member of an idle cluster of %s',
+  flavor => {
+    it.each(['node1', 'node2'])('resolves through %s only while the member receives writes', async via => {
+      const { fake, vault, nodeOf, join } = clusterWithSpare({ flavor });
+      const add = () =>
+        addNode(vault.withNode(fake.node(via).url), nodeOf('node3'), join, { timeoutMs: 2000 });
+      await add();
+      fake.clock.advance(5000);
+      fake.partition(['node3']);
+      expect((await failure(add())).message).toMatch(
+        /entries for node3 to 127.0.0.1:8221.*keep the original running/,
+      );
+    });
+
+    it('resolves for a sole voter, but not for its clone, which leads too', async () => {
+      const { vault, nodeOf, join } = clusterWithSpare({ flavor, nodes: 1, seed: 1 });
+      const clone = clusterWithSpare({ flavor, nodes: 1, seed: 1, basePort: 9200 });
+      clone.edit('sys/leader', body =>
+        Object.assign(body, { raft_applied_index: 1000, raft_committed_index: 1000 }),
+      );
+      await addNode(vault, nodeOf('node1'), join);
+      const error = await failure(addNode(vault, clone.nodeOf('node1'), join, { timeoutMs: 1000 }));
+      expect(error.message).toContain('node1 does not follow the leader');
+    });
+
+    it('warns if the token may not write the entry, which a new node does not need', async () => {
+      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+      const { fake, vault, node, join } = clusterWithSpare({ flavor });
+      fake.faults.on({ path: 'sys/wrapping/wrap' }).respond(403);
+      await addNode(vault, node, join);
+      expect(warn).not.toHaveBeenCalled();
+      await addNode(vault, node, join);
+      expect(warn.mock.calls).toEqual([[expect.stringContaining('That was not verified')]]);
+    });
+
+    it('writes the entry on the next leader if the first one dies', async () => {
+      const { fake, vault, nodeOf, join } = clusterWithSpare({ flavor });
+      await addNode(vault, nodeOf('node3'), join, {
+        onProgress: ({ step }) =>
+          void (step === 'catch-up' && fake.node('node1').alive && fake.kill('node1')),
+      });
+      expect(['node2', 'node3']).toContain(fake.leader()?.id);
+    });
+  },
+);

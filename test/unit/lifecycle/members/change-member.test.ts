@@ -140,6 +140,16 @@ describe('the step-down before a membership change', () => {
     expect(writes()).not.toContain('remove-peer');
   });
 
+  it('keeps a leader that is active again right after its successor was seen', async () => {
+    const { fake, vault, edit, writes } = clusterWithSpare();
+    edit('sys/leader', ({ is_self }, { origin }) => {
+      if (is_self && origin !== fake.node('node1').url) fake.elect('node1');
+    });
+    const error = await failure(removeNode(vault, 'node1', { stepDown: true }));
+    expect(error.message).toContain('is active again, so node1 is still a voter');
+    expect(writes()).not.toContain('remove-peer');
+  });
+
   it("is not repeated if the leader's address is a load balancer that follows the active node", async () => {
     const { fake, connect } = unsealedCluster();
     const address = 'http://active.example';

@@ -1,0 +1,49 @@
+import { expect, it, vi } from 'vitest';
+import { addNode, joinNode, replaceNode } from '../../../../src/lifecycle/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
+
+const leader_ca_cert = '-----BEGIN CERTIFICATE-----';
+const inTls = 'pass it as "tls: { leader_ca_cert }"';
+
+const calls: Record<string, (cluster: ClusterWithSpare, more: object, options?: object) => Promise<unknown>> =
+  {
+    addNode: ({ vault, node, join }, more, options) => addNode(vault, node, { ...join, ...more }, options),
+    joinNode: ({ vault, node, join }, more, options) =>
+      joinNode(node, { member: vault, ...join, ...more }, options),
+    replaceNode: ({ vault, node, join }, more, options) =>
+      replaceNode(vault, { oldId: 'node3', node, join: { ...join, ...more } }, options),
+  };
+
+it.each(Object.entries(calls))(
+  '%s names the place of a misplaced CA before any request, and soon gives up a join that fails',
+  async (_, call) => {
+    const cluster = clusterWithSpare();
+    const { fake, sent } = cluster;
+    using warn = vi.spyOn(console, 'warn').mockImplementation(() => expect(sent).toEqual([]));
+    fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
+    const startedMs = fake.clock.now();
+    const error = await failure(call(cluster, { leader_ca_cert, leaderApiAddress: 'https://node1:8200' }));
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(inTls)]]);
+    expect(error.message).toContain(inTls);
+    expect(fake.clock.now() - startedMs).toBeLessThan(15_000);
+  },
+);
+
+it.each([
+  [{ leader_ca_cert }, {}, [inTls]],
+  [{}, { tls: { leader_ca_cert } }, [inTls]],
+  [{ leader_tls_servername: 'vault' }, {}, ['"tls: { leader_tls_servername }"']],
+  [{ tls: { ca: leader_ca_cert } }, {}, ['it is called "leader_ca_cert"']],
+  [{ tls: { tls: { leader_ca_cert } } }, {}, ['"join.leader_ca_cert"']],
+  [{ leader_api_addr: 'http://node1:8200' }, {}, ['"leaderApiAddress"']],
+  [{ non_voter: true }, {}, ['"nonVoter"']],
+  [{ leader_ca_cert, tls: { leader_ca_cert }, non_voter: false }, {}, []],
+])(
+  'a node that needs neither %j nor the options %j joins, with the warnings %j',
+  async (more, options, expected) => {
+    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    await calls['joinNode']?.(clusterWithSpare(), more, options);
+    expect(warn.mock.calls.flat()).toEqual(expected.map(text => expect.stringContaining(text)));
+  },
+);
