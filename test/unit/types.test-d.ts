@@ -17,7 +17,12 @@ import {
   type VaultError,
   type VaultErrorCode,
 } from '../../src/index.ts';
-import { bootstrapCluster, migrateSeal, type SealMigrationPlan } from '../../src/lifecycle/index.ts';
+import {
+  type BootstrapOptions,
+  bootstrapCluster,
+  migrateSeal,
+  type SealMigrationPlan,
+} from '../../src/lifecycle/index.ts';
 import type { RouteOutsideContract } from '../../src/routes.ts';
 import type { CachedSecret, SecretCache } from '../../src/secrets/index.ts';
 
@@ -249,4 +254,8 @@ test('types that are derived from a signature work as the exported ones, and tak
     shares: [],
     restart: ({ address }) => void expectTypeOf(address).toBeString(),
   });
+});
+
+test('the progress of a bootstrap fits a structured logger', () => {
+  expectTypeOf<(fields: Record<string, unknown>) => void>().toExtend<BootstrapOptions['onProgress']>();
 });

@@ -5,7 +5,7 @@ import type { SealStatus } from '../../sys/routes.ts';
 
 /**
  * How many join requests in a row may fail while the node has another seal, or a TLS setting is misplaced. They take
- * about 8 s, which leaves time for the node's own `retry_join`.
+ * at least 8 s, which leaves time for the node's own `retry_join`.
  */
 export const maxMisconfiguredJoins = 16;
 

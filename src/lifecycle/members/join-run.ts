@@ -153,9 +153,8 @@ export class JoinRun {
     const advice = this.#tracker.failureAdvice;
     this.#problem = `${address} did not join (${error.message})`;
     if (isVaultError(error, 'SERVER_ERROR')) this.#problem += '; its log says why';
-    if (advice !== undefined) this.#problem += `. ${advice}`;
     const misplaced = advice !== undefined && this.#usesTls ? misplacedTls(this.#plan) : [];
-    this.#problem = [this.#problem, ...misplaced].join('. ');
+    if (advice !== undefined) this.#problem += `. ${[...misplaced, advice].join('. ')}`;
     const isMisconfigured =
       misplaced.length > 0 || (advice !== undefined && !isSameSeal(status, this.#target));
     this.#misconfiguredJoins = isMisconfigured ? this.#misconfiguredJoins + 1 : 0;
