@@ -120,7 +120,9 @@ audit file was moved since the backup, OpenBao stops. See docs/restore.md#audit-
       undoLines.unshift('', `If you restart the nodes yourself, then delete ${markerPath(undoDir, point)}`);
     const rows = report.nodes.map(({ address, state, stale }) => [address, stale ? 'stale' : state]);
     const isFinished = report.nextSteps.length === 0;
-    const summary = `Restored ${name}. ${isFinished ? 'Nothing is left to do.' : 'Follow the next steps.'}`;
+    // If no node shows the snapshot's data yet, the restore may still have failed.
+    const verb = report.nodes.some(({ state }) => state === 'applied') ? 'Restored' : 'Uploaded';
+    const summary = `${verb} ${name}. ${isFinished ? 'Nothing is left to do.' : 'Follow the next steps.'}`;
     return {
       code: isFinished ? exit.fine : exit.warning,
       data: { ...report, undo },

@@ -20,8 +20,11 @@ class ProcessClock extends PausingClock {
   }
 }
 
-/** The service runs this many jobs in each TTL of its token. Its credential is checked ten times as often. */
-const jobsPerTtl = 11;
+/**
+ * The service runs this many jobs in each TTL of its token, and its credential is checked ten times as often. A round
+ * number would put checks on the very moment of each rotation.
+ */
+const jobsPerTtl = 11.137;
 
 /** Plays a history on virtual time, and goes on for one to three TTLs after its last incident has begun. */
 export async function play(build: Build, history: History): Promise<Outcome> {

@@ -6,7 +6,8 @@ export const tradeOffs: readonly TradeOff[] = [
     reason: 'A service that used to fail now gets its credentials, which takes requests.',
     costs: ['tokenUses', 'issued', 'rotations'],
     applies: ({ history: { login }, before, after }) =>
-      (login === 'per-job' || login === 'single-use') && after.failedCalls < before.failedCalls,
+      (login === 'per-job' || login === 'single-use') &&
+      (after.failedCalls < before.failedCalls || after.deadMs < before.deadMs),
   },
   {
     reason:
@@ -16,11 +17,10 @@ export const tradeOffs: readonly TradeOff[] = [
   },
   {
     reason:
-      'With rotate_on_read, reads no longer rotate. So a manual rotation is missed, and a scheduled one can fall into an outage.',
-    costs: ['failedCalls', 'deadMs'],
-    applies: ({ history: { handle, incidents } }) =>
-      handle === 'rotate-on-read' &&
-      incidents.some(({ type }) => type === 'manual rotation' || type === 'Vault outage'),
+      'Without routine reads, a role with rotate_on_read reaches its scheduled rotation, and a manual one or a revoked token is noticed later.',
+    costs: ['failedCalls', 'deadMs', 'tokenMarginMs'],
+    applies: ({ history, before, after }) =>
+      history.handle === 'rotate-on-read' && after.rotations < before.rotations,
   },
   {
     reason: 'The renewal that probes the directory minutes before the expiry fails if that is still down.',
