@@ -4,7 +4,7 @@ import type { VaultClient, VaultError } from '../../../../src/index.ts';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { copyFolder, moveFolder } from '../../../../src/secrets/index.ts';
 import { ids, init, type Network } from './network.ts';
-import type { Inputs, Scene, SlipName } from './slips.ts';
+import type { Inputs, Scene } from './slips.ts';
 
 /**
  * In every outcome, the other cluster and both key stores stay as they were, and each cluster keeps a backup.
@@ -21,7 +21,7 @@ export interface Procedure {
   readonly needsMark?: true;
   prepare?(scene: Scene): unknown;
   run(given: Inputs, network: Network): Promise<unknown>;
-  readonly outcomes: Partial<Record<SlipName, Outcome>>;
+  readonly outcomes: Readonly<Record<string, Outcome>>;
 }
 
 const wait = { timeoutMs: 20_000 };

@@ -4,7 +4,7 @@ import { handles } from '../causes/handles.ts';
 import { procedures as callsWithClient } from '../causes/procedures.ts';
 import { Network } from './network.ts';
 import { type Procedure, procedures } from './procedures.ts';
-import { type Inputs, type Scene, type SlipName, slips } from './slips.ts';
+import { type Inputs, type Scene, slips } from './slips.ts';
 
 /** The exports that have no row, by the reason. */
 const others = {
@@ -63,7 +63,7 @@ describe.each(Object.entries(procedures))('%s', (_, procedure) => {
   it.each(Object.entries(procedure.outcomes))('with the slip %s: %s', async (slip, outcome) => {
     const scene = await sceneFor(procedure);
     const { network, own, other } = scene;
-    const given = { ...own, ...(await slips[slip as SlipName].make(scene)) };
+    const given = { ...own, ...(await slips[slip]!.make(scene)) };
     const stored = () =>
       Promise.all([own, other].flatMap(({ keyStore }) => [keyStore.load(), keyStore.loadMark?.()]));
     const keys = await stored();

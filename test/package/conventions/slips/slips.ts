@@ -41,14 +41,14 @@ async function clone({ network }: Scene): Promise<string> {
   return network.route('http://127.0.0.1:7300', fake, 'node3');
 }
 
-const all = {
+export const slips: Readonly<Record<string, Slip>> = {
   /** A procedure that gets nothing but a client cannot know that another cluster was meant. */
   otherAddressAndToken: {
     applies: read =>
       read.has('addresses') &&
       (['shares', 'keyStore', 'backups', 'snapshot'] as const).some(name => read.has(name)),
     make: async ({ other: { addresses, token } }) => ({ addresses, token }),
-  } as Slip,
+  },
   otherKeyStore: wrong('keyStore', ({ other }) => other.keyStore),
   otherKeyStoreForNewKeys: wrong('emptyStore', ({ other }) => other.keyStore),
   otherShares: wrong('shares', ({ other }) => other.shares),
@@ -63,6 +63,3 @@ const all = {
   spareIsMember: wrong('spare', scene => ({ id: 'node4', address: alias(scene, 'node3') })),
   spareIsClone: wrong('spare', async scene => ({ id: 'node3', address: await clone(scene) })),
 };
-
-export type SlipName = keyof typeof all;
-export const slips: Readonly<Record<SlipName, Slip>> = all;
