@@ -3,7 +3,7 @@ import { type Cost, type Costs, risenCosts } from './costs.ts';
 import { type History, variantsOf } from './history.ts';
 import { play } from './play.ts';
 
-export interface Change {
+interface Change {
   readonly history: History;
   readonly before: Costs;
   readonly after: Costs;
