@@ -30,7 +30,12 @@ import { reachNodes } from './reach-nodes.ts';
 import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
 import { revokeRoot } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
-import { checkStoreCluster, checkUnsealedCluster } from './store-cluster.ts';
+import {
+  checkStoreCluster,
+  checkUnsealedCluster,
+  loadStoreMark,
+  wrongClusterCaution,
+} from './store-cluster.ts';
 import { recordKeyGeneration, reviewStoredKeys } from './stored-generation.ts';
 import { findUnjoinedNodes } from './unjoined-nodes.ts';
 import { unsealMember, unsealMembers } from './unseal-members.ts';
@@ -138,7 +143,7 @@ async function bootstrap(
     if (login === undefined) return await reportOnlyConflicts(run, nodes, active);
     const storeSteps = await (isUninitialized
       ? recordKeyGeneration(run, login.vault)
-      : reviewStoredKeys(run, login.vault, keys.stored));
+      : reviewStoredKeys(run, login, keys));
     run.hasInitialToken = isUninitialized || (await isStoredRootToken(run, active, keys));
     const { configuration, root } = await applyPlan(run, active, login, keys);
     const unplanned =
@@ -165,7 +170,7 @@ async function bootstrap(
       nextSteps,
     };
   } catch (error) {
-    if (!isUninitialized && keys.areStored) nameStore(error, plan);
+    if (!isUninitialized && keys.areStored) nameStore(error, run);
     if (!planOnly && (initialized || changes.length > 0)) withUnfinished(error, run.unfinished);
     if (!initialized || !dropsRootToken(plan) || run.rootRevoked) throw error;
     throw rootTokenNotStored(
@@ -188,9 +193,7 @@ async function findKeys(
   const stored = await keyStoreOf(run.plan)?.load();
   const { openShares } = run.plan;
   if (!isUninitialized) {
-    run.mark = await keyStoreOf(run.plan)
-      ?.loadMark?.()
-      .catch(() => undefined); // An unreadable mark is unknown.
+    run.mark = await loadStoreMark(run);
     return new KnownKeys(stored, openShares, options);
   }
   expectNoEarlierCluster(run, options, stored);
@@ -275,10 +278,10 @@ async function retireRootToken(
 }
 
 /** Adds the name of the key store to an error about shares, which does not know where they came from. */
-function nameStore(error: unknown, plan: BootstrapPlan): void {
+function nameStore(error: unknown, run: BootstrapRun): void {
   const tooFew = error instanceof InvalidInputError && error.where === 'shares';
   if (tooFew || isVaultError(error, 'SHARES_REJECTED'))
-    error.message += `. The shares came from ${nameOfCopies(keyStoreOf(plan))}. If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
+    error.message += `. The shares came from ${nameOfCopies(keyStoreOf(run.plan))}. ${wrongClusterCaution(run)}If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
 }
 
 function invalidTokenError(cause: unknown): NotConvergedError {

@@ -1,9 +1,23 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { VaultError } from '../../core/errors.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { nameOfCopies } from '../../seal/stores/store-copies.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
+
+/** An unreadable mark does not stop a run. The store's error is left out, because it may quote keys. */
+export async function loadStoreMark(run: BootstrapRun): Promise<KeyMark | undefined> {
+  const store = keyStoreOf(run.plan);
+  try {
+    return await store?.loadMark?.();
+  } catch {
+    run.warn(
+      `the mark of ${store?.name} could not be read, so it is unknown whether that store is for this cluster`,
+    );
+    return undefined;
+  }
+}
 
 /**
  * Checks that the key store is for this cluster, before any credential is sent. Another ID alone causes only a warning,
@@ -39,6 +53,12 @@ export async function checkUnsealedCluster(
 ): Promise<void> {
   if (run.mark?.clusterId)
     checkStoreCluster(run, keys, (await active.vault.sys.sealStatus(run.call)).cluster_id);
+}
+
+/** Precedes advice to pass `shares`, which overrules the check that sealed nodes have not allowed yet. */
+export function wrongClusterCaution(run: BootstrapRun): string {
+  if (!hasOtherAddresses(run) || run.statuses.some(status => status.cluster_id)) return '';
+  return `This may be the wrong cluster: the key store is for ${run.mark?.addresses}, not for ${run.nodes.map(addressOf)}. Check that first, because a run with "shares" applies the plan to any cluster. `;
 }
 
 /** Returns whether the key store has recorded addresses, and no node has any of them. */

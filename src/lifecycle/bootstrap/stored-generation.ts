@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { reveal } from '../../core/secret.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import {
   compareKeyGenerations,
@@ -12,7 +13,9 @@ import type { ClusterKeys } from '../../seal/stores/key-store.ts';
 import { nameOfCopies } from '../../seal/stores/store-copies.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
+import type { Login } from './find-login.ts';
 import { keyStoreOf, keyStoresOf } from './init-seed.ts';
+import type { KnownKeys } from './known-keys.ts';
 import { hasOtherAddresses } from './store-cluster.ts';
 
 /**
@@ -37,8 +40,8 @@ export async function recordKeyGeneration(run: BootstrapRun, leader: VaultClient
  */
 export async function reviewStoredKeys(
   run: BootstrapRun,
-  leader: VaultClient,
-  stored: ClusterKeys | undefined,
+  { vault: leader, hasGivenToken }: Login,
+  { stored, token }: KnownKeys,
 ): Promise<string[]> {
   const store = keyStoreOf(run.plan);
   const { mark } = run;
@@ -58,6 +61,12 @@ export async function reviewStoredKeys(
   if (compared === 'unknown') {
     // Without snapshots, or with a store that cannot keep a mark, this warning would appear on every run.
     if (present.generation === undefined || store.loadMark === undefined) return [];
+    // Another cluster would reject the store's own token.
+    const usesStoredToken = hasGivenToken && token !== undefined && reveal(token) === stored?.root_token;
+    if (!mark?.clusterId && !usesStoredToken)
+      run.warn(
+        `${nameOfCopies(store)} does not say which cluster it is for. Stop, unless that is the one at ${run.nodes.map(addressOf)}`,
+      );
     return [
       `${nameOfCopies(store)} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
     ];

@@ -4,7 +4,7 @@ import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
 /**
- * How many join requests in a row may fail while the node has another seal, or a TLS setting is misplaced. They take
+ * How many join requests in a row may fail while the node has another seal, or the CA is misplaced. They take
  * at least 8 s, which leaves time for the node's own `retry_join`.
  */
 export const maxMisconfiguredJoins = 16;

@@ -19,7 +19,7 @@ import { discardChallenge } from './join-challenge.ts';
 import { joinAdvice, maxMisconfiguredJoins } from './join-failure.ts';
 import type { JoinOptions, JoinPlan } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
-import { misplacedTls } from './misplaced-join-options.ts';
+import { hasMisplacedCa, misplacedTls } from './misplaced-join-options.ts';
 import { requestChallenge } from './request-challenge.ts';
 
 /** A node that has passed the checks, and is unsealed or lacks only the key shares. */
@@ -155,8 +155,8 @@ export class JoinRun {
     if (isVaultError(error, 'SERVER_ERROR')) this.#problem += '; its log says why';
     const misplaced = advice !== undefined && this.#usesTls ? misplacedTls(this.#plan) : [];
     if (advice !== undefined) this.#problem += `. ${[...misplaced, advice].join('. ')}`;
-    const isMisconfigured =
-      misplaced.length > 0 || (advice !== undefined && !isSameSeal(status, this.#target));
+    const lacksCa = misplaced.length > 0 && hasMisplacedCa(this.#plan);
+    const isMisconfigured = lacksCa || (advice !== undefined && !isSameSeal(status, this.#target));
     this.#misconfiguredJoins = isMisconfigured ? this.#misconfiguredJoins + 1 : 0;
     if (this.#misconfiguredJoins >= maxMisconfiguredJoins)
       throw new VaultError('NOT_CONVERGED', `joinNode: ${this.#problem}`, { cause: error });

@@ -42,6 +42,11 @@ export function misplacedTls(join: Join, ...others: readonly object[]): string[]
   });
 }
 
+/** Other surplus fields may come from an object that is shared with a client, and do not explain a failure. */
+export function hasMisplacedCa(join: Join): boolean {
+  return has(join, 'leader_ca_cert') && !has(join.tls, 'leader_ca_cert');
+}
+
 function tlsOf(argument: unknown): unknown {
   return Object(argument).tls;
 }

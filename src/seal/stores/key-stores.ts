@@ -306,7 +306,8 @@ export function keyStores(
       if (marks.some(one => marks.some(other => compareKeyGenerations(one, other) === 'different')))
         return undefined;
       if (new Set(marks.flatMap(mark => mark.pendingRekey ?? [])).size > 1) return undefined;
-      return marks.find(mark => mark.generation !== undefined) ?? marks[0];
+      const complete = marks.filter(mark => mark.generation !== undefined);
+      return complete.find(mark => mark.addresses !== undefined) ?? complete[0] ?? marks[0];
     },
     async loadChecks() {
       return (await callAll(async store => await store.loadChecks?.())).flatMap(({ value }) => value ?? []);

@@ -88,6 +88,25 @@ describe('a bootstrap whose key store has another cluster ID and other addresses
   });
 });
 
+it.each([
+  ['wrong shares', elsewhere, true],
+  ['no shares', elsewhere, true],
+  ['wrong shares', here, false],
+])(
+  'on a sealed cluster, the error for a store with %s and the address %s warns of "shares": %s',
+  async (kind, address, warns) => {
+    const { fake, run, plan } = await withMark({ ...otherKeys, addresses: [address] });
+    fake.restart('node1');
+    const keys = kind === 'no shares' ? [] : [...runningServers({ seed: 5 }).shares];
+    const keyStore = { ...plan.keyStore, load: async () => ({ keys, root_token: 'stored-token' }) };
+    const { message } = await failure(run({ ...plan, keyStore }));
+    expect([message.includes('as "shares"'), message.includes('may be the wrong cluster')]).toEqual([
+      true,
+      warns,
+    ]);
+  },
+);
+
 describe('a bootstrap applies its plan', () => {
   it.each<[string, Partial<KeyMark>]>([
     ['only the ID differs, as after a restore', otherKeys],
@@ -127,14 +146,27 @@ describe('a bootstrap applies its plan', () => {
     expect(warnings).toEqual([]);
   });
 
-  it.each<[string, Partial<KeyStore>]>([
-    ['keeps no mark', {}],
-    ['cannot read its mark', { loadMark: () => Promise.reject(new Error('denied')) }],
-  ])('without a warning if a custom store %s', async (_, methods) => {
+  it.each<[number, string, Partial<KeyStore>]>([
+    [0, 'keeps no mark', {}],
+    [1, 'cannot read its mark', { loadMark: () => Promise.reject(new Error('denied')) }],
+  ])('with %i warnings if a custom store %s', async (count, _, methods) => {
     const { run, plan, shares, warnings } = await withMark({});
     const report = await run({ ...plan, keyStore: storeOf({ keys: [...shares] }, methods) });
-    expect([report.changes?.length, report.nextSteps, warnings]).toEqual([1, [], []]);
+    expect([report.changes?.length, report.nextSteps, warnings.length]).toEqual([1, [], count]);
   });
+
+  it.each([
+    [1, 'another root token', false],
+    [0, 'the root token that the cluster accepts', true],
+  ])(
+    'with %i warnings if the store has no mark, shares that cannot be tested, and %s',
+    async (count, _, isOwn) => {
+      const { run, plan, token, warnings } = await withMark({});
+      const keys = { keys: [], root_token: isOwn ? token : 'stored-token' };
+      await run({ ...plan, keyStore: storeOf(keys, { loadMark: async () => undefined }) });
+      expect(warnings).toHaveLength(count);
+    },
+  );
 });
 
 describe("the nodes' addresses in a mark", () => {
@@ -173,8 +205,8 @@ describe("the nodes' addresses in a mark", () => {
     expect(warnings).toEqual([]);
   });
 
-  it("include the leader's own during and after a rekey through a load balancer", async () => {
-    const { fake, root, token, shares } = runningServers();
+  it("include each node's own during and after a rekey through a load balancer", async () => {
+    const { fake, root, token, shares } = runningServers({ nodes: 3 });
     const vault = new VaultClient({
       address: elsewhere,
       token,
@@ -184,8 +216,16 @@ describe("the nodes' addresses in a mark", () => {
     const marks: KeyMark[] = [];
     const keyStore = storeOf(undefined, { saveMark: async mark => void marks.push(mark) });
     await rekeyCluster(vault, { ...init, shares, keyStore });
-    const addresses = [elsewhere, here];
+    const addresses = [elsewhere, ...fake.nodes.map(({ url }) => url)];
     expect(marks).toMatchObject([{ addresses, pendingRekey: expect.any(String) }, { addresses }]);
+  });
+
+  it('are found in any copy of keyStores', async () => {
+    const mark = { seal: 'shamir', shares: 3, threshold: 2, ...otherKeys };
+    const copies = [mark, { ...mark, addresses: [here] }].map((one, at) =>
+      storeOf(undefined, { name: `copy ${at}`, loadMark: async () => one }),
+    );
+    expect((await keyStores(copies).loadMark?.())?.addresses).toEqual([here]);
   });
 
   it.each([[here], [null], [[here, 1]]])('are ignored if they are damaged: %j', addresses => {

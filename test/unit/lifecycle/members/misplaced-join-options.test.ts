@@ -30,6 +30,16 @@ it.each(Object.entries(calls))(
   },
 );
 
+it('a join with surplus TLS fields is retried until its timeout', async () => {
+  using _ = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const cluster = clusterWithSpare();
+  cluster.fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
+  const startedMs = cluster.fake.clock.now();
+  const join = { tls: { cert: 'shared with the client' }, leaderApiAddress: 'https://node1:8200' };
+  await failure(calls['joinNode']!(cluster, join, { timeoutMs: 40_000 }));
+  expect(cluster.fake.clock.now() - startedMs).toBeGreaterThanOrEqual(40_000);
+});
+
 it.each([
   [{ leader_ca_cert }, {}, [inTls]],
   [{}, { tls: { leader_ca_cert } }, [inTls]],
