@@ -9,6 +9,7 @@ import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { nameOfCopies, stepsForMissingCopies } from '../../seal/stores/store-copies.ts';
 import type { SealStatus } from '../../sys/routes.ts';
+import { warnOfMisplacedOptions } from '../members/misplaced-join-options.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
 import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
@@ -117,6 +118,7 @@ export async function bootstrapCluster(
   checkNodes(nodes);
   checkPlan(plan);
   checkBootstrapOptions(plan, options);
+  warnOfMisplacedOptions('bootstrapCluster', { tls: plan.join });
   const own = copyOptions(options, ['planOnly', 'timeoutMs', 'shares', 'token'], ['onEvent']);
   return await reportSilence(options, notStarted(), (signal, onProgress) =>
     bootstrap(nodes, plan, { ...own, signal, onProgress }),
@@ -216,7 +218,7 @@ async function unsealCluster(
   const member = run.nodes.find(isMember) as ClusterNode;
   run.report('init', 'skipped', member, 'is initialized already');
   const clusterId = statuses.find(status => status.cluster_id)?.cluster_id;
-  checkStoreCluster(run, keys, clusterId);
+  await checkStoreCluster(run, keys, clusterId);
   await unsealMembers(run, statuses, keys);
   const empty = run.nodes.filter((node, index) => !isMember(node, index));
   const active = await findActiveNode(run, member, empty);

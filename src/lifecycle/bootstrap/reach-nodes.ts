@@ -30,10 +30,13 @@ export async function reachNodes(run: BootstrapRun): Promise<readonly SealStatus
   const statuses = results.map(({ response }) => response as SealStatus);
   const clusters = new Set(statuses.map(status => status.cluster_id).filter(id => id !== undefined));
   if (clusters.size > 1) {
+    const addressesOf = (id: string): string[] =>
+      results.filter(({ response }) => response?.cluster_id === id).map(({ address }) => address);
+    const details = [...clusters].map(id => `${addressesOf(id).join(', ')} to ${id}`).join('; ');
     throw new VaultError(
       'CLUSTER_MISMATCH',
-      `bootstrapCluster: the nodes belong to ${clusters.size} clusters (${[...clusters].join(', ')}); nothing was changed. ` +
-        'Check the addresses. If a node was initialized by mistake, stop it, move its data directory aside, and start it with an empty one',
+      `bootstrapCluster: the nodes belong to ${clusters.size} clusters: ${details}; nothing was changed. ` +
+        'Check the addresses. Only if a node was initialized by mistake and never used, stop it, move its data directory aside, and start it with an empty one',
     );
   }
   run.report('reach', 'done');

@@ -1,6 +1,7 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { readLeaderAddress } from '../../seal/rekey/cluster-addresses.ts';
 import { nameOfCopies } from '../../seal/stores/store-copies.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { keyStoreOf } from './init-seed.ts';
@@ -25,12 +26,16 @@ export async function loadStoreMark(run: BootstrapRun): Promise<KeyMark | undefi
  *
  * @throws {@link VaultError} `CLUSTER_MISMATCH` if all addresses differ too. A dry run records a conflict instead.
  */
-export function checkStoreCluster(run: BootstrapRun, keys: KnownKeys, clusterId: string | undefined): void {
+export async function checkStoreCluster(
+  run: BootstrapRun,
+  keys: KnownKeys,
+  clusterId: string | undefined,
+): Promise<void> {
   const { mark, ledger } = run;
   if (!clusterId || !mark?.clusterId || mark.clusterId === clusterId) return;
   const at = mark.addresses?.length ? ` at ${mark.addresses}` : '';
   const problem = `${nameOfCopies(keyStoreOf(run.plan))} is for the cluster ${mark.clusterId}${at}, but this is the cluster ${clusterId} at ${run.nodes.map(addressOf)}`;
-  if (keys.hasGivenShares || !hasOtherAddresses(run)) {
+  if (keys.hasGivenShares || !hasOtherAddresses(run) || (await hasRecordedLeader(run))) {
     run.warn(
       `${problem}. Unless another cluster's snapshot was restored here, stop, and check the addresses and the key store`,
     );
@@ -52,13 +57,28 @@ export async function checkUnsealedCluster(
   active: ClusterNode,
 ): Promise<void> {
   if (run.mark?.clusterId)
-    checkStoreCluster(run, keys, (await active.vault.sys.sealStatus(run.call)).cluster_id);
+    await checkStoreCluster(run, keys, (await active.vault.sys.sealStatus(run.call)).cluster_id);
 }
 
 /** Precedes advice to pass `shares`, which overrules the check that sealed nodes have not allowed yet. */
 export function wrongClusterCaution(run: BootstrapRun): string {
   if (!hasOtherAddresses(run) || run.statuses.some(status => status.cluster_id)) return '';
   return `This may be the wrong cluster: the key store is for ${run.mark?.addresses}, not for ${run.nodes.map(addressOf)}. Check that first, because a run with "shares" applies the plan to any cluster. `;
+}
+
+/** Warns of a store that has no mark to check. */
+export function warnOfUnmarkedStore(run: BootstrapRun): void {
+  run.warn(
+    `${nameOfCopies(keyStoreOf(run.plan))} does not say which cluster it is for. Stop, unless that is the one at ${run.nodes.map(addressOf)}`,
+  );
+}
+
+/** A rekey may have reached the nodes by other names than the bootstrap does, but it also records their `api_addr`. */
+async function hasRecordedLeader({ mark, nodes, call }: BootstrapRun): Promise<boolean> {
+  const named = await Promise.all(
+    nodes.map(({ vault }) => readLeaderAddress(vault.withToken(undefined), call.signal)),
+  );
+  return named.some(address => address !== undefined && mark?.addresses?.includes(address));
 }
 
 /** Returns whether the key store has recorded addresses, and no node has any of them. */

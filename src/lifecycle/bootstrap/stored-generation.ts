@@ -16,7 +16,7 @@ import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
 import { keyStoreOf, keyStoresOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { hasOtherAddresses } from './store-cluster.ts';
+import { hasOtherAddresses, warnOfUnmarkedStore } from './store-cluster.ts';
 
 /**
  * Records the cluster ID, addresses and key generation in each key store. Returns next steps for the stores that failed.
@@ -49,6 +49,7 @@ export async function reviewStoredKeys(
   if (stored === undefined && mark === undefined) {
     // A store that only its holders can read looks empty too, unless it can keep a mark.
     if (store.loadMark === undefined) return [];
+    warnOfUnmarkedStore(run);
     return [
       `no keys could be read from ${store.name}. Unless only their holders can decrypt them, check its name, and find this cluster's keys before any node restarts`,
     ];
@@ -63,10 +64,7 @@ export async function reviewStoredKeys(
     if (present.generation === undefined || store.loadMark === undefined) return [];
     // Another cluster would reject the store's own token.
     const usesStoredToken = hasGivenToken && token !== undefined && reveal(token) === stored?.root_token;
-    if (!mark?.clusterId && !usesStoredToken)
-      run.warn(
-        `${nameOfCopies(store)} does not say which cluster it is for. Stop, unless that is the one at ${run.nodes.map(addressOf)}`,
-      );
+    if (!mark?.clusterId && !usesStoredToken) warnOfUnmarkedStore(run);
     return [
       `${nameOfCopies(store)} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
     ];

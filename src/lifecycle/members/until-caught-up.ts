@@ -108,7 +108,10 @@ export async function untilCaughtUp(
       ? `. The cluster has recorded the ID ${last.id} as a permanent non-voter, so first call promoteNode`
       : '';
   const message = `${where}: not reached within ${Math.round(timeoutMs / 1000)} s: ${missing}${advice}`;
-  return unfinished(new VaultError('NOT_CONVERGED', withFailure(message, last.error), { cause: last.error }));
+  const error = new VaultError('NOT_CONVERGED', withFailure(message, last.error), { cause: last.error });
+  // This may be a clone, which has not joined, and which another run would not help.
+  if (wasMember && last.address !== undefined && !last.lacksVote) throw error;
+  return unfinished(error);
 }
 
 /** Writes a new entry, on the next leader if this one fails. */

@@ -11,11 +11,22 @@ export async function readClusterAddresses(
   leader: VaultClient,
   signal: AbortSignal | undefined,
 ): Promise<readonly string[]> {
-  const status = await optionalRequest(leader, ({ sys }, call) => sys.leader(addedCheck(call)), signal);
+  const ofLeader = await readLeaderAddress(leader, signal);
   // Unlike `sys/leader`, this needs a permission that the token may lack.
   const nodes = await optionalRequest(leader, ({ sys }, call) => sys.haStatus(addedCheck(call)), signal);
-  const advertised = [status?.leader_address ?? '', ...(nodes ?? []).map(node => node.api_address)]
-    .filter(address => /^https?:/.test(address) && URL.canParse(address))
-    .map(address => new URL(address).origin);
-  return [...new Set([...vault.nodes, ...advertised])];
+  const advertised = [ofLeader, ...(nodes ?? []).map(node => originOf(node.api_address))];
+  return [...new Set([...vault.nodes, ...advertised.filter(address => address !== undefined)])];
+}
+
+/** Returns the leader's `api_addr`, as a mark has it. This needs no token. */
+export async function readLeaderAddress(
+  node: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const status = await optionalRequest(node, ({ sys }, call) => sys.leader(addedCheck(call)), signal);
+  return originOf(status?.leader_address);
+}
+
+function originOf(address = ''): string | undefined {
+  return /^https?:/.test(address) && URL.canParse(address) ? new URL(address).origin : undefined;
 }

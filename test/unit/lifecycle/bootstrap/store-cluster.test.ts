@@ -47,13 +47,13 @@ describe('a bootstrap whose key store has another cluster ID and other addresses
     ["that cluster's token", {}],
     ['no token', { token: undefined }],
     ['an empty list of shares', { shares: [] }],
-  ])('throws after reading only the seal status, given %s', async (_, options) => {
+  ])('throws after reading only the status, given %s', async (_, options) => {
     const { run, plan, sent, hasSentCredentials } = await withMark(foreign);
     expect(await failure(run(plan, options))).toMatchObject({
       code: 'CLUSTER_MISMATCH',
       message: expect.stringContaining(`the safe is for the cluster staging at ${elsewhere}`),
     });
-    expect(sent.map(({ path }) => path)).toEqual(['/v1/sys/seal-status']);
+    expect(sent.map(({ path }) => path)).toEqual(['/v1/sys/seal-status', '/v1/sys/leader']);
     expect(hasSentCredentials()).toBe(false);
   });
 
@@ -107,6 +107,12 @@ it.each([
   },
 );
 
+it('a bootstrap with the nodes of two clusters says which addresses belong to which', async () => {
+  const { run, edit } = runningServers({ nodes: 3 });
+  edit('/seal-status', (body, id) => Object.assign(body, { cluster_id: id === 'node2' ? 'green' : 'blue' }));
+  expect((await failure(run())).message).toMatch(/:8200, \S+:8220 to blue; \S+:8210 to green/);
+});
+
 describe('a bootstrap applies its plan', () => {
   it.each<[string, Partial<KeyMark>]>([
     ['only the ID differs, as after a restore', otherKeys],
@@ -138,6 +144,19 @@ describe('a bootstrap applies its plan', () => {
     expect(await run(plan, { planOnly: true })).toMatchObject({ changes: [], conflicts: [], nextSteps: [] });
     expect([warnings, hasSentCredentials()]).toEqual([[], true]);
     expect(plan.keyStore.saveMark).not.toHaveBeenCalled();
+  });
+
+  it("with a warning if the ID differs, and a rekey has recorded only the leader's api_addr", async () => {
+    const { run, plan, edit, warnings } = await withMark(foreign);
+    edit('/leader', body => Object.assign(body, { leader_address: `${elsewhere}/` }));
+    expect((await run(plan)).changes).toHaveLength(1);
+    expect(warnings).toEqual([expect.stringContaining('is for the cluster staging')]);
+  });
+
+  it('with a warning if the store is empty, as when its path is mistyped', async () => {
+    const { run, plan, warnings } = await withMark({});
+    await run({ ...plan, keyStore: storeOf(undefined, { loadMark: async () => undefined }) });
+    expect(warnings).toEqual([expect.stringContaining('does not say which cluster it is for')]);
   });
 
   it('with only a next step if a rekey has outdated the store', async () => {

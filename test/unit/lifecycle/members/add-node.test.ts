@@ -133,7 +133,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)(
       fake.clock.advance(5000);
       fake.partition(['node3']);
       expect((await failure(add())).message).toMatch(
-        /entries for node3 to 127.0.0.1:8221.*keep the original running/,
+        /entries for node3 to 127.0.0.1:8221.*keep the original running.*data directory$/,
       );
     });
 

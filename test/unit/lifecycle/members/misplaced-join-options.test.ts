@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { addNode, joinNode, replaceNode } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { emptyServers } from '../bootstrap/servers.ts';
 import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
 
 const leader_ca_cert = '-----BEGIN CERTIFICATE-----';
@@ -29,6 +30,15 @@ it.each(Object.entries(calls))(
     expect(fake.clock.now() - startedMs).toBeLessThan(15_000);
   },
 );
+
+it.each([
+  [{ tls: { leader_ca_cert } }, [expect.stringContaining('"join.leader_ca_cert"')]],
+  [{ leader_ca_cert }, []],
+])("a bootstrap's dry run checks its join %j", async (join: object, expected) => {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  await emptyServers().run({ join }, { planOnly: true });
+  expect(warn.mock.calls.flat()).toEqual(expected);
+});
 
 it('a join with surplus TLS fields is retried until its timeout', async () => {
   using _ = vi.spyOn(console, 'warn').mockImplementation(() => {});
