@@ -376,15 +376,20 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
   }
 
   #verify(isBackground: boolean | undefined): void {
-    const { leaseId, asCaller = this.#inContext } = this.#versions.newest;
+    const { leaseId, asCaller } = this.#versions.newest;
     // The creator's token cannot look up a caller's lease, and a pool must use no other.
-    if (isBackground && asCaller !== this.#inContext) return;
+    if (isBackground && asCaller) return;
     const onResult = (isRevoked: boolean): void => {
-      if (isRevoked && leaseId === this.leaseId) this.#lose();
+      if (isRevoked && leaseId === this.leaseId) {
+        this.#lose();
+        // A lease that ends with a short job is no sign of trouble, so the backoff after early losses is skipped.
+        if (asCaller) this.#step({ type: 'ask', reason: 'changed' });
+      }
       this.#verification = undefined;
       this.wakeWaiting();
     };
-    this.#verification ??= asCaller(() => new LeaseVerification(this.#host.vault, leaseId, onResult));
+    const asIssuer = asCaller ?? this.#inContext;
+    this.#verification ??= asIssuer(() => new LeaseVerification(this.#host.vault, leaseId, onResult));
     if (!isBackground) this.#verification.addCaller();
   }
 

@@ -183,6 +183,15 @@ describe("a lease whose creator's token has ended", () => {
     },
   );
 
+  it('is replaced without backoff for each of several short jobs', async () => {
+    const { clock, root, tokens, endToken, readyAs } = await issued();
+    for (const password of ['1', '2', '3', '4']) {
+      tokens['job'] = (await root.auth.token.create({ policies: ['app'] })).client_token;
+      expect(await Promise.race([readyAs('job', true), clock.advance(0)])).toBe(password);
+      await endToken('job');
+    }
+  });
+
   it('is revoked with the token that has requested it, once it is replaced', async () => {
     const { tenant, clock, root, user, readyAs } = await issued();
     await readyAs('bob', true);
