@@ -4,10 +4,10 @@ const logins = ['reusable', 'single-use', 'ldap', 'supplied', 'per-job'] as cons
 const handles = ['none', 'lease', 'static', 'rotate-on-read', 'certificate', 'watch', 'cache'] as const;
 const ttls = [60, 300, 900, 3600, 3600, 4 * 3600, 86_400];
 
-const incidentWeights = (isLdap: boolean) => ({
+const incidentWeights = {
   'Vault outage': 3,
-  'directory outage': isLdap ? 12 : 0,
-  'password change': isLdap ? 2 : 0,
+  'directory outage': 12,
+  'password change': 2,
   'shorter TTLs': 1,
   'longer TTLs': 1,
   'manual rotation': 2,
@@ -16,10 +16,11 @@ const incidentWeights = (isLdap: boolean) => ({
   freeze: 1,
   'clock step forward': 2,
   'clock step back': 1,
-});
+};
+const withoutDirectory = { ...incidentWeights, 'directory outage': 0, 'password change': 0 };
 
 export interface Incident {
-  readonly type: keyof ReturnType<typeof incidentWeights>;
+  readonly type: keyof typeof incidentWeights;
   /** The running time of the process since the previous incident began. */
   readonly afterMs: number;
   /** The length of an outage or a pause, or the size of a clock step. */
@@ -71,7 +72,7 @@ export function historyOf(seed: number): History {
     dropsWarnings: chance.odds(0.25),
     jitter: chance.below(100) / 100,
     incidents: Array.from({ length: chance.pick(tokenTtl === 86_400 ? [1] : [0, 1, 1, 1, 2, 2, 3]) }, () => {
-      const type = chance.weighted(incidentWeights(login === 'ldap'));
+      const type = chance.weighted(login === 'ldap' ? incidentWeights : withoutDirectory);
       // Half of the incidents begin just before a renewal is due.
       const afterMs = chance.odds(0.5) ? share(0.55, 0.6) : share(0, 1.5);
       const lengthMs = chance.pick([share(0.01, 0.1), share(0.2, 0.3), share(0.2, 0.3), share(0.5, 2.5)]);
