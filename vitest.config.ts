@@ -55,6 +55,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       reporters: [
         mode === 'test' ? './test/support/quiet-reporter.ts' : 'default',
         './test/servers/vitest/not-run-reporter.ts',
+        ['./test/contract/result-types/unchecked-reporter.ts', { project: `contract:${defaultFake}` }],
         './test/support/summary-reporter.ts',
       ],
     },
@@ -142,9 +143,11 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
       ...(real
         ? { ...onServers, runner: 'test/contract/skipping-runner.ts' }
         : { maxWorkers: workers, execArgv, testTimeout: 60_000, hookTimeout: 60_000 }),
+      globalSetup: [...(real ? onServers.globalSetup : []), 'test/contract/result-types/global-setup.ts'],
       setupFiles: [
         'test/support/property-seed.ts',
         ...(process.env['VAULT_LIFECYCLE_COPIES'] ? ['test/contract/setup-copies.ts'] : []),
+        'test/contract/result-types/setup.ts',
         'test/contract/setup.ts',
         ...(real ? [skipAfterFailure] : []),
       ],
@@ -236,7 +239,7 @@ function interopProject(): TestProjectInlineConfiguration {
 /** The slow tests that `.ci/run` runs. `.ci/nightly` runs the others. */
 const slowInCi = [
   'test/{package,compat/contract,compat/stored,model/credentials/comparison,servers/vitest}/**/*.slow.ts',
-  'test/{compat/public-api,e2e/failover/fake,model/cluster/fixed-seeds}.slow.ts',
+  'test/{compat/public-api,contract/result-types/planted,e2e/failover/fake,model/cluster/fixed-seeds}.slow.ts',
 ];
 
 /** Tests that need no server but much CPU time: many seeded runs, large inputs, compilers and complete programs. */

@@ -47,6 +47,7 @@ it("an alias created by a login can be moved to another entity, and the next log
   expect(await entityAliases.write({ ...alias, canonical_id: ada.id })).toBe(id);
   expect(await login()).toMatchObject({ entity_id: ada.id, policies: ['all', 'default', 'team'] });
   expect(await entityAliases.list()).toContain(id);
+  expect(await entityAliases.read(id)).toMatchObject({ ...alias, canonical_id: ada.id });
   await entityAliases.delete(id);
   await responseError('NOT_FOUND', entityAliases.read(id));
 });

@@ -33,9 +33,9 @@ export function schemaBuilder(checker: ts.TypeChecker): (type: ts.Type) => Schem
   const known = new Map<ts.Type, Schema>();
 
   function schemaOf(type: ts.Type): Schema {
-    // The caller chooses a type argument, so only its constraint is our claim.
-    if (type.flags & TypeFlags.InstantiableNonPrimitive)
-      return schemaOf(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
+    // Type arguments are gone at run time, so this takes what a caller gets who passes none.
+    if (type.flags & TypeFlags.TypeParameter)
+      return schemaOf(type.getDefault() ?? type.getConstraint() ?? checker.getUnknownType());
     const found = known.get(type);
     if (found !== undefined) return found;
     // The schema is registered while it is still empty, so that a recursive type can refer to it.
