@@ -1,4 +1,5 @@
-/** Types for every operation of every engine. No code for individual operations exists at run time. */
+/** Typed calls to the operations of all built-in engines. No code for individual operations exists at run time. */
+export type { TypeOptions } from '../core/type-options.ts';
 export { api, type CallPath, type EngineApi, type EngineName } from './api.ts';
 export type { Engines } from './engines.ts';
 export type {
