@@ -242,6 +242,11 @@ export class VaultClient implements Requester {
     return authority !== undefined && !authority.isFixed && linkedSession(this) === undefined;
   }
 
+  /** @internal */
+  get requestNamespace(): string | undefined {
+    return this.#scope.namespace;
+  }
+
   /** Returns a client whose requests go to a namespace. `''` and `'root'` are the root namespace. */
   withNamespace(namespace: string): VaultClient {
     return this.#derive({ namespace: checkNamespace(namespace) });

@@ -31,8 +31,11 @@ export function grantOf(where: string, granted: GrantedToken, sentMs: number): G
   };
 }
 
-/** OIDC's direct mode needs the address. A custom client may have none. */
-export type LoginClient = Requester & { readonly nodes?: readonly string[] | undefined };
+/** OIDC's direct mode needs the address and the namespace. A custom client may have neither. */
+export type LoginClient = Requester & {
+  readonly nodes?: readonly string[] | undefined;
+  readonly requestNamespace?: string | undefined;
+};
 
 /**
  * Returns the client for a login method. Its requests bypass the cache of an agent or proxy, and have priority
@@ -42,6 +45,7 @@ export function loginClient(base: LoginClient): LoginClient {
   const request = base.request.bind(base) as (route: string, options: object) => unknown;
   return {
     nodes: base.nodes,
+    requestNamespace: base.requestNamespace,
     request: ((route: string, options?: object) =>
       request(route, uncached({ ...options, skipsQueue: true }))) as Requester['request'],
     // The state machine retries logins with its own backoff, to which the client's delays would be added.

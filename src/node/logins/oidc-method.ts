@@ -7,10 +7,10 @@ import { waitAtMost } from '../../core/wait.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { anonymous } from '../../session/methods/send-login.ts';
-import type { LoginClient } from '../../session/token-requests.ts';
 import { type LinkRequest, requestLink } from './oidc-link.ts';
 import { callbackPath, listenForOidc, oidcFailure } from './oidc-listener.ts';
 import { loginByPolling } from './oidc-polling.ts';
+import { directRedirectUris } from './oidc-redirect-uris.ts';
 
 export interface OidcMethodOptions extends MountOption {
   /** The role to log in with. Default: the `default_role` of the mount. */
@@ -30,7 +30,7 @@ export interface OidcMethodOptions extends MountOption {
    * it throws, the login fails. By default, the code is printed to standard error.
    */
   readonly onUserCode?: ((code: string, link: string) => unknown) | undefined;
-  /** The redirect URI of the `direct` mode. Default: `/v1/auth/{mount}/oidc/callback` at the client's address. */
+  /** The redirect URI of the `direct` mode. Default: `{address}/v1/{namespace}/auth/{mount}/oidc/callback`. */
   readonly redirectUri?: string | undefined;
   /**
    * The port of the callback listener, or 0 for any free port. Default 8250, as in the Vault and OpenBao
@@ -98,22 +98,21 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
       const client_nonce = toHex(crypto.getRandomValues(new Uint8Array(20)));
       if (callbackMode !== 'client') {
         // A role in the device mode ignores the URI. With it, a role in the client mode reveals the mismatch.
-        const redirect_uri =
-          callbackMode === 'direct'
-            ? (redirectUri ?? serverCallback(context.vault, mount))
-            : localCallback(port);
-        const body = { role, redirect_uri, client_nonce };
+        const uri = callbackMode === 'direct' ? redirectUri : localCallback(port);
+        const redirectUris = uri === undefined ? directRedirectUris(context.vault, mount) : [uri];
+        const body = { role, redirectUris, client_nonce };
         return await loginByPolling(context, { mount, body, timeoutMs, prompt });
       }
       const listener = await listenForOidc(port);
       try {
-        const redirect_uri = localCallback(listener.port);
-        const { link, state } = await begin(context, mount, { role, redirect_uri, client_nonce });
+        const redirectUris = [localCallback(listener.port)];
+        const { link, state } = await begin(context, mount, { role, redirectUris, client_nonce });
         const returned = Promise.race([listener.callback(state), prompt(link)]);
         const { signal, unsubscribe } = eitherSignal(context.signal, context.closing);
         const wait = { clock: context.clock, signal, where: 'oidc' };
         const fields = await waitAtMost(timeoutMs, returned, wait).finally(unsubscribe);
-        if (fields === undefined) throw oidcFailure(`nobody completed the login within ${timeoutMs} ms`);
+        if (fields === undefined)
+          throw oidcFailure(`nobody completed the login within ${timeoutMs} ms ("timeoutMs")`);
         const auth = await finish(context, mount, { state, code: codeIn(fields.value), client_nonce });
         listener.close('Done. You can close this window and return to your terminal.', 200);
         return auth;
@@ -123,14 +122,6 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
       }
     },
   };
-}
-
-/** Returns the redirect URI of the direct mode. */
-function serverCallback({ nodes }: LoginClient, mount: string): string {
-  const address = nodes?.[0] ?? '';
-  if (!/^https?:/.test(address))
-    throw oidcFailure('the client has no address that a browser can open; pass "redirectUri"');
-  return `${address}/v1/auth/${mount.replace(/^\/|\/$/g, '')}${callbackPath}`;
 }
 
 async function begin(

@@ -28,6 +28,12 @@ interface Started {
 /** Both are from RFC 8628. */
 const [defaultIntervalMs, slowDownMs] = [5000, 5000];
 
+/**
+ * The poll at the deadline comes early, so a provider may reject it without saying whether the user has logged in. One
+ * more then follows within this time, which fits into the method's `loginMs`.
+ */
+const maxOvertimeMs = 20_000;
+
 export async function loginByPolling(context: LoginContext, login: PolledLogin): Promise<AuthInfo> {
   const { clock } = context;
   const started = await start(context, login);
@@ -35,27 +41,36 @@ export async function loginByPolling(context: LoginContext, login: PolledLogin):
   const prompted = login.prompt(started.link, started.userCode);
   let { intervalMs } = started;
   let outage: VaultError | undefined;
+  let isOvertime = false;
   for (;;) {
-    const leftMs = Math.max(deadlineMs - clock.monotonicMs(), 0);
+    const leftMs = Math.max(deadlineMs + (isOvertime ? maxOvertimeMs : 0) - clock.monotonicMs(), 0);
+    const isLast = isOvertime || leftMs <= intervalMs;
     // The deadline and `closing` end only this wait, because a poll in flight may carry the token.
     const { signal, unsubscribe } = eitherSignal(context.signal, context.closing);
     const wait = { clock, signal, where: 'oidc' };
     await waitAtMost(Math.min(intervalMs, leftMs), prompted, wait).finally(unsubscribe);
-    // The server forgets a login when the provider fails, so the next error alone would hide the cause.
-    const earlier = outage ? `; the previous poll failed with ${outage.message}` : '';
-    if (leftMs < intervalMs)
-      throw oidcFailure(`nobody completed the login within ${login.timeoutMs} ms${earlier}`, outage);
     try {
       return await poll(context, login, started.state);
     } catch (error) {
       if (context.signal.aborted || !isVaultError(error) || error.code === 'APPROVAL_PENDING') throw error;
       const reason = (error as Partial<ResponseErrorFields>).errors?.[0];
-      outage = error.retryable ? error : undefined;
       if (reason === 'slow_down') intervalMs += slowDownMs;
-      else if (reason !== 'authorization_pending' && !outage)
-        throw oidcFailure(error.message + earlier, error);
+      else if (reason !== 'authorization_pending' && !error.retryable)
+        throw oidcFailure(error.message + describeOutage(outage), error);
+      outage = error.retryable ? error : undefined;
+      if (!isLast) continue;
+      if (isOvertime || reason !== 'slow_down') {
+        const problem = `nobody completed the login within ${login.timeoutMs} ms; the link or code may last longer, so raise "timeoutMs" to wait for it`;
+        throw oidcFailure(problem + describeOutage(outage), outage);
+      }
+      isOvertime = true;
     }
   }
+}
+
+/** The server forgets a login when the provider fails, so the next error alone would hide the cause. */
+function describeOutage(outage: VaultError | undefined): string {
+  return outage ? `; the previous poll failed with ${outage.message}` : '';
 }
 
 async function start(context: LoginContext, { mount, body }: PolledLogin): Promise<Started> {

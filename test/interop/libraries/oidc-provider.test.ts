@@ -6,10 +6,12 @@ import Provider from 'oidc-provider';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { openSession, VaultClient } from '../../../src/index.ts';
 import { oidc } from '../../../src/node/index.ts';
+import { serverBinary } from '../../servers/flavors.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
 import { expectSecondFactor } from '../../support/logins/describe-login.ts';
+import { execute } from './cli-parity/operations.ts';
 
 async function startProvider(redirect_uris: string[]): Promise<string> {
   const server = createServer().listen(0, '127.0.0.1');
@@ -134,13 +136,48 @@ for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-2.0.1', 'vault-1.
       );
     });
 
-    it('logs in to a namespace in the direct mode with redirectUri', async () => {
+    it('logs in to a namespace in the direct mode, with and without redirectUri', async () => {
       await root.write('sys/namespaces/team');
       const options = await mounted('direct', {}, 'team/');
-      const redirectUri = callbackOf(options.mount, 'team/');
-      await using session = await openSession(vault.withNamespace('team'), oidc({ ...options, redirectUri }));
+      for (const redirectUri of [undefined, callbackOf(options.mount, 'team/')]) {
+        await using session = await openSession(
+          vault.withNamespace('team'),
+          oidc({ ...options, redirectUri }),
+        );
+        expect(session.health().ready).toBe(true);
+      }
+    });
+
+    it('logs in with a role that allows only the URI which bao sends', async () => {
+      const options = await mounted('direct', { allowed_redirect_uris: 'http://localhost/other' });
+      const args = ['login', '-method=oidc', `-path=${options.mount}`, 'role=app', 'callbackmode=direct'];
+      const { text } = await execute(serverBinary(flavor), args, {
+        cwd: '.',
+        env: { HOME: process.env.HOME, BAO_ADDR: vault.nodes[0] },
+      });
+      const uri = /"(http:.*?)"/.exec(text)[1];
+      const config = { oidc_client_id: 'vault', oidc_client_secret: 'example' };
+      await root.write(`auth/${options.mount}/config`, {
+        ...config,
+        oidc_discovery_url: await startProvider([uri]),
+      });
+      await root.write(`auth/${options.mount}/role/app`, {
+        allowed_redirect_uris: uri,
+        callback_mode: 'direct',
+      });
+      await using session = await openSession(vault, oidc(options));
+      expect(new URL(options.onLink.mock.calls[0][0]).searchParams.get('redirect_uri')).toBe(uri);
       expect(session.health().ready).toBe(true);
     });
+
+    it.each(modes)(
+      'counts a login in the %s mode that is complete before the first poll is due',
+      async mode => {
+        const options = await mounted(mode, { poll_interval: 60 });
+        await using session = await openSession(vault, oidc({ ...options, timeoutMs: 4000 }));
+        expect(session.health().ready).toBe(true);
+      },
+    );
 
     it('times out in the direct mode if the role rejects the user, which polls do not reveal', async () => {
       const login = oidc({ ...(await mounted('direct', { bound_subject: 'bob' })), timeoutMs: 2500 });

@@ -53,7 +53,31 @@ test.each<[string, Case, number[], string | RegExp]>([
   ['obeys slow_down', { polls: [slowDown, pending, slowDown, granted] }, [2, 9, 16, 28], 'logged in'],
   ['replaces an interval of 0', { polls: [granted], data: { poll_interval: '0' } }, [5], 'logged in'],
   ['outlasts a broken connection', { polls: [networkError('ECONNRESET'), granted] }, [2, 4], 'logged in'],
-  ['ends at timeoutMs', { options: { timeoutMs: 5000 } }, [2, 4], 'within 5000 ms'],
+  ['ends at timeoutMs', { options: { timeoutMs: 5000 } }, [2, 4, 5], /within 5000 ms.*"timeoutMs"/],
+  [
+    'counts the last interval',
+    { polls: [pending, granted], options: { timeoutMs: 3000 } },
+    [2, 3],
+    'logged in',
+  ],
+  [
+    'polls if timeoutMs is below the interval',
+    { polls: [granted], options: { timeoutMs: 1000 } },
+    [1],
+    'logged in',
+  ],
+  [
+    'polls again if the last poll came too early',
+    { polls: [pending, slowDown, granted], options: { timeoutMs: 3000 } },
+    [2, 3, 10],
+    'logged in',
+  ],
+  [
+    'polls only once after timeoutMs',
+    { polls: [slowDown, slowDown], data: { poll_interval: '60' }, options: { timeoutMs: 3000 } },
+    [3, 23],
+    'within 3000 ms',
+  ],
   [
     'keeps a token that arrives after timeoutMs',
     { polls: [granted], pollMs: 4000, options: { timeoutMs: 3000 } },
@@ -117,4 +141,27 @@ test('a device login sends no token, even if a wrapping method passes it a clien
     ['/v1/auth/oidc/oidc/auth_url', undefined],
     ['/v1/auth/oidc/oidc/poll', undefined],
   ]);
+});
+
+test.each([
+  ['org/team/', ['/v1/org/team/auth/oidc', '/v1/auth/oidc']],
+  ['team', ['/v1/auth/oidc']],
+  ['team', [':/v1/team/auth/oidc']],
+  ['root', ['/v1/auth/oidc', '/v1/root/auth/oidc']],
+  ['', ['/v1/auth/oidc', ':443/v1/auth/oidc']],
+  ['', [':443/v1/auth/oidc']],
+  ['', [':/v1/auth/oidc/']],
+])('a direct login to the namespace "%s" uses the first of the allowed URIs %j', async (namespace, ends) => {
+  const [address, clock, onLink] = ['https://bao.example', new VirtualClock(), vi.fn()];
+  const allowed = ends.map(end => `${address}${end}/oidc/callback`);
+  const transport = scriptedTransport(async ({ path, body }) => {
+    if (!path.endsWith('/auth_url')) return path.endsWith('/poll') ? granted : { status: 403 };
+    const index = allowed.indexOf(JSON.parse(String(body)).redirect_uri);
+    return { body: { data: { auth_url: index < 0 ? '' : `${link}/${index}`, state: 'one' } } };
+  });
+  const vault = new VaultClient({ address, transport, clock }).withNamespace(namespace);
+  const opening = openSession(vault, oidc({ callbackMode: 'direct', onLink }));
+  await clock.advance(10_000);
+  await (await opening).close({ revoke: false });
+  expect(onLink.mock.calls).toEqual([[`${link}/0`]]);
 });
