@@ -6,6 +6,7 @@ import type { Exchange } from './errors/describe-request.ts';
 import { electionError, explainFormerLeader } from './errors/election.ts';
 import { abortedBeforeSending, failureFromTransport, RequestFailedError } from './errors/failures.ts';
 import { isUnrouted, isVaultsRedirect } from './errors/intermediary.ts';
+import { explainList } from './errors/unmatched-list.ts';
 import { examineResponse } from './examine-response.ts';
 import type { Call, Reply } from './request/call.ts';
 import { dynamicHeaders } from './request/dynamic-headers.ts';
@@ -165,7 +166,10 @@ function recordFailure(context: Context, { request, count }: NextAttempt, failur
   const { target, headers, status, redirect } = failure;
   const { route } = request;
   const node = target.origin;
-  const error = explain(context, request, exchangeOf(request, node, count), failure);
+  const error = explainList(
+    explain(context, request, exchangeOf(request, node, count), failure),
+    request.path,
+  );
   if (redirect !== undefined) {
     emit(options, { type: 'redirect', route, from: node, to: redirect.origin });
   } else if (error instanceof RequestFailedError || error instanceof RedirectRefusedError) {

@@ -502,3 +502,17 @@ async function ownServer() {
   const vault = subject.connect({ token: subject.rootToken, retry: { attempts: 1 } });
   return { subject, node: subject.nodes[0] as SubjectNode, vault };
 }
+
+it('a patch of a missing, deleted or destroyed secret says what to do', async () => {
+  const [{ root }, mount] = [await sharedNode(), unique('patched')];
+  await root.sys.mounts.enable(mount, { type: 'kv', options: { version: '2' } });
+  const kv = root.kv(mount);
+  for (const path of ['deleted', 'destroyed']) await kv.write(path, { n: 1 });
+  await kv.delete('deleted');
+  await kv.destroy('destroyed', [1]);
+  const error = { code: 'NOT_FOUND', message: expect.stringContaining('write it, or undelete it') };
+  for (const path of ['missing', 'deleted', 'destroyed']) {
+    await expect(kv.patch(path, { n: 2 })).rejects.toMatchObject(error);
+    await expect(root.patch(`${mount}/data/${path}`, { data: { n: 2 } })).rejects.toMatchObject(error);
+  }
+});

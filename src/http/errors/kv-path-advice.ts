@@ -20,6 +20,19 @@ const notKv = /^(?:sys|auth|identity|cubbyhole)\/|\/(?:(?:static-)?creds|issue|s
  * named the engine.
  */
 export function adviceOnKvPath(rejection: Rejection): string | undefined {
+  return adviceOnSpelling(rejection) ?? adviceOnPatch(rejection);
+}
+
+/** Servers give no reason when there is nothing to patch. */
+function adviceOnPatch({ request = '', status, errors, warnings }: Rejection): string | undefined {
+  if (status !== 404 || !request.startsWith('PATCH ') || errors.length + warnings.length > 0)
+    return undefined;
+  return /\/(data|metadata)\//.exec(request)?.[1] === 'data'
+    ? 'the secret does not exist, or its newest version is deleted or destroyed; write it, or undelete it before the patch'
+    : 'there is nothing to patch at this path; write it instead';
+}
+
+function adviceOnSpelling(rejection: Rejection): string | undefined {
   const { route, request = '' } = rejection;
   const [, verb, path] = /^(\S+) \/(.+)$/.exec(request) ?? [];
   if (verb === undefined || path === undefined) return undefined;

@@ -1,6 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import type { Envelope } from '../../core/envelope.ts';
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
 import {
   credentialParameters,
@@ -33,7 +33,7 @@ import { unlessMissing } from '../unless-missing.ts';
 import { CallTimer } from './call-timer.ts';
 import type { Evidence, LostWrite } from './find-lost-write.ts';
 import { knownMount, recordWrite } from './known-versions.ts';
-import { requireVersion, wrongVersion } from './kv-version.ts';
+import { requireVersion } from './kv-version.ts';
 import { findLostResponse, writeBody } from './kv2-write.ts';
 
 /**
@@ -236,9 +236,7 @@ export class Kv2 {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const route = 'GET /{+kv2}/metadata/{+path}';
     const call = this.#at(path, options);
-    const metadata = await this.#read(this.#requester.request(route, call), { ...call, route });
-    if (metadata?.versions === undefined) throw wrongVersion(2);
-    return metadata;
+    return await this.#read(this.#requester.request(route, call), { ...call, route }, 'versions');
   }
 
   /**
@@ -294,9 +292,7 @@ export class Kv2 {
     checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const route = 'GET /{+kv2}/config';
     const call = { ...options, params: { kv2: this.#mount } };
-    const config = await this.#read(this.#requester.request(route, call), { ...call, route });
-    if (config?.max_versions === undefined) throw wrongVersion(2);
-    return config;
+    return await this.#read(this.#requester.request(route, call), { ...call, route }, 'max_versions');
   }
 
   /** Changes the settings of the engine. Request: `POST /{kv2}/config`. Permissions: update. Retries: yes. */
@@ -327,10 +323,10 @@ export class Kv2 {
       readonly errors?: readonly string[];
     };
     if (data?.metadata !== undefined) return { secret: data, reply };
-    if (status !== 404) throw wrongVersion(2);
     const fields = notFound(params, node, errors, warnings);
-    if (fields.errors.length > 0) throw errorFromResponse(fields);
+    if (status === 404 && fields.errors.length > 0) throw errorFromResponse(fields);
     await this.#check({ ...options, route: readRoute, params });
+    if (status !== 404) throw missingField('metadata');
     throw new NotFoundError('NOT_FOUND', fields, 'no such secret or version');
   }
 
@@ -371,7 +367,7 @@ export class Kv2 {
     );
     // A KV v1 engine can get this far only if the version lookup had no result.
     if (response?.data?.version === undefined)
-      throw wrongVersion(2, '; the data was stored there below "data/"');
+      throw missingField('version', '; the data was stored there below "data/"');
     recordWrite(known, path, response.data);
     return response.data;
   }
@@ -390,14 +386,19 @@ export class Kv2 {
     return await response;
   }
 
-  /** Checks the version of the engine only if nothing was found. */
-  async #read<Data>(response: Promise<Envelope<Data>>, next: Call): Promise<Data> {
-    try {
-      return (await response).data;
-    } catch (error) {
+  /** Checks the version of the engine only if nothing was found, or if the response lacks `field`. */
+  async #read<Data>(
+    response: Promise<Envelope<Data>>,
+    next: Call,
+    field: keyof Data & string,
+  ): Promise<Data> {
+    const { data } = await response.catch(async (error: unknown) => {
       if (isVaultError(error, 'NOT_FOUND')) await this.#check(next);
       throw error;
-    }
+    });
+    if (data?.[field] !== undefined) return data;
+    await this.#check(next);
+    throw missingField(field);
   }
 
   #check(next: Call): Promise<boolean> {
@@ -427,6 +428,14 @@ function notFound(
     attempts: 1,
     requestId: undefined,
   };
+}
+
+/** A KV v1 engine and an incomplete mock respond alike, so the error names both. */
+function missingField(name: string, effect = ''): VaultError {
+  return new VaultError(
+    'UNSUPPORTED_BY_SERVER',
+    `vault.kv: "data.${name}" is missing in the response. If that is a mock's, add the field. Otherwise this mount is not a KV engine of version 2${effect}; use vault.kv1 for version 1`,
+  );
 }
 
 type Kv2Route = Extract<KnownRoute, `${string}{+kv2}${string}`>;
