@@ -94,6 +94,8 @@ export interface TlsOptions<Pem = string> {
   readonly servername?: string | undefined;
   /** Disables all certificate checks. Only for temporary test servers. */
   readonly insecureSkipVerify?: boolean | undefined;
+  /** @internal True if `ca` has the system's CAs, and not those that the user has named. */
+  readonly isSystemCa?: boolean | undefined;
 }
 
 /** The `tls` that clients and transports take. */

@@ -5,12 +5,15 @@
 import type { ClientRequest, RequestOptions } from 'node:http';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 
+/** Removes a context without `ca`, which has only Node's CAs. A host adds its own when Node creates one. */
+export function withHostCas({ secureContext, ...settings }: ConnectionOptions): ConnectionOptions {
+  return settings.ca ? { ...settings, secureContext } : settings;
+}
+
 /** Returns the TLS options for the requests of one pool. Hosts pass these on to their agent. */
-export function requestTls({ secureContext, ...settings }: ConnectionOptions): ConnectionOptions {
+export function requestTls(settings: ConnectionOptions): ConnectionOptions {
   return {
     ...settings,
-    // A context without `ca` would replace the host's CAs with Node's.
-    ...(settings.ca && { secureContext }),
     // Agents key their connections and TLS sessions by this option, so no other client gets those of this pool.
     sessionIdContext: process.getBuiltinModule('node:crypto').randomBytes(16).toString('hex'),
   };

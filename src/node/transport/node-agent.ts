@@ -5,7 +5,14 @@ import { closeWhenIdle } from './close-when-idle.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { Destination } from './destination.ts';
 import { explainCertificates } from './explain-certificates.ts';
-import { addressCheck, enforceVerification, requestTls, requestWithOwnAgent } from './host-agent.ts';
+import { nodeHeaderLimit } from './header-limit.ts';
+import {
+  addressCheck,
+  enforceVerification,
+  requestTls,
+  requestWithOwnAgent,
+  withHostCas,
+} from './host-agent.ts';
 import { tuneSocket } from './keep-alive.ts';
 
 /** The `node:http` connection pool for one address. */
@@ -15,6 +22,7 @@ export class NodeAgent {
   readonly #tls: ConnectionOptions | undefined;
   readonly #isSocks: boolean;
   readonly #expiry: ConnectionExpiry;
+  readonly #maxHeaderSize = nodeHeaderLimit();
   readonly #hasExpired = new WeakMap<Socket, () => boolean>();
 
   constructor({ address, settings, hasTls, maxSockets, proxy, expiry }: Destination) {
@@ -26,7 +34,10 @@ export class NodeAgent {
     const { Agent } = process.getBuiltinModule(this.#module);
     // A proxy for http:// may close a connection after a response without announcing it.
     const keepAlive = secure || proxy === undefined || this.#isSocks;
-    const tls = secure ? settings : toSecureProxy ? proxy.settingsFrom(settings) : undefined;
+    const tls =
+      secure || toSecureProxy
+        ? withHostCas(toSecureProxy ? proxy.settingsFrom(settings) : settings)
+        : undefined;
     const check = tls && addressCheck((toSecureProxy ? proxy : address).host, { servername, ...tls });
     this.#tls = hasTls && tls ? requestTls({ servername, ...tls, ...check }) : check;
     const options = { keepAlive, servername, maxSockets, maxFreeSockets: maxSockets, ...tls, ...check };
@@ -51,10 +62,11 @@ export class NodeAgent {
 
   request({ protocol, hostname, port, socketPath, method, path, headers }: RequestOptions): ClientRequest {
     const agent = this.#agent;
+    const maxHeaderSize = this.#maxHeaderSize;
     this.#closeExpiredUpToNext();
     // This avoids a spread: on Node 20, each copy with an added field gets a new hidden class, which slows
     // down all code that reads it.
-    const options = { protocol, hostname, port, socketPath, method, path, headers, agent };
+    const options = { protocol, hostname, port, socketPath, method, path, headers, agent, maxHeaderSize };
     Object.assign(options, this.#tls);
     // The module is looked up each time, because a tracer or a mock may have been installed or removed.
     const http = process.getBuiltinModule(this.#module);

@@ -9,10 +9,12 @@ import {
   type Transport,
   type TransportRequest,
   type TransportResponse,
+  transportErrorCode,
 } from '../../http/transport.ts';
 import type { ConnectionExpiry } from './connection-expiry.ts';
 import type { ConnectionObserver } from './connection-observer.ts';
 import type { Destination } from './destination.ts';
+import { headerLimitAdvice } from './header-limit.ts';
 import { NodeAgent } from './node-agent.ts';
 import { withSparePools } from './spare-pools.ts';
 import { readTextBody } from './text-body.ts';
@@ -101,6 +103,8 @@ function send(
       else if (error !== timer.reason) Object.assign(error, { unsent: false });
       const { advice } = target;
       if (advice !== undefined && provablyUnsent(error)) Object.assign(error, { advice });
+      if (transportErrorCode(error) === 'HPE_HEADER_OVERFLOW')
+        Object.assign(error, { advice: headerLimitAdvice });
       reject(timer.reason ?? upload?.failure ?? error);
     });
     outgoing.on('response', message => {

@@ -44,8 +44,8 @@ export interface NodeTransportOptions<Pem = string> {
  * are replaced after a timeout, a sealed node, a missing leader, or status 307, 408, 502, 503 or 504.
  * Requests in flight continue. Uploads wait up to a second for `100 Continue`, which a mock may not send.
  *
- * The package's HTTP/1.1 client rejects a response with conflicting lengths, an unrequested transfer coding,
- * or more than 16 KB of headers.
+ * The package's HTTP/1.1 client rejects a response with conflicting lengths or an unrequested transfer coding.
+ * Response headers may have 64 kB.
  *
  * @example
  * ```ts

@@ -4,7 +4,7 @@ import type { Connect } from './connect.ts';
 import { parseNodeAddress } from './node-address.ts';
 import { maxSocksFieldBytes } from './socks-handshake.ts';
 import { httpTunnel, type ProxyEndpoint, socksTunnel, withTls } from './tunnel.ts';
-import { basicAuthorization, userinfoOf } from './userinfo.ts';
+import { basicAuthorization, encodingAdvice, userinfoOf } from './userinfo.ts';
 
 /** A parsed HTTP or SOCKS5 proxy. */
 export interface ForwardProxy extends ProxyEndpoint {
@@ -36,6 +36,9 @@ export function parseProxy(address: string, where = 'proxy', signal?: AbortSigna
     const problem = `is a proxy of the kind "${protocol.slice(0, -1)}"; only http://, https:// and socks5:// are supported`;
     throw new InvalidInputError(where, problem);
   }
+  // The user name would be taken for the host.
+  if ((url.pathname + url.search + url.hash).includes('@'))
+    throw new InvalidInputError(where, `is not a URL; ${encodingAdvice}`);
   const isSocks = protocol === 'socks5:';
   const userinfo = userinfoOf(url, where);
   if (isSocks && userinfo && Object.values(userinfo).some(one => Buffer.byteLength(one) > maxSocksFieldBytes))

@@ -9,6 +9,7 @@ import { Interceptors } from './interceptors.ts';
 import { parseNodeAddress } from './node-address.ts';
 import { nodeHttpTransport } from './node-http-transport.ts';
 import type { ForwardProxy } from './proxy.ts';
+import { withShortWildcard } from './short-wildcard.ts';
 import { tlsReloaders } from './tls-reloaders.ts';
 import { describeDamage, tlsSettings } from './tls-settings.ts';
 
@@ -27,11 +28,13 @@ export function socketTransport(options: SocketOptions): Transport {
 }
 
 function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
-  const settings = tlsSettings(tls);
+  const shared = tlsSettings(tls);
+  const hasNamedCa = tls?.ca !== undefined && !tls.isSystemCa;
   const pools = new Map<string, Transport>();
   const watched = new WeakMap<ConnectionWatch, Transport>();
   const transportTo = (origin: string, observer?: ConnectionObserver): Transport => {
     const address = parseNodeAddress(origin);
+    const settings = hasNamedCa ? withShortWildcard(shared, address.servername) : shared;
     const proxy = proxyOf?.(origin);
     const expiry = new ConnectionExpiry();
     const destination = { origin, address, settings, hasTls: tls !== undefined, maxSockets, proxy, expiry };

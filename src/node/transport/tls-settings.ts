@@ -44,9 +44,10 @@ export function tlsSettings(tls: AnyTlsOptions = {}, names: TlsNames = optionNam
     const [missing, given] = cert === undefined ? [names.cert, names.key] : [names.key, names.cert];
     throw new InvalidInputError(missing, `must be set too: ${given} is, and a client certificate needs both`);
   }
-  const trusted = ca === undefined ? undefined : [ca].flat().flatMap(pem => trustedIn(textOf(pem), names.ca));
+  const trusted =
+    ca === undefined ? undefined : [ca].flat().flatMap(pem => trustedIn(pemText(pem), names.ca));
   const own =
-    cert === undefined ? undefined : clientCertificate(textOf(cert), reveal(textOf(key as string)), names);
+    cert === undefined ? undefined : clientCertificate(pemText(cert), reveal(pemText(key as string)), names);
   return {
     ...((trusted ?? own) && contextSettings(trusted, own, names)),
     ...(servername !== undefined && identitySettings(servername)),
@@ -56,7 +57,7 @@ export function tlsSettings(tls: AnyTlsOptions = {}, names: TlsNames = optionNam
 }
 
 /** Other values are returned as they are, for {@link checkText} to reject. */
-function textOf(pem: string | Uint8Array): string {
+export function pemText(pem: string | Uint8Array): string {
   return ArrayBuffer.isView(pem) ? new TextDecoder().decode(pem) : pem;
 }
 
@@ -109,7 +110,7 @@ function identitySettings(servername: string): ConnectionOptions {
 
 /** Describes the certificates of `ca` that {@link tlsSettings} ignores, or returns `undefined` if it uses all. */
 export function describeDamage(ca: AnyTlsOptions['ca'] = []): string | undefined {
-  const certificates = [ca].flat().map(textOf).flatMap(splitCertificates);
+  const certificates = [ca].flat().map(pemText).flatMap(splitCertificates);
   const isDamaged = (text: string): boolean => readCertificate(pemBlocks(text)[0]?.text ?? '') === undefined;
   const positions = certificates.flatMap((text, index) => (isDamaged(text) ? [index + 1] : []));
   if (positions.length === 0) return undefined;

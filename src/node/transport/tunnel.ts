@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
 import type { Connect } from './connect.ts';
+import { nodeHeaderLimit } from './header-limit.ts';
 import { SocksHandshake } from './socks-handshake.ts';
 import { userAgent } from './user-agent.ts';
 import type { Userinfo } from './userinfo.ts';
@@ -36,6 +37,7 @@ export function httpTunnel(proxy: ProxyEndpoint, node: string): Connect {
       path: node,
       headers: { Host: node, 'User-Agent': userAgent, ...proxy.headers },
       agent: false,
+      maxHeaderSize: nodeHeaderLimit(),
       signal: proxy.signal,
     });
     connectRequest.setTimeout(connectTimeoutMs, () => connectRequest.destroy(timedOut()));

@@ -133,6 +133,18 @@ describe('under a host that replaces the agent', () => {
   });
 });
 
+test('under a host that keeps the agent and adds its CAs, a client certificate does not displace them', async () => {
+  const { request } = https;
+  const spy = vi
+    .spyOn(https, 'request')
+    .mockImplementation(((options: object) => request({ ca, ...options })) as never);
+  onTestFinished(() => spy.mockRestore());
+  const { clients, read } = await serve();
+  await read(pair('alice'));
+  await expect(read({ ...pair('bob'), ca: otherCa })).rejects.toThrow('not trusted');
+  expect(clients).toEqual(['alice']);
+});
+
 describe('options in the style of other clients', () => {
   const address = 'https://vault.example';
 

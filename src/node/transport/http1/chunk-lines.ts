@@ -1,5 +1,8 @@
 import { InvalidResponse } from './response-errors.ts';
-import { fieldLine, maxHeadBytes, token } from './response-head.ts';
+import { fieldLine, token } from './response-head.ts';
+
+/** Node's own limit for the extensions of a chunk. */
+const maxLineBytes = 16 * 1024;
 
 const quoted = String.raw`"(?:[\t !#-\[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"`;
 const extension = String.raw`[\t ]*;[\t ]*${token}(?:[\t ]*=[\t ]*(?:${token}|${quoted}))?`;
@@ -21,7 +24,7 @@ export class ChunkLines {
   read(part: string): number | undefined {
     this.#text += part;
     const text = this.#text;
-    if (text.length > maxHeadBytes)
+    if (text.length > maxLineBytes)
       throw new InvalidResponse('has more than 16 KB between or after its chunks');
     if (!part.endsWith('\n')) return 0;
     check(text.endsWith('\r\n'));

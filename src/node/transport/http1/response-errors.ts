@@ -4,9 +4,11 @@ export class InvalidResponse extends Error {
   /** Appended to the error message that users see. */
   readonly advice: string;
 
-  constructor(problem: string) {
+  constructor(problem: string, advice?: string) {
     super(`the response ${problem}`);
-    this.advice = `the response ${problem}, so it was discarded; whether the request was applied is unknown. If a proxy sends such responses, try the option "useNodeHttp" of fromEnv or nodeTransport`;
+    this.advice =
+      advice ??
+      `the response ${problem}, so it was discarded; whether the request was applied is unknown. If a proxy sends such responses, try the option "useNodeHttp" of fromEnv or nodeTransport`;
   }
 }
 

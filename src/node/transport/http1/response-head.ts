@@ -1,9 +1,6 @@
 import { keepAliveTimeoutMs } from '../keep-alive.ts';
 import { InvalidResponse } from './response-errors.ts';
 
-/** The same size limit as in Node's own parser. */
-export const maxHeadBytes: number = 16 * 1024;
-
 /**
  * Parts of regular expressions, from the grammar of RFC 9110 and 9112. A field may be folded over several
  * lines.

@@ -1,7 +1,8 @@
 import { TransportTooLarge } from '../../../http/transport.ts';
+import { headerLimitAdvice, maxHeadBytes } from '../header-limit.ts';
 import { ChunkLines } from './chunk-lines.ts';
 import { InvalidResponse, PrematureClose } from './response-errors.ts';
-import { maxHeadBytes, ResponseHead } from './response-head.ts';
+import { ResponseHead } from './response-head.ts';
 
 const beginning = 'HTTP/1.';
 const headEnd = Buffer.from('\r\n\r\n');
@@ -64,7 +65,8 @@ export class ResponseReader {
     for (let at = 0; ; ) {
       const end = bytes.indexOf(headEnd, at);
       const head = (end < 0 ? bytes.length : end + headEnd.length) - at;
-      if (this.#headBytes + head > maxHeadBytes) throw new InvalidResponse('has a head of more than 16 KB');
+      if (this.#headBytes + head > maxHeadBytes)
+        throw new InvalidResponse('has a head of more than 64 kB', headerLimitAdvice);
       if (end < 0) {
         checkPartialHead(bytes.toString('latin1', at));
         this.#partialHead = Buffer.from(bytes.subarray(at));

@@ -1,0 +1,43 @@
+/** What the CLIs accept, and Node rejects by default. */
+import { describe, expect, test } from 'vitest';
+import { VaultClient } from '../../../src/index.ts';
+import { nodeTransport } from '../../../src/node/index.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { loopback } from './loopback.ts';
+import { transports } from './transports.ts';
+
+const authority = createCertificateAuthority();
+
+describe.each(transports)('with %s', (_, options) => {
+  const outcome = (address: string, tls?: object) =>
+    new VaultClient({ address, transport: nodeTransport({ ...options, tls }), retry: { attempts: 1 } })
+      .read('a')
+      .then(() => 'works', String);
+
+  test.each([
+    ['*.vault-internal', 'vault-0.vault-internal', 'works'],
+    ['*.Vault-Internal', 'Vault-0.vault-internal.', 'works'],
+    ['vault-0.vault-internal', 'vault-0.vault-internal', 'works'],
+    ['*.vault-internal', 'vault-internal', 'another name'],
+    ['*.vault-internal', 'a.vault-0.vault-internal', 'another name'],
+    ['*.vault-internal', 'vault-0.other-internal', 'another name'],
+    ['*.vault-internal.svc', 'vault-0.vault-internal', 'another name'],
+    ['a, DNS:*.vault-internal, b', 'vault-0.vault-internal', 'another name'],
+    ['*', 'vault', 'another name'],
+  ])('a certificate for %s at %s: %s', async (name, servername, expected) => {
+    const { certificatePem: cert, keyPem: key } = authority.issue({ dnsNames: [name] });
+    const { origin } = await loopback((_, response) => response.end('{"data":{}}'), { tls: { cert, key } });
+    expect(await outcome(origin, { ca: authority.caPem, servername })).toContain(expected);
+  });
+
+  test.each([
+    [64, /works/],
+    [66, /^(?!.*useNodeHttp).*more than 64 kB of headers/],
+  ])('a response with %i cookies of 1 kB matches %s', async (length, expected) => {
+    const cookies = Array.from({ length }, () => 'a'.repeat(1000));
+    const { origin } = await loopback((_, response) =>
+      response.setHeader('Set-Cookie', cookies).end('{"data":{}}'),
+    );
+    expect(await outcome(origin)).toMatch(expected);
+  });
+});
