@@ -5,10 +5,11 @@
  *   npx tsx examples/07-operator.ts --help
  */
 import { parseArgs } from 'node:util';
-import { isVaultError, VaultClient } from '@org/vault-lifecycle';
-import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
+import { isVaultError, VaultClient, type VaultClientOptions } from '@org/vault-lifecycle';
+import { cliToken } from '@org/vault-lifecycle/node';
 import { backup } from './07-operator/backup.ts';
 import { type Command, exit, type Outcome, positiveInteger, tokenHint } from './07-operator/command.ts';
+import { clientOptions, connectionFlags } from './07-operator/connection.ts';
 import { hideCredentials, rejectCredentials } from './07-operator/credentials.ts';
 import { diff } from './07-operator/diff.ts';
 import { doctor } from './07-operator/doctor.ts';
@@ -49,6 +50,8 @@ const usage = [
   '',
   'Address, token and CA come from BAO_* or VAULT_*. Name every node with --node.',
   'Without such a token, that of "bao login" or "vault login" is used.',
+  'These flags win over the variables: --address URL, --namespace NAME, --ca-cert FILE,',
+  '--client-cert FILE, --client-key FILE and --tls-server-name NAME.',
   'Exit codes: 0 fine, 1 warning, 2 high or critical, 3 unknown or failed, 130 Ctrl-C or SIGTERM.',
 ].join('\n');
 
@@ -63,7 +66,7 @@ process.once('SIGTERM', () => {
 
 function readArguments() {
   const common: Command['flags'] = { node: 'string', json: 'boolean', timeout: 'string' };
-  const flags = [common, ...Object.values(commands).map(command => command.flags)]
+  const flags = [common, connectionFlags, ...Object.values(commands).map(command => command.flags)]
     .flatMap(some => Object.entries(some ?? {}))
     .map(([name, type]) => [name, { type }] as const);
   const options = { ...Object.fromEntries(flags), help: { type: 'boolean', short: 'h' } } as const;
@@ -78,12 +81,9 @@ function readArguments() {
   };
 }
 
-async function connect(nodes: readonly string[], anonymous = false): Promise<VaultClient> {
-  const environment = { VAULT_ADDR: nodes[0], ...process.env };
-  const settings = fromEnv(environment);
-  const token = anonymous ? undefined : await cliToken(environment).get({ signal: interrupt.signal });
-  const client = new VaultClient(Object.assign(settings, { token }));
-  return nodes.length > 0 ? client.withNodes(nodes) : client;
+async function connect(options: VaultClientOptions, anonymous = false): Promise<VaultClient> {
+  const token = anonymous ? undefined : await cliToken().get({ signal: interrupt.signal });
+  return new VaultClient(options).withToken(token);
 }
 
 const args = process.argv.slice(2);
@@ -105,7 +105,7 @@ async function main(): Promise<Outcome> {
     paths,
     signal: interrupt.signal,
     timeoutMs: positiveInteger('--timeout', flags.value('timeout') ?? '10') * 1000,
-    connect: options => connect(flags.values('node'), options?.anonymous),
+    connect: options => connect(clientOptions(flags.value, flags.values('node')), options?.anonymous),
   });
 }
 

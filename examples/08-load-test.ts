@@ -43,7 +43,7 @@ const seconds = numberOf('seconds', 1, 3600);
 const writePercent = numberOf('write-percent', 0, 100);
 
 // Retries would hide errors, and add load.
-const options = Object.assign(fromEnv(), { timeoutMs: 5000, retry: { attempts: 1 } });
+const options = fromEnv(process.env, { timeoutMs: 5000, retry: { attempts: 1 } });
 const kv = new VaultClient(options).kv(values.mount);
 const path = `load-test/${randomUUID()}`;
 const requests = { read: () => kv.get(path), write: () => kv.write(path, { value: randomUUID() }) };

@@ -4,9 +4,10 @@ import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { Secret } from './core/secret.ts';
 import type { PipelineOptions } from './http/context.ts';
-import { defaultTransports } from './http/default-transports.ts';
+import { defaultTransportOf } from './http/default-transports.ts';
 import { fetchTransport } from './http/fetch-transport.ts';
 import { warnOfClientOptions } from './http/foreign-options.ts';
+import { ownTransport } from './http/own-transport.ts';
 import { Pipeline } from './http/pipeline.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { HttpEvent, Reads, TokenAuthority } from './http/request/call.ts';
@@ -182,20 +183,8 @@ export function createScope(options: AnyClientOptions): Scope {
 }
 
 function transportOf(options: AnyClientOptions): Transport {
-  const { fetch, tls, transport } = options;
-  if (fetch !== undefined) {
-    if (typeof fetch !== 'function') throw new InvalidInputError('fetch', 'must be a function');
-    if ((transport ?? tls) !== undefined) {
-      const other = transport === undefined ? 'tls' : 'transport';
-      throw new InvalidInputError('fetch', `cannot be combined with "${other}"`);
-    }
-    return fetchTransport(fetch);
-  }
-  if (tls !== undefined && transport !== undefined) {
-    throw new InvalidInputError('tls', 'cannot be combined with "transport"; pass it to that transport');
-  }
-  const open = defaultTransports.get(options) ?? defaultTransport;
-  return transport ?? open(tls) ?? fetchTransport();
+  const open = defaultTransportOf(options) ?? defaultTransport;
+  return ownTransport(options) ?? open(options.tls) ?? fetchTransport();
 }
 
 export function checkReads(reads: unknown): Reads {

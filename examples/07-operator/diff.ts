@@ -1,7 +1,8 @@
 import { VaultClient } from '@org/vault-lifecycle';
 import { type BootstrapPlan, type BootstrapReport, bootstrapCluster } from '@org/vault-lifecycle/lifecycle';
-import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
+import { cliToken } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome, readJson, tokenHint } from './command.ts';
+import { clientOptions } from './connection.ts';
 import { plain } from './print.ts';
 
 export const diff: Command = {
@@ -17,11 +18,10 @@ type Fields = Required<BootstrapReport>['changes'][number]['fields'];
 
 const signs = { create: '+', update: '~', revoke: '-' };
 
-async function run({ paths: [file = ''], signal, timeoutMs, has }: Context): Promise<Outcome> {
+async function run({ paths: [file = ''], signal, timeoutMs, has, value }: Context): Promise<Outcome> {
   const { nodes: addresses, ...plan } = readPlan(file);
-  const environment = { VAULT_ADDR: Object.values(addresses)[0], ...process.env };
-  const vault = new VaultClient(Object.assign(fromEnv(environment), { token: undefined }));
-  const token = await cliToken(environment).get({ signal });
+  const vault = new VaultClient(clientOptions(value, Object.values(addresses)));
+  const token = await cliToken().get({ signal });
   if (token === undefined) throw new Error(`there is no token. ${tokenHint}`);
   const nodes = Object.entries(addresses).map(([id, address]) => ({ id, vault: vault.withNodes([address]) }));
   // A plan must have these functions. A dry run does not call them.

@@ -1,8 +1,9 @@
 import { openSnapshot, recoverSecrets } from '@org/vault-lifecycle/lifecycle';
-import { fileSource, fromEnv, promptShares } from '@org/vault-lifecycle/node';
+import { fileSource, promptShares } from '@org/vault-lifecycle/node';
 import { inspectSnapshot, SnapshotInvalidError } from '@org/vault-lifecycle/raft/archive';
 import { FolderIncompleteError } from '@org/vault-lifecycle/secrets';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
+import { clientOptions } from './connection.ts';
 import { plain, table } from './print.ts';
 
 export const recover: Command = {
@@ -30,6 +31,7 @@ async function run({
   timeoutMs,
   has,
   value,
+  values,
 }: Context): Promise<Outcome> {
   const vault = await connect();
   const source = fileSource(file);
@@ -46,7 +48,7 @@ async function run({
   });
   const report = await recoverSecrets(
     vault,
-    backup.withNamespace(fromEnv({ VAULT_ADDR: vault.nodes[0], ...process.env }).namespace ?? ''),
+    backup.withNamespace(clientOptions(value, values('node')).namespace ?? ''),
     {
       mount: value('mount') ?? 'secret',
       path,

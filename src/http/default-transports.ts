@@ -1,9 +1,20 @@
 import { globalState } from '../core/global-state.ts';
 import type { AnyTlsOptions, Transport } from './transport.ts';
 
+type OpenTransport = (tls: AnyTlsOptions | undefined) => Transport;
+
 /**
- * The results of `fromEnv`, each with a function that replaces the default transport. A field would survive a
- * spread, but programs compare these results, and combine them with `tls` or `fetch`.
+ * The fields with which `fromEnv` asks for the system's CAs, each with the function that replaces the default
+ * transport. `fromEnv` supplies that function, so that other programs do not bundle it.
  */
-export const defaultTransports: WeakMap<object, (tls: AnyTlsOptions | undefined) => Transport> =
-  /* @__PURE__ */ globalState('default-transports', new WeakMap());
+export const defaultTransports: Map<string, OpenTransport> = /* @__PURE__ */ globalState(
+  'default-transports-by-field',
+  new Map(),
+);
+
+/** Returns the function that a field of these options selects. After a merge, the last such field counts. */
+export function defaultTransportOf(options: object): OpenTransport | undefined {
+  let open: OpenTransport | undefined;
+  for (const field in options) open = defaultTransports.get(field) ?? open;
+  return open;
+}

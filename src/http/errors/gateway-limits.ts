@@ -1,4 +1,4 @@
-/** Advice for gateways that lack a part of HTTP that the client uses. It changes only the message of an error. */
+/** Advice for gateways that reject a password, or lack a part of HTTP. It changes only the message of an error. */
 import type { Received } from './intermediary.ts';
 
 export const http2Advice: string =
@@ -6,9 +6,11 @@ export const http2Advice: string =
 
 export function adviceOnGateway(
   method: string,
-  { responder, response: { status } }: Received,
+  { responder, response: { status, addedHeaders } }: Received,
 ): string | undefined {
   if (responder === 'vault' || responder === 'lost-route') return undefined;
+  if (status === 401 && addedHeaders?.['password'] !== undefined)
+    return 'the address has a wrong password or user name for this gateway; correct it, and percent-encode special characters';
   if (status === 505) return http2Advice;
   return method === 'PATCH' && [403, 405, 501].includes(status)
     ? 'if the gateway rejects PATCH, allow it there, or read the data and write it back, with "cas" in KV'

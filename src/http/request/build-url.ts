@@ -141,6 +141,12 @@ export function parseAddress(address: unknown, where = 'address'): string {
       'must not contain a user name or password; pass "Authorization" in "headers"',
     );
   }
+  if (hasPasswordWithSlash(address)) {
+    throw new InvalidInputError(
+      where,
+      'seems to contain a password with a "/"; percent-encode that as %2F, or an "@" in a path prefix as %40',
+    );
+  }
   const path = url.pathname.replace(/\/+$/, '');
   if (url.search !== '' || url.hash !== '' || /\/v1(?:\/|$)/.test(path)) {
     throw new InvalidInputError(
@@ -149,4 +155,15 @@ export function parseAddress(address: unknown, where = 'address'): string {
     );
   }
   return url.origin + path;
+}
+
+/**
+ * `https://user:12/34@host` is a valid URL, whose host is the user and whose path has the password. A path prefix may
+ * have an "@" too, so this asks which side of it looks like the server.
+ */
+function hasPasswordWithSlash(address: string): boolean {
+  const [, before = '', port, after = ''] = /^\w+:\/\/([^/]*):(\d*)\/.*@([^/]*)/.exec(address) ?? [];
+  if (port === undefined) return false;
+  const host = /^localhost$|^\[|^(?:\d+\.){3}\d+$|\.[a-z]/i;
+  return Number(port) < 80 || /:\d+$/.test(after) || (host.test(after) && !host.test(before));
 }

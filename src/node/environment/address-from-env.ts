@@ -11,12 +11,16 @@ export interface ServerAddress {
   readonly userinfo?: Userinfo | undefined;
 }
 
-/** Reads the address. As in the CLIs, it may have credentials, or be the relative path of a socket. */
-export function addressFromEnv(environment: Environment): ServerAddress {
-  const setting = readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR');
+/** Reads the address, unless one is given. As in the CLIs, it may have credentials, or be the relative path of a socket. */
+export function addressFromEnv(environment: Environment, given?: string): ServerAddress {
+  const setting =
+    given === undefined
+      ? (readSetting(environment, 'AGENT_ADDR') ?? readSetting(environment, 'ADDR'))
+      : { variable: 'address', value: given };
   if (setting === undefined)
     throw new InvalidInputError('BAO_ADDR or VAULT_ADDR', 'must be set to the address of the server');
   const { variable, value } = setting;
+  if (typeof value !== 'string') throw new InvalidInputError(variable, 'must be a string');
   // The process may change its working directory later.
   if (/^unix:\/\/[^/]/.test(value))
     return { origin: parseAddress(`unix://${resolve(value.slice('unix://'.length))}`, variable) };

@@ -2,18 +2,13 @@ import type { VaultClientOptions } from '../../client.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { parseJson } from '../../core/json.ts';
 import { Secret } from '../../core/secret.ts';
-import { strayProblem } from '../../core/stray-characters.ts';
-import { defaultTransports } from '../../http/default-transports.ts';
-import { checkHeaders, checkNamespace, checkToken, mergeHeaders } from '../../http/request/headers.ts';
-import type { Transport } from '../../http/transport.ts';
-import { defaultTransport } from '../platform.ts';
-import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
-import { parseProxy } from '../transport/proxy.ts';
-import type { OpenTransport } from '../transport/tls-reloaders.ts';
-import { basicAuthorization } from '../transport/userinfo.ts';
-import { addressFromEnv, type ServerAddress } from './address-from-env.ts';
+import { warnOfClientOptions } from '../../http/foreign-options.ts';
+import { checkOptions } from '../../http/request/check-options.ts';
+import type { HeadersFunction } from '../../http/request/dynamic-headers.ts';
+import { checkNamespace, checkToken } from '../../http/request/headers.ts';
+import { addressFromEnv } from './address-from-env.ts';
+import { connectionFromEnv } from './connection-from-env.ts';
 import {
   type Environment,
   readBoolean,
@@ -22,118 +17,86 @@ import {
   type Setting,
   warnOfStrayCharacters,
 } from './environment.ts';
-import { proxyFromEnv } from './proxy-from-env.ts';
+import { definedFields, type FromEnvOptions, type GivenHeaders, givenHeaders } from './given-options.ts';
 import { readOptionalText } from './read-optional-text.ts';
-import { withSystemTrust } from './system-trust.ts';
-import { reloadableTls } from './tls-files.ts';
 
 /**
- * Returns client options from the environment variables that the Vault and OpenBao CLIs use, for
- * `new VaultClient(fromEnv())`. `BAO_*` takes precedence over `VAULT_*`, even if it is empty.
+ * Returns client options from the environment variables that the Vault and OpenBao CLIs use, combined with your
+ * own. `BAO_*` takes precedence over `VAULT_*`, even if it is empty.
  *
  * With either prefix, it reads `ADDR`, `AGENT_ADDR`, `TOKEN`, `TOKEN_PATH`, `NAMESPACE`, `CACERT`,
  * `CACERT_BYTES`, `CAPATH`, `CLIENT_CERT`, `CLIENT_KEY` and their `*_BYTES`, `TLS_SERVER_NAME`,
  * `SKIP_VERIFY`, `CLIENT_TIMEOUT`, `MAX_RETRIES`, `HEADERS`, `PROXY_ADDR` and `HTTP_PROXY`. Without a prefix,
  * it reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Unless you name a CA, the client also trusts the system's.
- * A spread loses that trust, so add options with `Object.assign(fromEnv(), options)`. See `docs/connections.md`.
+ * Renewed TLS files are reloaded. See `docs/connections.md`.
  *
- * Proxy variables without a prefix may be in lower case, and skip loopback addresses. `TOKEN_PATH` may name a missing
- * file, or one of up to 64 kB. Files may be UTF-8 or UTF-16. A `CLIENT_TIMEOUT` of 0 selects the default. Renewed TLS
- * files are reloaded, unless you replace `tls`.
- *
- * @param options - Transport settings that have no environment variable, as in
- *   `fromEnv(process.env, { useNodeHttp: true })`.
- * @throws {@link InvalidInputError} if no address is set, or if a variable is invalid or is only supported by
+ * @param options - Any option of the client, `useNodeHttp` and `maxSockets`. An option wins over its variables,
+ *   unless it is `undefined`. `tls`, `headers` and `retry` merge by field. Your own `fetch` or `transport` replaces
+ *   the TLS and proxy variables. Another `address` still receives the shell's token, unless you pass one, or
+ *   `token: ''` for none.
+ * @throws {@link InvalidInputError} if there is no address, or if a variable is invalid or is only supported by
  *   the CLIs. The error names the variable.
  *
  * @example
  * ```ts
- * const client = new VaultClient(fromEnv());
+ * const client = new VaultClient(fromEnv(process.env, { address: process.argv[2], timeoutMs: 10_000 }));
  * const { data } = await client.kv('secret').get('app/db');
  * ```
  */
 export function fromEnv(
+  environment?: Environment,
+  options?: FromEnvOptions<Exclude<GivenHeaders, HeadersFunction>>,
+): VaultClientOptions;
+/** Combines the environment with options whose `headers` may be a function. See `docs/connections.md`. */
+export function fromEnv(
+  environment?: Environment,
+  options?: FromEnvOptions,
+): VaultClientOptions<Readonly<Record<string, string | Secret>> | HeadersFunction>;
+// `ReturnType` and `Parameters` take the last overload, and programs read the fields of those types.
+export function fromEnv(
+  environment?: Environment,
+  options?: FromEnvOptions<Readonly<Record<string, string | Secret>>, string>,
+): VaultClientOptions;
+export function fromEnv(
   environment: Environment = process.env,
-  options: Pick<NodeTransportOptions, 'useNodeHttp' | 'maxSockets'> = {},
-): VaultClientOptions {
+  options: FromEnvOptions = {},
+): VaultClientOptions<GivenHeaders> {
+  if (typeof options === 'string' || options === null)
+    throw new InvalidInputError('options', 'must be an object, such as { address }');
+  checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
+  warnOfClientOptions({ ...options });
   rejectUnsupported(environment);
-  const address = addressFromEnv(environment);
-  const token = readSetting(environment, 'TOKEN') ?? tokenInFile(readSetting(environment, 'TOKEN_PATH'));
-  const namespace = readSetting(environment, 'NAMESPACE');
-  const timeoutMs = timeoutOf(readSetting(environment, 'CLIENT_TIMEOUT'));
-  const retries = readSetting(environment, 'MAX_RETRIES');
-  const result: VaultClientOptions = {
+  const address = addressFromEnv(environment, options.address);
+  const {
+    namespace = namespaceOf(readSetting(environment, 'NAMESPACE')),
+    timeoutMs = timeoutOf(readSetting(environment, 'CLIENT_TIMEOUT')),
+    nodes,
+    reads,
+    onEvent,
+    clock,
+    random,
+  } = options;
+  const token = tokenOf(environment, options.token);
+  const retry = retryOf(environment, options.retry);
+  const headers = givenHeaders(options.headers);
+  const merged = { token, namespace, timeoutMs, retry, headers, nodes, reads, onEvent, clock, random };
+  return {
     address: address.origin,
-    ...(token !== undefined && { token: new Secret(checkToken(token.value, token.variable)) }),
-    ...(namespace !== undefined && { namespace: checkNamespace(namespace.value, namespace.variable) }),
-    ...(timeoutMs !== undefined && { timeoutMs }),
-    ...(retries !== undefined && { retry: { attempts: count(retries) + 1 } }),
-    ...connectionFrom(environment, address, options),
-  };
-  if (result.tls?.ca === undefined && address.origin.startsWith('https:'))
-    defaultTransports.set(result, withSystemTrust(defaultTransport as OpenTransport, environment));
-  return result;
-}
-
-/**
- * TLS settings alone are passed as a client option. Any other connection setting requires a custom transport.
- */
-function connectionFrom(
-  environment: Environment,
-  { origin, userinfo }: ServerAddress,
-  { useNodeHttp, maxSockets }: NodeTransportOptions,
-): Pick<VaultClientOptions, 'tls' | 'transport'> {
-  const tls = reloadableTls(environment, origin);
-  const headers = headersOf(readSetting(environment, 'HEADERS'));
-  const proxyOf = proxyFromEnv(environment);
-  const proxy = origin.startsWith('unix:') ? undefined : proxyOf(origin);
-  if (proxy !== undefined) parseProxy(proxy.value, proxy.variable);
-  if ((proxy ?? headers ?? userinfo ?? useNodeHttp ?? maxSockets) === undefined)
-    return { ...(tls && { tls }) };
-  const open: OpenTransport = tls =>
-    nodeTransport({ tls, useNodeHttp, maxSockets, proxy: address => proxyOf(address)?.value });
-  const bare = withSystemTrust(open, environment)(tls);
-  const transport = headers === undefined ? bare : withHeaders(bare, headers);
-  if (userinfo === undefined) return { transport };
-  const withBasic = mergeHeaders({ Authorization: basicAuthorization(userinfo) }, headers ?? {});
-  // A gateway may echo the credentials after it has decoded them.
-  const authenticated = withHeaders(bare, withBasic, { ...withBasic, ...userinfo });
-  return { transport: request => (request.origin === origin ? authenticated : transport)(request) };
-}
-
-function withHeaders(
-  transport: Transport,
-  headers: Readonly<Record<string, string>>,
-  secrets: Readonly<Record<string, string>> = headers,
-): Transport {
-  return async request => {
-    const response = await transport({ ...request, headers: mergeHeaders(headers, request.headers) });
-    return Object.assign(response, { addedHeaders: secrets });
+    ...definedFields(merged satisfies Record<MergedOption, unknown>),
+    ...connectionFromEnv(environment, address, options),
   };
 }
 
-function headersOf(setting: Setting | undefined): Readonly<Record<string, string>> | undefined {
-  if (setting === undefined) return undefined;
-  let headers: unknown;
-  try {
-    headers = parseJson(setting.value);
-  } catch {
-    // The error is reported below, because a SyntaxError would quote the value.
+/** A new option of the client does not compile until `fromEnv` passes it on. */
+type MergedOption = Exclude<keyof VaultClientOptions, 'address' | 'tls' | 'fetch' | 'transport'>;
+
+function tokenOf(environment: Environment, given: FromEnvOptions['token']): Secret | undefined {
+  if (given !== undefined) {
+    const text = given instanceof Secret ? given.reveal() : given;
+    return text === '' ? undefined : new Secret(checkToken(text));
   }
-  if (typeof headers !== 'object' || headers === null || Array.isArray(headers)) {
-    // JSON may contain white space and line breaks.
-    const stray = strayProblem(setting.value.replaceAll(/[ \t\r\n]/g, ''));
-    throw new InvalidInputError(
-      setting.variable,
-      stray ?? 'must be a JSON object with a string for each header',
-    );
-  }
-  try {
-    checkHeaders(headers as Record<string, string>);
-  } catch (error) {
-    throw new InvalidInputError(setting.variable, (error as Error).message);
-  }
-  return headers as Record<string, string>;
+  const setting = readSetting(environment, 'TOKEN') ?? tokenInFile(readSetting(environment, 'TOKEN_PATH'));
+  return setting && new Secret(checkToken(setting.value, setting.variable));
 }
 
 /**
@@ -157,11 +120,26 @@ function timeoutOf(setting: Setting | undefined): number | undefined {
   return ms === 0 ? undefined : ms;
 }
 
-function count(setting: Setting): number {
+function namespaceOf(setting: Setting | undefined): string | undefined {
+  return setting && checkNamespace(setting.value, setting.variable);
+}
+
+function retryOf(environment: Environment, given: FromEnvOptions['retry']): FromEnvOptions['retry'] {
+  const {
+    attempts = attemptsOf(readSetting(environment, 'MAX_RETRIES')),
+    forMs,
+    baseDelayMs,
+    maxDelayMs,
+  } = given ?? {};
+  return definedFields({ attempts, forMs, baseDelayMs, maxDelayMs });
+}
+
+function attemptsOf(setting: Setting | undefined): number | undefined {
+  if (setting === undefined) return undefined;
   rejectStrayCharacters(setting);
   // The CLIs have no upper limit, and a large number means "keep trying".
   const value = /^\d+$/.test(setting.value) ? Math.min(Number(setting.value), 999) : Number.NaN;
-  return checkInteger(setting.variable, value, { min: 0, max: 999 });
+  return checkInteger(setting.variable, value, { min: 0, max: 999 }) + 1;
 }
 
 /** Variables that the CLIs support and this client does not, each with the alternative. */

@@ -1,3 +1,4 @@
+import { defaultTransports } from '../../http/default-transports.ts';
 import {
   type AnyTlsOptions,
   adviceOfTransport,
@@ -6,9 +7,24 @@ import {
   type TransportResponse,
   transportErrorCode,
 } from '../../http/transport.ts';
+import { defaultTransport } from '../platform.ts';
 import { type OpenTransport, tlsReloaders } from '../transport/tls-reloaders.ts';
 import type { Environment } from './environment.ts';
 import { readSystemCas, type SystemCas } from './system-cas.ts';
+
+/**
+ * Returns a field that makes a client trust the system's CAs. It must survive a copy of the options, and programs
+ * compare those with `toEqual`, which ignores only `undefined`. So its name has to say where the CAs are.
+ */
+export function systemTrustField(environment: Environment): object {
+  const isOfProcess = environment === process.env;
+  const variables = isOfProcess
+    ? environment
+    : { SSL_CERT_FILE: environment['SSL_CERT_FILE'], SSL_CERT_DIR: environment['SSL_CERT_DIR'] };
+  const field = isOfProcess ? 'systemCas' : `systemCas ${JSON.stringify(variables)}`;
+  defaultTransports.set(field, withSystemTrust(defaultTransport as OpenTransport, variables));
+  return { [field]: undefined };
+}
 
 /**
  * Makes the transports of `open` also trust the system's CAs, unless their `tls` names a CA. Loading them takes
@@ -43,7 +59,7 @@ function eitherTrust(open: OpenTransport, tls: AnyTlsOptions | undefined, load: 
         if (!/UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(transportErrorCode(error) ?? '')) throw error;
         const { certificates, problems } = load();
         if (attempt === 2 || certificates.length === 0) throw explain(error as Error, problems);
-        system ??= open({ ...given, ca: certificates });
+        system ??= open({ ...given, ca: certificates, isSystemCa: true });
         transport = transport === runtime ? system : runtime;
         if (canResend?.() === false) {
           preferred.set(request.origin, transport);

@@ -7,24 +7,33 @@ import { unreadable } from '../files/read-small-file.ts';
 import { reloadingTransport } from '../transport/reload/reloading-transport.ts';
 import { tlsReloaders } from '../transport/tls-reloaders.ts';
 import { warn } from '../warn.ts';
-import { type Environment, readSetting, type Setting } from './environment.ts';
-import { tlsFromEnv } from './tls-from-env.ts';
+import type { Environment, Setting } from './environment.ts';
+import { definedFields } from './given-options.ts';
+import { readTlsSetting, type TlsVariable, tlsFromEnv } from './tls-from-env.ts';
 
 /** A renewal replaces all files within this time, so a shorter problem needs no warning. */
 const renewalMs = 60_000;
 
-/** Returns the TLS settings of the environment. A transport that is given this object reloads their files. */
-export function reloadableTls(environment: Environment, origin: string): TlsOptions | undefined {
-  const settings = (...names: string[]): Setting[] =>
-    names.flatMap(name => readSetting(environment, name) ?? []);
+/** Completes `options` from the environment. A transport that is given the result reloads its files. */
+export function reloadableTls(
+  environment: Environment,
+  origin: string,
+  options: TlsOptions = {},
+): TlsOptions | undefined {
+  const settings = (...names: TlsVariable[]): Setting[] =>
+    names.flatMap(name => readTlsSetting(environment, name, options) ?? []);
   const caFiles = new TlsFiles(settings('CACERT', 'CAPATH').slice(0, 1), settings('CACERT_BYTES'));
   const pairFiles = new TlsFiles(settings('CLIENT_CERT', 'CLIENT_KEY'));
-  const tls = tlsFromEnv(environment, origin);
+  const tls = tlsFromEnv(environment, origin, options);
   if (tls === undefined || !(caFiles.isReloadable || pairFiles.isReloadable)) return tls;
   const { ca, cert, key } = tls;
   const initial = { trust: { ca }, identity: { cert, key } };
   const trust = caFiles.follow(initial.trust, origin);
-  const identity = pairFiles.follow(initial.identity, origin);
+  const identity = pairFiles.follow(
+    initial.identity,
+    origin,
+    definedFields({ cert: options.cert, key: options.key }),
+  );
   tlsReloaders.set(tls, open => {
     const given = { ...tls };
     // What the caller has assigned since must not be replaced by a file.
@@ -58,7 +67,7 @@ class TlsFiles {
   }
 
   /** Returns a function that returns the last valid content, as the same object while that is unchanged. */
-  follow(initial: TlsOptions, origin: string): () => TlsOptions {
+  follow(initial: TlsOptions, origin: string, given?: TlsOptions): () => TlsOptions {
     let current = initial;
     let warnAtMs: number | undefined;
     return () => {
@@ -66,7 +75,7 @@ class TlsFiles {
       try {
         const version = this.#paths.map(versionOf).join();
         if (version !== this.#version) {
-          const found = tlsFromEnv(this.#environment, origin) as TlsOptions;
+          const found = tlsFromEnv(this.#environment, origin, given) as TlsOptions;
           if (contentOf(found) !== contentOf(current)) current = found;
           this.#version = version;
         }

@@ -21,24 +21,54 @@ interface Source<Text = string> {
   readonly text: Text;
 }
 
-/** Reads and validates the TLS settings. Errors name the variable. A file takes precedence over `*_BYTES`. */
-export function tlsFromEnv(environment: Environment, origin: string): TlsOptions | undefined {
-  const file = (name: string): Source | undefined => {
-    const setting = readSetting(environment, name);
+/** The option that replaces each variable. */
+const optionOf = {
+  CACERT: 'ca',
+  CACERT_BYTES: 'ca',
+  CAPATH: 'ca',
+  CLIENT_CERT: 'cert',
+  CLIENT_CERT_BYTES: 'cert',
+  CLIENT_KEY: 'key',
+  CLIENT_KEY_BYTES: 'key',
+  TLS_SERVER_NAME: 'servername',
+} as const;
+
+export type TlsVariable = keyof typeof optionOf;
+
+/** Reads a variable, unless an option replaces it. */
+export function readTlsSetting(
+  environment: Environment,
+  name: TlsVariable,
+  given: TlsOptions,
+): Setting | undefined {
+  return given[optionOf[name]] === undefined ? readSetting(environment, name) : undefined;
+}
+
+/**
+ * Completes the given TLS settings from the environment, and validates them. Errors name the variable or the option.
+ * A file takes precedence over `*_BYTES`.
+ */
+export function tlsFromEnv(
+  environment: Environment,
+  origin: string,
+  given: TlsOptions = {},
+): TlsOptions | undefined {
+  const read = (name: TlsVariable): Setting | undefined => readTlsSetting(environment, name, given);
+  const file = (name: TlsVariable): Source | undefined => {
+    const setting = read(name);
     return setting && { variable: setting.variable, text: readPem(setting.value, setting.variable) };
   };
-  const bytes = (name: string): Source | undefined => {
-    const setting = readSetting(environment, name);
+  const bytes = (name: TlsVariable): Source | undefined => {
+    const setting = read(name);
     return setting && { variable: setting.variable, text: setting.value };
   };
-  const ca = file('CACERT') ?? withCaPath(bytes('CACERT_BYTES'), readSetting(environment, 'CAPATH'));
-  const inMemory = !readSetting(environment, 'CLIENT_CERT') && !readSetting(environment, 'CLIENT_KEY');
+  const ca = file('CACERT') ?? withCaPath(bytes('CACERT_BYTES'), read('CAPATH'));
+  const inMemory = !read('CLIENT_CERT') && !read('CLIENT_KEY');
   const [cert, key] = inMemory
     ? [bytes('CLIENT_CERT_BYTES'), bytes('CLIENT_KEY_BYTES')]
     : [file('CLIENT_CERT'), file('CLIENT_KEY')];
-  const servername = readSetting(environment, 'TLS_SERVER_NAME')?.value;
-  const insecure = readBoolean(environment, 'SKIP_VERIFY');
-  if ([ca, cert, key, servername].every(part => part === undefined) && !insecure) return undefined;
+  const servername = read('TLS_SERVER_NAME')?.value;
+  const { insecureSkipVerify: insecure = readBoolean(environment, 'SKIP_VERIFY') } = given;
   if (ca?.text.length === 0 && origin.startsWith('https:') && !insecure)
     throw new InvalidInputError(ca.variable, 'names a file or folder without a PEM certificate');
   const tls = {
@@ -47,12 +77,17 @@ export function tlsFromEnv(environment: Environment, origin: string): TlsOptions
     ...(key !== undefined && { key: new Secret(key.text) }),
     ...(servername !== undefined && { servername }),
     ...(insecure && { insecureSkipVerify: true }),
+    ...given,
   };
-  const suffix = inMemory ? '_BYTES' : '';
+  if (Object.keys(tls).length === 0) return undefined;
+  const nameOf = (option: 'cert' | 'key'): string => {
+    const name = `CLIENT_${option.toUpperCase()}${inMemory ? '_BYTES' : ''}`;
+    return 'cert' in given || 'key' in given ? `tls.${option}` : `BAO_${name} or VAULT_${name}`;
+  };
   tlsSettings(tls, {
-    ca: ca?.variable ?? '',
-    cert: cert?.variable ?? `BAO_CLIENT_CERT${suffix} or VAULT_CLIENT_CERT${suffix}`,
-    key: key?.variable ?? `BAO_CLIENT_KEY${suffix} or VAULT_CLIENT_KEY${suffix}`,
+    ca: ca?.variable ?? 'tls.ca',
+    cert: cert?.variable ?? nameOf('cert'),
+    key: key?.variable ?? nameOf('key'),
   });
   return tls;
 }

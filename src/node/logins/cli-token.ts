@@ -41,7 +41,7 @@ export interface CliToken extends CredentialSource {
  * import { VaultClient } from '@org/vault-lifecycle';
  * import { cliToken, fromEnv } from '@org/vault-lifecycle/node';
  *
- * const client = new VaultClient(Object.assign(fromEnv(), { token: await cliToken().get() }));
+ * const client = new VaultClient(fromEnv(process.env, { token: (await cliToken().get()) ?? '' }));
  * ```
  */
 export function cliToken(

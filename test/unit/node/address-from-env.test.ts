@@ -78,3 +78,49 @@ test("the values of VAULT_HEADERS are not removed from the server's own errors",
   const options = fromEnv({ VAULT_ADDR: origin, VAULT_HEADERS: '{"X-Auth-Type":"token"}' });
   await expect(new VaultClient(options).read('a')).rejects.toMatchObject({ errors: ['invalid token'] });
 });
+
+test.each([
+  'deploy:/CANARY@vault',
+  'deploy:7/CANARY@vault',
+  'ada.l:42/a/CANARY@vault.test/prefix',
+  'ada.l:4200/CANARY@vault.test:8200',
+  'deploy:8200/CANARY@vault.test',
+  'deploy:443/CANARY@127.0.0.1',
+])('a password with a slash is rejected wherever an address is taken, and not shown (%#)', async rest => {
+  const [text, address] = [`https://${rest}`, 'https://vault.test'];
+  for (const use of [
+    () => fromEnv({ VAULT_ADDR: text }),
+    () => fromEnv({}, { address: text }),
+    () => fromEnv({ HTTPS_PROXY: text }, { address }),
+    () => new VaultClient({ address: text }),
+    () => new VaultClient({ address, nodes: [text] }),
+  ]) {
+    const error = await failure((async () => use())());
+    expect(error.message).toContain('percent-encode');
+    expect(shown(error)).not.toContain('CANARY');
+  }
+});
+
+test.each([
+  'vault:8200/@team',
+  'vault:8200/team@prod',
+  'vault:8200/vault@2.0',
+  'gateway/user/ada@example.com',
+  'gateway.test:8443/user/ada@example.com',
+  'localhost:8443/ada@example.com/vault',
+  '[::1]:8443/ada@example.com',
+])('the path prefix of %s is no password', rest => {
+  expect(fromEnv({ VAULT_ADDR: `https://${rest}` }).address).toBe(`https://${rest}`);
+});
+
+test.each(['', '<html>Authorization Required</html>', '{"message":"Unauthorized"}'])(
+  "a gateway's 401 is called a wrong password only if that was sent (%#)",
+  async page => {
+    const { origin } = await loopback((_, response) => response.writeHead(401).end(page));
+    const messageOf = async (address: string, headers?: Record<string, string>) =>
+      (await failure(new VaultClient(fromEnv({ VAULT_ADDR: address }, { headers })).read('a'))).message;
+    expect(await messageOf(withUserinfo(origin))).toContain('wrong password');
+    expect(await messageOf(withUserinfo(origin), { Authorization: 'Bearer a' })).not.toContain('password');
+    expect(await messageOf(origin)).not.toContain('password');
+  },
+);

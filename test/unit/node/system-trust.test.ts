@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import tls from 'node:tls';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
-import { VaultClient } from '../../../src/index.ts';
+import { VaultClient, type VaultClientOptions } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import { readSystemCas } from '../../../src/node/environment/system-cas.ts';
 import { withSystemTrust } from '../../../src/node/environment/system-trust.ts';
@@ -61,12 +61,43 @@ test("a client with a named CA, or without fromEnv, does not trust the system's 
   await new VaultClient(fromEnv(environment)).read('a');
   for (const options of [
     { address: origin },
+    fromEnv(environment, { tls: { ca: other.caPem } }),
     { ...fromEnv(environment), tls: { ca: other.caPem } },
     Object.assign(fromEnv(environment), { tls: { ca: other.caPem } }),
     fromEnv({ ...environment, VAULT_CACERT_BYTES: other.caPem }),
     fromEnv({ ...environment, VAULT_CACERT_BYTES: other.caPem }, { useNodeHttp: true }),
   ])
     await expect(new VaultClient(options).read('a')).rejects.toThrow('is not trusted');
+});
+
+test.each<[string, (options: VaultClientOptions) => VaultClientOptions]>([
+  ['a spread', options => ({ ...options, timeoutMs: 10_000 })],
+  ['Object.entries', options => Object.fromEntries(Object.entries(options)) as VaultClientOptions],
+  ['structuredClone', structuredClone],
+])("a copy by %s trusts the system's CAs of its own environment", async (_, copy) => {
+  const { environment, origin } = await serve();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
+  const [trusting, doubting] = [
+    [fromEnv(), fromEnv(environment)],
+    fromEnv({ ...environment, SSL_CERT_FILE: missing }),
+  ];
+  for (const options of trusting) {
+    expect(options).toEqual({ address: origin });
+    await new VaultClient(copy(options)).read('a');
+  }
+  await expect(new VaultClient(copy(doubting)).read('a')).rejects.toThrow('is not trusted');
+});
+
+test("an https address from an option gets the system's CAs, although VAULT_ADDR needs none", async () => {
+  const options = fromEnv({ ...store, VAULT_ADDR: 'http://vault.test' }, { address: (await serve()).origin });
+  expect((await new VaultClient(options).read('a')).data).toEqual({});
+});
+
+test('a CA of the system cannot cover a whole top-level domain', async () => {
+  const { environment } = await serve(company.issue({ dnsNames: ['*.test'] }));
+  const vault = new VaultClient(fromEnv({ ...environment, VAULT_TLS_SERVER_NAME: 'vault.test' }));
+  await expect(vault.read('a')).rejects.toThrow('for another name');
 });
 
 test('the options of fromEnv can be combined with fetch', async () => {

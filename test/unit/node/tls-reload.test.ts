@@ -98,6 +98,20 @@ describe.each([{}, { useNodeHttp: true }])('a client from fromEnv with the optio
     expect(warnings).not.toHaveBeenCalled();
   });
 
+  test('follows the files of the variables that no option replaces', async () => {
+    const { environment, write, serve, warnings } = await setUp();
+    const withCa = new VaultClient(fromEnv(environment, { ...options, tls: { ca: oldCa.caPem } }));
+    const withPair = new VaultClient(fromEnv(environment, { ...options, tls: pair('own') }));
+    expect([await nameOf(withCa), await nameOf(withPair)]).toEqual(['first', 'own']);
+    write(pair('second'));
+    expect(await nameOf(withCa)).toBe('second');
+    write({ ca: newCa.caPem });
+    serve(newCa);
+    expect(await nameOf(withPair)).toBe('own');
+    await expect(nameOf(withCa)).rejects.toThrow('not trusted');
+    expect(warnings).not.toHaveBeenCalled();
+  });
+
   test('ignores a rewritten file with the same content, and checks only once a second', async () => {
     const { vault, write, probes } = await working();
     write({ ca: oldCa.caPem });

@@ -23,7 +23,7 @@ issue unrelated unrelated "$ca"
 issue intermediate root "$ca"
 issue sibling root "$ca"
 issue server intermediate "$loopback"
-issue named root 'subjectAltName=DNS:vault.test,DNS:*.nodes.test'
+issue named root 'subjectAltName=DNS:vault.test,DNS:*.nodes.test,DNS:*.vault-internal'
 issue self-signed self-signed "$loopback"
 issue expired root "$loopback" "$ec" -1
 issue client root "$client"

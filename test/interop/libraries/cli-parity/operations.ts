@@ -12,6 +12,7 @@ export type Outcome = 'works' | 'fails' | 'false success';
 export interface Shell {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
+  readonly flags?: readonly string[];
 }
 
 interface Definition {
@@ -20,14 +21,17 @@ interface Definition {
 }
 
 const definitions: Record<Operation, Definition> = {
-  read: { command: () => 'read secret/data/greeting', hasEffect: output => output.includes('good-morning') },
+  read: {
+    command: () => 'read FLAGS secret/data/greeting',
+    hasEffect: output => output.includes('good-morning'),
+  },
   write: {
-    command: ({ id }) => `write plain/${id} id=${id}`,
+    command: ({ id }) => `write FLAGS plain/${id} id=${id}`,
     hasEffect: async (_, { id }, request) => (await request('GET', `plain/${id}`)).text.includes(id),
   },
-  list: { command: () => 'list secret/metadata', hasEffect: output => output.includes('greeting') },
+  list: { command: () => 'list FLAGS secret/metadata', hasEffect: output => output.includes('greeting') },
   login: {
-    command: () => 'write -field=token_accessor auth/approle/login role_id=app secret_id=sesame',
+    command: () => 'write FLAGS -field=token_accessor auth/approle/login role_id=app secret_id=sesame',
     async hasEffect(output, _, request) {
       const accessor = output.replaceAll('"', '').trim();
       return (await request('POST', 'auth/token/lookup-accessor', { accessor })).text.includes(
@@ -36,12 +40,12 @@ const definitions: Record<Operation, Definition> = {
     },
   },
   revoke: {
-    command: ({ token }) => `token revoke ${token}`,
+    command: ({ token }) => `token revoke FLAGS ${token}`,
     hasEffect: async (_, { token }, request) =>
       (await request('POST', 'auth/token/lookup', { token })).text.includes('bad token'),
   },
   snapshot: {
-    command: ({ file }) => `operator raft snapshot save ${file}`,
+    command: ({ file }) => `operator raft snapshot save FLAGS ${file}`,
     hasEffect: (_, { file }) => isSnapshot(file),
   },
 };
@@ -68,15 +72,20 @@ export async function runOperations(
     file: join(cluster.folder, `${id}.snap`),
     leaderTimeoutMs,
   };
+  const { flags = [] } = shell;
   const program =
-    client === 'package' && (await execute(process.execPath, ['program.mjs', JSON.stringify(job)], shell));
+    client === 'package' &&
+    (await execute(process.execPath, ['program.mjs', JSON.stringify(job), ...flags], shell));
   if (program && !program.ok) throw new Error(`the program crashed: ${program.text}`);
   const errors: string[] = [];
   const outcomes = operations.map(async (name): Promise<[Operation, Outcome]> => {
     const { command, hasEffect } = definitions[name];
+    const args = command(job)
+      .split(' ')
+      .flatMap(word => (word === 'FLAGS' ? flags : word));
     const report: Report = program
       ? JSON.parse(program.text)[name]
-      : await execute(serverBinary(cluster.flavor.id), command(job).split(' '), shell);
+      : await execute(serverBinary(cluster.flavor.id), args, shell);
     if (report.ok) return [name, (await hasEffect(report.text, job, request)) ? 'works' : 'false success'];
     errors.push(`${name}: ${report.text.replaceAll(/\s+/g, ' ')}`);
     return [name, 'fails'];

@@ -1,4 +1,5 @@
 /** The package's side of a row. It is a process of its own, because Node reads some variables only when it starts. */
+import { readFileSync } from 'node:fs';
 import { VaultClient } from '../../../../src/index.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/index.ts';
 import { fileSink, fromEnv } from '../../../../src/node/index.ts';
@@ -20,6 +21,22 @@ export interface Report {
 }
 
 const job: Job = JSON.parse(process.argv[2] as string);
+const flag = (name: string): string | undefined =>
+  process.argv.find(word => word.startsWith(`-${name}=`))?.slice(name.length + 2);
+const parsed = <Value>(name: string, parse: (text: string) => Value): Value | undefined =>
+  flag(name) === undefined ? undefined : parse(flag(name) as string);
+const options = {
+  address: flag('address'),
+  namespace: flag('namespace'),
+  headers: parsed('header', text => Object.fromEntries([text.split('=')])),
+  tls: {
+    ca: parsed('ca-cert', readFileSync),
+    cert: parsed('client-cert', readFileSync),
+    key: parsed('client-key', readFileSync),
+    servername: flag('tls-server-name'),
+    insecureSkipVerify: parsed('tls-skip-verify', text => text === 'true'),
+  },
+};
 const calls: Record<Operation, (vault: VaultClient) => Promise<unknown>> = {
   read: vault => vault.kv('secret').read('greeting'),
   write: vault => vault.write(`plain/${job.id}`, { id: job.id }),
@@ -32,7 +49,10 @@ const calls: Record<Operation, (vault: VaultClient) => Promise<unknown>> = {
 
 const reports = Object.entries(calls).map(async ([name, call]): Promise<[string, Report]> => {
   try {
-    return [name, { ok: true, text: JSON.stringify(await call(new VaultClient(fromEnv()))) ?? '' }];
+    return [
+      name,
+      { ok: true, text: JSON.stringify(await call(new VaultClient(fromEnv(process.env, options)))) ?? '' },
+    ];
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     return [name, { ok: false, text: `${code}: ${message}` }];

@@ -2,7 +2,8 @@
  * A row is a list of assignments, on top of `VAULT_ADDR=$plain VAULT_TOKEN=$token`. `$name` is a value of testbed.ts or
  * stand-ins.ts, `<file` is a file's text, and certificates.sh writes the files. On OpenBao, `VAULT_` becomes `BAO_`
  * unless the row has a `BAO_` variable of its own. `SYSTEM_CA` is no variable of either client: operations.ts makes
- * that file the system's store, in a private mount namespace.
+ * that file the system's store, in a private mount namespace. `-name=value` is a flag of the command, which program.ts
+ * passes to `fromEnv`.
  */
 import type { Flavor } from '../../../servers/index.ts';
 import type { Outcome } from './operations.ts';
@@ -65,6 +66,7 @@ const client = (certificate: string, key: string): string =>
 const proxied = 'VAULT_ADDR=https://$dead VAULT_CACERT=root.pem';
 /** `HTTP_PROXY` never applies to loopback. 0.0.0.0 does not count as loopback, although Linux connects there. */
 const remote = (scheme: string, name: string): string => `VAULT_ADDR=${scheme}://0.0.0.0:$${name}.port`;
+const behindProxy = 'HTTPS_PROXY=$proxy -address=https://0.0.0.0:$dead.port -tls-server-name=localhost';
 
 export function rowsOf({ product }: Flavor): Record<string, Record<string, Expected>> {
   const isBao = product === 'openbao';
@@ -79,7 +81,9 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       'VAULT_ADDR=unix://./folder/../socket': works,
       'VAULT_ADDR=https://ada:p%40ss@$needsBasic VAULT_CACERT=root.pem': works,
       'VAULT_ADDR=https://ada:p@ss@$needsBasic SSL_CERT_FILE=root.pem': works,
-      'VAULT_ADDR=https://ada:sesame@$needsBasic VAULT_CACERT=root.pem': fails(/^(?!.*sesame).*401/),
+      'VAULT_ADDR=https://ada:sesame@$needsBasic VAULT_CACERT=root.pem': fails(
+        /^(?!.*sesame).*401.*wrong password/,
+      ),
       'VAULT_ADDR=http://$dead': fails(/ECONNREFUSED/),
       'VAULT_ADDR=http://127.0.0.1:$tls.port': fails(/https/i),
       'VAULT_ADDR=http://$dead VAULT_AGENT_ADDR=$agent': works,
@@ -111,6 +115,7 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       'VAULT_ADDR=$needsHeader': fails(/403/),
       'VAULT_ADDR=$needsHeader VAULT_HEADERS={"X-Gate":"open"}': isBao ? onlyPackage : works,
       'VAULT_ADDR=$slow VAULT_CLIENT_TIMEOUT=1 VAULT_MAX_RETRIES=0': fails(/TIMEOUT/, onlySnapshot),
+      'VAULT_ADDR=$manyCookies': works,
       'VAULT_CLIENT_TIMEOUT=1m30s': works,
       'VAULT_CLIENT_TIMEOUT=0': works,
       'VAULT_ADDR=$sealedOnce VAULT_MAX_RETRIES=3': {
@@ -201,6 +206,8 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       [`${named} VAULT_TLS_SERVER_NAME=vault.test`]: works,
       [`${named} VAULT_TLS_SERVER_NAME=vault.test.`]: works,
       [`${named} VAULT_TLS_SERVER_NAME=One.Nodes.test`]: works,
+      [`${named} VAULT_TLS_SERVER_NAME=vault-0.vault-internal`]: works,
+      [`${named} VAULT_TLS_SERVER_NAME=a.vault-0.vault-internal`]: untrusted,
       [`${named} VAULT_TLS_SERVER_NAME=other.test`]: untrusted,
       [`${remote('https', 'tls')} VAULT_CACERT=root.pem VAULT_TLS_SERVER_NAME=127.0.0.1`]: works,
       [`${tls} VAULT_CACERT=root.pem VAULT_TLS_SERVER_NAME=127.0.0.2`]: untrusted,
@@ -248,6 +255,50 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       [`${remote('http', 'plain')} HTTP_PROXY=$dead`]: fails(/proxy/),
       [`${remote('http', 'plain')} HTTP_PROXY=$dead NO_PROXY=.test,0.0.0.0/8`]: works,
       'HTTP_PROXY=$dead': works,
+    },
+    // Only the right server, route and identity make a row work: the others are dead, or are rejected.
+    flags: {
+      'VAULT_ADDR= -address=$plain': works,
+      'VAULT_ADDR=http://$dead BAO_ADDR=http://$dead -address=$plain': works,
+      '-address=http://$dead': fails(/ECONNREFUSED/),
+      'VAULT_AGENT_ADDR=http://$dead -address=$plain': {
+        ...onlyPackage,
+        difference: 'connects to the agent',
+      },
+      'VAULT_TOKEN=wrong VAULT_ADDR=http://$dead -address=$plain': denied,
+      'VAULT_ADDR=https://ada:p%40ss@$dead -address=https://$needsBasic -ca-cert=root.pem': fails(/401/),
+      '-address=https://ada:p%40ss@$needsBasic -ca-cert=root.pem': works,
+      'HTTP_PROXY=$proxy -address=http://0.0.0.0:$dead.port': works,
+      [`${remote('http', 'dead')} HTTP_PROXY=$dead -address=$plain`]: works,
+      'HTTP_PROXY=$dead NO_PROXY=0.0.0.0 -address=http://0.0.0.0:$plain.port': works,
+      [`${behindProxy} VAULT_CACERT=unrelated.pem -ca-cert=root.pem`]: works,
+      [`${behindProxy} SYSTEM_CA=root.pem VAULT_TLS_SERVER_NAME=other.test`]: works,
+      'SYSTEM_CA=root.pem -address=$tls': works,
+      'SYSTEM_CA=root.pem -address=$tls -ca-cert=sibling.pem': onlyNamedCa,
+      'SYSTEM_CA=root.pem -address=$mtls -client-cert=client.pem -client-key=client.key': works,
+      [`${tls} VAULT_CACERT=root.pem -ca-cert=sibling.pem`]: untrusted,
+      [`${tls} VAULT_CACERT_BYTES=<root.pem -ca-cert=sibling.pem`]: untrusted,
+      [`${tls} VAULT_CAPATH=folder -ca-cert=sibling.pem`]: isBao
+        ? onlyCommand('`BAO_CAPATH`', /certificate/)
+        : untrusted,
+      [`${tls} VAULT_CACERT=missing.pem -ca-cert=root.pem`]: {
+        ...onlyPackage,
+        difference: 'does not need that file',
+      },
+      [`${tls} VAULT_SKIP_VERIFY=true -ca-cert=sibling.pem`]: works,
+      [`${tls} VAULT_SKIP_VERIFY=true -tls-skip-verify=false`]: onlyCommand(
+        'still skips verification',
+        /certificate/,
+      ),
+      [`${client('client.pem', 'client.key')} VAULT_CACERT=unrelated.pem -ca-cert=root.pem`]: works,
+      [`${client('stranger.pem', 'stranger.key')} -client-cert=client.pem -client-key=client.key`]: works,
+      [`${client('client.pem', 'client.key')} -client-cert=stranger.pem -client-key=stranger.key`]:
+        fails(/client certificate/),
+      'VAULT_HEADERS={"X-Gate":"shut"} -address=$needsHeader -header=X-Gate=open': isBao
+        ? works
+        : { ...onlyPackage, difference: "still sends the variable's value" },
+      'VAULT_NAMESPACE=other -namespace=': works,
+      ...(isBao && { 'VAULT_NAMESPACE=other -namespace=team': { ...works, command: noSnapshot } }),
     },
     gateways: {
       ...gateway('Caddy', { ...fails(/PROTOCOL|NO_ACTIVE_NODE/), command: emptySuccess }, fails(/502/)),

@@ -55,6 +55,9 @@ export async function startStandIns(
   const needsHeader = createServer((from, to) =>
     from.headers['x-gate'] === 'open' ? forward(from, to) : to.writeHead(403).end(),
   );
+  const manyCookies = createServer((from, to) =>
+    forward(from, to.setHeader('Set-Cookie', 'a'.repeat(60_000))),
+  );
   const redirect = createServer((from, to) => to.writeHead(307, { Location: tls + from.url }).end());
   const slow = createServer((from, to) => {
     const timer = setTimeout(forward, isForSnapshot(from) ? 0 : 10_000, from, to);
@@ -67,6 +70,7 @@ export async function startStandIns(
     socksProxy: await listen('', socksProxy(tls)),
     needsBasic: await listen('', needsBasic),
     needsHeader: await listen('http://', needsHeader),
+    manyCookies: await listen('http://', manyCookies),
     redirectToTls: await listen('http://', redirect),
     slow: await listen('http://', slow),
     sealedOnce: await listen('http://', unavailable(1, 'Vault is sealed')),

@@ -113,7 +113,7 @@ export async function startTestbed(flavor: Flavor, defer: Defer): Promise<Testbe
   const serverOf = async (assignments: string): Promise<Server> => {
     if (/\$(standby|roundRobin)/.test(assignments))
       return await once('cluster', () => startServer({ flavor: flavor.id, nodes: 3 }, defer));
-    const hasNamespace = flavor.product === 'openbao' && assignments.includes('NAMESPACE=team');
+    const hasNamespace = flavor.product === 'openbao' && /NAMESPACE=team$/i.test(assignments);
     return hasNamespace ? await once('team', () => addNamespace(single, 'team')) : single;
   };
 
@@ -121,16 +121,18 @@ export async function startTestbed(flavor: Flavor, defer: Defer): Promise<Testbe
     const server = await serverOf(assignments);
     const prefix = flavor.product === 'openbao' && !assignments.includes('BAO_') ? 'BAO_' : 'VAULT_';
     const env: NodeJS.ProcessEnv = { HOME: cwd, PATH: process.env['PATH'] };
+    const flags: string[] = [];
     for (const assignment of `VAULT_ADDR=$plain VAULT_TOKEN=$token ${assignments}`.split(' ')) {
-      let [name = '', value = ''] = assignment.split('=');
+      let [name = '', value = ''] = assignment.split(/=(.*)/);
       for (const [reference] of value.matchAll(/\$[\w.]+/g)) {
         const found = await lookUp(reference.slice(1), server);
         if (found === undefined) throw new Error(`the testbed has no ${reference}`);
         value = value.replace(reference, found);
       }
-      env[name.replace('VAULT_', prefix)] = value.startsWith('<') ? read(value.slice(1)) : value;
+      if (name.startsWith('-')) flags.push(`${name}=${value}`);
+      else env[name.replace('VAULT_', prefix)] = value.startsWith('<') ? read(value.slice(1)) : value;
     }
-    return { server, shell: { cwd, env } };
+    return { server, shell: { cwd, env, flags } };
   };
 }
 

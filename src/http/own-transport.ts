@@ -1,0 +1,28 @@
+import { InvalidInputError } from '../core/errors.ts';
+import { fetchTransport } from './fetch-transport.ts';
+import type { AnyTlsOptions, Transport } from './transport.ts';
+
+interface ConnectionOptions {
+  readonly fetch?: typeof globalThis.fetch | undefined;
+  readonly tls?: AnyTlsOptions | undefined;
+  readonly transport?: Transport | undefined;
+}
+
+/** Returns the caller's `transport` or `fetch`, if there is one. Throws if it would leave another option unused. */
+export function ownTransport({ fetch, tls, transport }: ConnectionOptions): Transport | undefined {
+  if (fetch !== undefined) {
+    if (typeof fetch !== 'function') throw new InvalidInputError('fetch', 'must be a function');
+    if ((transport ?? tls) !== undefined) {
+      const other = transport === undefined ? 'tls' : 'transport';
+      throw new InvalidInputError('fetch', `cannot be combined with "${other}"`);
+    }
+    return fetchTransport(fetch);
+  }
+  if (tls !== undefined && transport !== undefined) {
+    throw new InvalidInputError(
+      'tls',
+      'cannot be combined with "transport"; pass it to that transport, or to fromEnv if that has created it',
+    );
+  }
+  return transport;
+}

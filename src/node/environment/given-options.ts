@@ -1,0 +1,44 @@
+/** The second argument of `fromEnv`, in which `undefined` is a flag that was not given. */
+import type { VaultClientOptions } from '../../client.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { Secret } from '../../core/secret.ts';
+import type { HeadersFunction } from '../../http/request/dynamic-headers.ts';
+import type { AnyTlsOptions, TlsOptions } from '../../http/transport.ts';
+import type { NodeTransportOptions } from '../transport/node-transport.ts';
+import { pemText } from '../transport/tls-settings.ts';
+
+export type GivenHeaders = Readonly<Record<string, string | Secret | undefined>> | HeadersFunction;
+
+export interface FromEnvOptions<HeadersOption = GivenHeaders, Pem = string | Uint8Array>
+  extends Omit<VaultClientOptions<HeadersOption, Pem>, 'address'>,
+    Pick<NodeTransportOptions, 'useNodeHttp' | 'maxSockets'> {
+  /** Replaces `ADDR` and `AGENT_ADDR`. Like them, it may have a gateway's password, or be a socket's relative path. */
+  readonly address?: string | undefined;
+  /** Replaces `TOKEN` and `TOKEN_PATH`. `''` means no token. */
+  readonly token?: string | Secret | undefined;
+}
+
+/** Returns the fields that have a value, or `undefined` if none has. */
+export function definedFields<Fields extends object>(fields: Fields): Fields | undefined {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return entries.length === 0 ? undefined : (Object.fromEntries(entries) as Fields);
+}
+
+export function givenTls(tls: AnyTlsOptions = {}): TlsOptions | undefined {
+  if (typeof tls !== 'object' || tls === null)
+    throw new InvalidInputError('tls', 'must be an object, such as { ca }');
+  const { ca, cert, key, servername, insecureSkipVerify } = tls;
+  return definedFields({
+    ca: Array.isArray(ca) ? ca.map(pemText) : ca && pemText(ca as string | Uint8Array),
+    cert: cert && pemText(cert),
+    key: key && (key instanceof Secret ? key : new Secret(pemText(key))),
+    servername,
+    insecureSkipVerify,
+  });
+}
+
+/** Anything but a plain object is left for the client to call or to reject. */
+export function givenHeaders(headers: GivenHeaders | undefined): GivenHeaders | undefined {
+  const isPlain = typeof headers === 'object' && headers !== null && !(Symbol.iterator in headers);
+  return isPlain ? definedFields(headers) : headers;
+}

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { testFolder } from '../../unit/audit/logs.ts';
+import { loopback } from '../../unit/node/loopback.ts';
+import { blockOf, outputOf } from './migration-pages.ts';
+
+it("the recipe for a form in docs/connections.md uses the shell's proxy, and none of its credentials", async () => {
+  const seen: string[] = [];
+  const proxy = await loopback(({ url, headers }, response) => {
+    seen.push(JSON.stringify([url, headers]));
+    response.end('{"data":{}}');
+  });
+  const code = `${blockOf('connections.md', '### Settings from a form').code}
+    await connect({ address: 'http://vault.test', token: '', namespace: '', ca: '' }).read('kv/a');`;
+  const env = {
+    http_proxy: proxy.origin,
+    BAO_ADDR: 'http://SHELL.test',
+    BAO_TOKEN: 'SHELL',
+    VAULT_NAMESPACE: 'SHELL',
+    VAULT_HEADERS: '{"X-Gate":"SHELL"}',
+    VAULT_CLIENT_CERT: 'missing',
+  };
+  await outputOf({ language: 'ts', code }, { folder: testFolder(), env });
+  expect(seen).toEqual([expect.stringMatching(/^(?!.*SHELL).*http:\/\/vault.test\/v1\/kv\/a/)]);
+});
