@@ -1,14 +1,19 @@
+import type { Duration } from '../core/duration.ts';
 import type { AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
-import { credentialText, Secret } from '../core/secret.ts';
+import { credentialText, revealIfSecret, type Secret, type WithSecrets } from '../core/secret.ts';
+import { withoutFields } from '../core/without-fields.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
 import type { ResponseErrorFields } from '../http/errors/error-from-response.ts';
+import { unlessBlocked } from '../http/errors/intermediary.ts';
+import { addedCheck } from '../http/request/added-check.ts';
 import type { Call } from '../http/request/call.ts';
 import { secretIdLimits, withRoleLimits } from '../http/request/check-limits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
 import { type ListOptions, listPages } from '../http/response/list-keys.ts';
+import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuthMountMissingError } from './auth-mount-missing-error.ts';
@@ -28,6 +33,10 @@ interface EitherNames<Value> {
 /** A role_id and a secret_id, under Vault's names or in camelCase. Both mean the same. */
 export type AppRoleCredentials<Value = string | Secret> = EitherNames<Value> &
   ({ readonly role_id: Value } | { readonly roleId: Value });
+
+/** A role that was read, in which two fields have wider types than in a request. */
+type EditedRole = Omit<WithSecrets<AppRoleRequest, 'role_id'>, 'token_type' | 'secret_id_bound_cidrs'> &
+  Pick<AppRole, 'token_type' | 'secret_id_bound_cidrs'>;
 
 /** The AppRole auth method, for machine logins: `vault.auth.approle()`. */
 export class AppRoleApi {
@@ -62,7 +71,7 @@ export class AppRoleApi {
    */
   async login(
     credentials: AppRoleCredentials,
-    options: CallOptions & { readonly mfa?: MfaAnswer | undefined } = {},
+    options: CallOptions & { readonly mfa?: MfaAnswer<string | Secret> | undefined } = {},
   ): Promise<AuthInfo> {
     const { mfa, ...rest } = options;
     const role_id = credentialText(...underEitherName(credentials, 'role_id', 'roleId'));
@@ -127,11 +136,40 @@ export class AppRoleApi {
   /**
    * Creates a role, or changes the given settings of one. Names are stored in lower case.
    *
+   * It accepts the result of {@link readRole}. If the request has `local_secret_ids` and the role exists, it also reads
+   * the role, to check that the value is unchanged.
+   *
    * Request: `POST /auth/{approle}/role/{role}`. Permissions: create or update. Retries: yes.
    */
-  async writeRole(role: string, request: AppRoleRequest, options?: CallOptions): Promise<void> {
-    const call = { ...this.#callFor(role, options), body: request, repeat: 'safe' } as const;
-    await this.#requester.request('POST /auth/{+approle}/role/{role}', call);
+  async writeRole(
+    role: string,
+    request: WithSecrets<AppRoleRequest, 'role_id'> | EditedRole,
+    options?: CallOptions,
+  ): Promise<void> {
+    const route = 'POST /auth/{+approle}/role/{role}';
+    const call = {
+      ...this.#callFor(role, options),
+      body: request as AppRoleRequest,
+      repeat: 'safe',
+    } as const;
+    const { local_secret_ids, alias_metadata, token_strictly_bind_ip } = { ...request };
+    try {
+      await this.#requester.request(route, call);
+    } catch (error) {
+      // Servers reject this field for an existing role, even if its value is unchanged.
+      if (!isVaultError(error) || !/local_secret_ids can only be modified/.test(error.message)) throw error;
+      const current = await this.readRole(role, addedCheck({ ...options, fromLeader: true })).catch(
+        unlessBlocked,
+      );
+      if (current === undefined || current.local_secret_ids !== local_secret_ids) throw error;
+      // Servers would also store a `null` that was read as an empty list.
+      const unchanged = (['local_secret_ids', 'secret_id_bound_cidrs'] as const).filter(
+        name => current[name] === request[name],
+      );
+      await this.#requester.request(route, { ...call, body: withoutFields(call.body, unchanged) });
+    }
+    const ignoredBy = { openbao: { alias_metadata }, vault: { token_strictly_bind_ip } };
+    await warnOfUnsupportedFields(this.#requester, 'approle.writeRole', ignoredBy, options);
   }
 
   /**
@@ -162,8 +200,12 @@ export class AppRoleApi {
    * Sets the role_id of a role. Request: `POST /auth/{approle}/role/{role}/role-id`. Permissions: update. Retries:
    * yes.
    */
-  async writeRoleId(role: string, roleId: string, options?: CallOptions): Promise<void> {
-    const call = { ...this.#callFor(role, options), body: { role_id: roleId }, repeat: 'safe' } as const;
+  async writeRoleId(role: string, roleId: string | Secret, options?: CallOptions): Promise<void> {
+    const call = {
+      ...this.#callFor(role, options),
+      body: { role_id: roleId as string },
+      repeat: 'safe',
+    } as const;
     await this.#requester.request('POST /auth/{+approle}/role/{role}/role-id', call);
   }
 
@@ -193,7 +235,7 @@ export class AppRoleApi {
   async createWrappedSecretId(
     role: string,
     request: SecretIdRequest,
-    options: CallOptions & { readonly ttl: string },
+    options: CallOptions & { readonly ttl: Duration },
   ): Promise<WrapInfo> {
     const wrapped = this.#callFor(role, wrapping(options));
     const call = { ...wrapped, body: withRoleLimits(secretIdLimits, request, wrapped) };
@@ -208,10 +250,10 @@ export class AppRoleApi {
    */
   async createCustomSecretId(
     role: string,
-    request: SecretIdRequest & { readonly secret_id: string },
+    request: SecretIdRequest & { readonly secret_id: string | Secret },
     options?: CallOptions,
   ): Promise<SecretId> {
-    const body = withRoleLimits(secretIdLimits, request, options);
+    const body = withRoleLimits(secretIdLimits, request as { readonly secret_id: string }, options);
     const call = { ...this.#callFor(role, options), needs: ['data'], body };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/custom-secret-id', call)).data;
   }
@@ -322,12 +364,8 @@ export function underEitherName<Value>(
 ): readonly [name: string, value: Value | undefined] {
   const { [name]: value, [otherName]: other } = given;
   if (value === undefined && other !== undefined) return [otherName, other];
-  if (other !== undefined && textOf(value) !== textOf(other)) {
+  if (other !== undefined && revealIfSecret(value) !== revealIfSecret(other)) {
     throw new InvalidInputError(name, `differs from "${otherName}", which means the same; pass one of them`);
   }
   return [name, value];
-}
-
-function textOf(value: unknown): unknown {
-  return value instanceof Secret ? value.reveal() : value;
 }

@@ -1,5 +1,6 @@
 import type { AuthInfo } from '../core/envelope.ts';
 import { methodGroup } from '../core/method-group.ts';
+import type { Secret } from '../core/secret.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AppRoleApi } from './approle.ts';
 import { type MfaCodes, type MfaRequirement, validateMfa } from './mfa.ts';
@@ -46,7 +47,11 @@ export class Auth {
    * @param codes - The codes, each under the `id` or the `name` of its method.
    * @throws {@link PermissionDeniedError} for a wrong code. Another code can still complete the login.
    */
-  validateMfa(requirement: MfaRequirement, codes: MfaCodes, options?: CallOptions): Promise<AuthInfo> {
+  validateMfa(
+    requirement: MfaRequirement,
+    codes: MfaCodes<string | Secret>,
+    options?: CallOptions,
+  ): Promise<AuthInfo> {
     return validateMfa(this.#requester, requirement, codes, options);
   }
 }

@@ -1,5 +1,7 @@
 import type { AuthInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../core/errors.ts';
+import { revealAll } from '../core/json.ts';
+import { revealIfSecret, type Secret } from '../core/secret.ts';
 import { waitFor } from '../core/wait.ts';
 import { PermissionDeniedError } from '../http/errors/error-from-response.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -28,13 +30,13 @@ export interface MfaRequirement {
 /**
  * The codes, each under the `id` or the `name` of its method. For a method without codes, pass an empty list.
  */
-export type MfaCodes = Readonly<Record<string, string | readonly string[]>>;
+export type MfaCodes<Code = string> = Readonly<Record<string, Code | readonly Code[]>>;
 
 /** Supplies the second factor of a login when the server requires one. */
-export type MfaAnswer = (
+export type MfaAnswer<Code = string> = (
   requirement: MfaRequirement,
   context: { readonly signal: AbortSignal | undefined },
-) => MfaCodes | Promise<MfaCodes>;
+) => MfaCodes<Code> | Promise<MfaCodes<Code>>;
 
 /**
  * The credentials are correct, but the server requires a second factor before it returns a token. Pass the
@@ -65,15 +67,20 @@ export class MfaRequiredError extends VaultError {
   }
 }
 
+/** Adapts `mfa` for a custom login method, which expects its codes as strings. */
+export function withPlainCodes(mfa: MfaAnswer<string | Secret>): MfaAnswer {
+  return async (requirement, context) => revealAll({ ...(await mfa(requirement, context)) }) as MfaCodes;
+}
+
 /** Completes a login with a second factor. See `Auth.validateMfa`. */
 export async function validateMfa(
   vault: Requester,
   requirement: MfaRequirement,
-  codes: MfaCodes,
+  codes: MfaCodes<string | Secret>,
   options?: CallOptions,
 ): Promise<AuthInfo> {
   const given = Object.entries(codes ?? {}).map(([method, code]): [string, readonly string[]] => {
-    const list: readonly unknown[] = Array.isArray(code) ? code : [code];
+    const list: readonly unknown[] = (Array.isArray(code) ? code : [code]).map(revealIfSecret);
     if (list.every(item => typeof item === 'string')) return [method, list as readonly string[]];
     throw new InvalidInputError('codes', `for "${method}" must be a string, or a list of strings`);
   });
@@ -105,13 +112,13 @@ export async function completeLogin<Auth extends Partial<AuthInfo>>(
   vault: Requester,
   where: string,
   auth: Auth,
-  { mfa, ...options }: CallOptions & { readonly mfa?: MfaAnswer | undefined },
+  { mfa, ...options }: CallOptions & { readonly mfa?: MfaAnswer<string | Secret> | undefined },
 ): Promise<Auth | AuthInfo> {
   const requirement = auth?.mfa_requirement as MfaRequirement | null | undefined;
   if (!requirement || auth.client_token !== '') return auth;
   if (mfa === undefined) throw new MfaRequiredError(where, requirement);
   const { signal } = options;
-  let codes: MfaCodes;
+  let codes: MfaCodes<string | Secret>;
   try {
     const pendingCodes = (async () => await mfa(requirement, { signal }))();
     codes = await waitFor(pendingCodes, { signal, where });

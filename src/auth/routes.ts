@@ -30,6 +30,8 @@ export interface TokenInfo {
   readonly type: 'service' | 'batch';
   readonly policies: readonly string[];
   readonly identity_policies?: readonly string[];
+  /** The identity's policies in other namespaces, by the ID of the namespace. */
+  readonly external_namespace_policies?: Readonly<Record<string, readonly string[]>>;
   readonly meta: Readonly<Record<string, string>> | null;
   /** The remaining uses. 0 means unlimited, and -1 means that this request was the last use. */
   readonly num_uses: number;
@@ -118,6 +120,8 @@ export interface AppRoleRequest {
    * Vault ignores it.
    */
   readonly token_strictly_bind_ip?: boolean | undefined;
+  /** Vault: custom metadata for the entity alias of a login. OpenBao ignores it. */
+  readonly alias_metadata?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The settings of a role. Durations are in seconds. */
@@ -138,6 +142,8 @@ export interface AppRole {
   readonly token_bound_cidrs: readonly string[];
   /** OpenBao only. */
   readonly token_strictly_bind_ip?: boolean;
+  /** Vault only. */
+  readonly alias_metadata?: Readonly<Record<string, string>>;
   /** The same as `token_policies`, if the role was written with this older name. */
   readonly policies?: readonly string[];
   /** The same as `token_period`, if the role was written with this older name. */

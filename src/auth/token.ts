@@ -1,17 +1,26 @@
 import type { Duration } from '../core/duration.ts';
-import type { AuthEnvelope, AuthInfo, WrapInfo } from '../core/envelope.ts';
+import type { AuthEnvelope, AuthInfo, Envelope, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
-import { reveal, type Secret } from '../core/secret.ts';
+import { reveal, type Secret, type WithSecrets } from '../core/secret.ts';
+import { withoutFields } from '../core/without-fields.ts';
 import { checkLimits, rejectBoundCidrs, tokenLimits, withRoleLimits } from '../http/request/check-limits.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { RequestOptions } from '../http/request/route.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
 import { listKeys } from '../http/response/list-keys.ts';
+import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { TokenCreateRequest, TokenInfo, TokenRole, TokenRoleRequest } from './routes.ts';
+
+type CreateRequest = WithSecrets<TokenCreateRequest, 'id'>;
+
+/** A role that was read has `null` in place of one empty list. */
+type RoleRequest = Omit<TokenRoleRequest, 'allowed_entity_aliases'> & {
+  readonly allowed_entity_aliases?: readonly string[] | null | undefined;
+};
 
 type CreateOptions = CallOptions & {
   readonly role?: string | undefined;
@@ -47,8 +56,13 @@ export class TokenApi {
    *
    * @throws {@link InvalidInputError} for a limit under a name that the server ignores, such as `token_ttl`.
    */
-  async create(request: TokenCreateRequest = {}, options?: CreateOptions): Promise<AuthInfo> {
-    return (await this.#create(request, { ...options, needs: ['auth.client_token'] })).auth;
+  async create(request: CreateRequest = {}, options?: CreateOptions): Promise<AuthInfo> {
+    const { auth } = await this.#create(request, { ...options, needs: ['auth.client_token'] });
+    if (options?.role !== undefined && (options.orphan || request?.no_parent) && auth.orphan === false) {
+      const field = options.orphan ? 'orphan' : 'no_parent';
+      warnOfNoEffect('token.create', field, 'set "orphan" in the token role', 'with a role');
+    }
+    return auth;
   }
 
   /**
@@ -57,8 +71,8 @@ export class TokenApi {
    * Request: `POST /auth/token/create`. Permissions: update. Retries: only when nothing was sent.
    */
   async createWrapped(
-    request: TokenCreateRequest,
-    options: CreateOptions & { readonly ttl: string },
+    request: CreateRequest,
+    options: CreateOptions & { readonly ttl: Duration },
   ): Promise<WrapInfo> {
     return wrapInfo(await this.#create(request, wrapping(options)));
   }
@@ -70,8 +84,9 @@ export class TokenApi {
    * Request: `GET /auth/token/lookup-self`. Permissions: any. Retries: yes.
    */
   async lookupSelf(options?: CallOptions): Promise<TokenInfo> {
-    return (await this.#requester.request('GET /auth/token/lookup-self', { ...options, needs: ['data'] }))
-      .data;
+    return tokenInfo(
+      await this.#requester.request('GET /auth/token/lookup-self', { ...options, needs: ['data'] }),
+    );
   }
 
   /**
@@ -82,7 +97,7 @@ export class TokenApi {
    */
   async lookup(token: string | Secret, options?: CallOptions): Promise<TokenInfo> {
     const call = { ...options, needs: ['data'], body: { token: reveal(token) }, repeat: 'safe' } as const;
-    return (await this.#requester.request('POST /auth/token/lookup', call)).data;
+    return tokenInfo(await this.#requester.request('POST /auth/token/lookup', call));
   }
 
   /**
@@ -92,7 +107,7 @@ export class TokenApi {
    */
   async lookupAccessor(accessor: string, options?: CallOptions): Promise<TokenInfo> {
     const call = { ...options, needs: ['data'], body: { accessor }, repeat: 'safe' } as const;
-    return (await this.#requester.request('POST /auth/token/lookup-accessor', call)).data;
+    return tokenInfo(await this.#requester.request('POST /auth/token/lookup-accessor', call));
   }
 
   /**
@@ -183,7 +198,7 @@ export class TokenApi {
     return await listKeys(this.#requester.request('LIST /auth/token/accessors', options));
   }
 
-  #create(request: TokenCreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
+  #create(request: CreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
     if (options.role === undefined) {
       rejectRoleFields(request);
       checkLimits(tokenLimits, request, options);
@@ -191,7 +206,7 @@ export class TokenApi {
     const body = options.role === undefined ? request : withRoleLimits(tokenLimits, request, options);
     rejectMisplacedFields(body, options);
     const { role, orphan = false, ...rest } = options;
-    const call = uncached({ ...rest, body });
+    const call = uncached({ ...rest, body: body as TokenCreateRequest });
     if (role !== undefined)
       return this.#requester.request('POST /auth/token/create/{role}', { ...call, params: { role } });
     return this.#requester.request(
@@ -242,8 +257,9 @@ export class TokenRolesApi {
    * Creates a token role, or changes the given settings of one. Request: `POST /auth/token/roles/{role}`. Permissions:
    * update. Retries: yes.
    */
-  async write(role: string, request: TokenRoleRequest, options?: CallOptions): Promise<void> {
-    const call = { ...options, params: { role }, body: request, repeat: 'safe' } as const;
+  async write(role: string, request: RoleRequest, options?: CallOptions): Promise<void> {
+    const body = withoutFields(request as TokenRoleRequest, ['name']);
+    const call = { ...options, params: { role }, body, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/token/roles/{role}', call);
   }
 
@@ -260,8 +276,13 @@ export class TokenRolesApi {
   }
 }
 
+/** Servers send `null` for the policies of a batch token that has none of its own. */
+function tokenInfo({ data }: Envelope<TokenInfo>): TokenInfo {
+  return data.policies === null ? { ...data, policies: [] } : data;
+}
+
 /** Rejects fields that only a token role can apply, for a call without one. */
-function rejectRoleFields(request: TokenCreateRequest): void {
+function rejectRoleFields(request: CreateRequest): void {
   checkOptions(request, { argument: 'request', misplaced: ['role'] });
   if (Object(request).role_name && !request.policies?.length)
     throw new InvalidInputError('request.role_name', 'has no effect here; pass it as the option "role"');
@@ -269,7 +290,7 @@ function rejectRoleFields(request: TokenCreateRequest): void {
 }
 
 /** Rejects fields among the options, even empty ones: `policies: []` there would still inherit all policies. */
-function rejectMisplacedFields(request: TokenCreateRequest, options: CreateOptions): void {
+function rejectMisplacedFields(request: CreateRequest, options: CreateOptions): void {
   for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses', 'renewable'] as const) {
     const value: unknown = Reflect.get(options, name);
     // Tokens are renewable by default.

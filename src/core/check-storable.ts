@@ -7,8 +7,8 @@ const maxDepth = 500;
  * Rejects data that would not survive a round trip through JSON, and names the path of the field. Values with
  * a `toJSON` method, such as a `Date` or a `URL`, are allowed. So is `undefined`, which omits a field.
  *
- * @param doubles - True where the server stores numbers as doubles, as KV version 2 does: it rounds integers
- *   from 2^53 on.
+ * @param doubles - True where the server stores numbers as doubles, as KV version 2 does: it rounds most
+ *   integers from 2^53 on.
  * @throws {@link InvalidInputError}
  */
 export function checkStorable(where: string, value: unknown, doubles: boolean): void {
@@ -44,7 +44,8 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
         );
       return;
     case 'bigint':
-      if (doubles && !Number.isSafeInteger(Number(value)))
+      // Go and JavaScript both print the shortest digits of a double, so these are what a read would return.
+      if (doubles && String(Number(value)) !== String(value))
         reject('is 2^53 or more, which this engine rounds; write a string');
       return;
     case 'undefined':

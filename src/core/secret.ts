@@ -1,7 +1,8 @@
 import { isInstance } from './brand.ts';
 import { InvalidInputError } from './errors.ts';
 
-const placeholder = '[secret]';
+/** What a `Secret` prints in place of its value. */
+export const placeholder = '[secret]';
 
 /**
  * A string that never appears in logs: it prints as `[secret]` in templates, JSON, `console.log` and
@@ -62,6 +63,16 @@ function isSecret(type: typeof Secret, value: unknown): boolean {
     typeof old.toJSON === 'function' &&
     old.toJSON() === placeholder
   );
+}
+
+/** A request whose named fields also accept a `Secret`. */
+export type WithSecrets<Request, Name extends keyof Request> = {
+  readonly [Key in keyof Request]: Key extends Name ? Request[Key] | Secret : Request[Key];
+};
+
+/** Returns the text of a `Secret`, and any other value unchanged, for input that has not been validated yet. */
+export function revealIfSecret(value: unknown): unknown {
+  return value instanceof Secret ? value.reveal() : value;
 }
 
 /** Returns the text of a secret, or the string itself. */

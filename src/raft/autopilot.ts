@@ -1,4 +1,5 @@
 import { isVaultError } from '../core/errors.ts';
+import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { AutopilotConfiguration, AutopilotState, AutopilotUpdate } from './routes.ts';
 
@@ -53,13 +54,25 @@ export class AutopilotApi {
   }
 
   /**
-   * Changes settings. Settings that you leave out stay as they are.
+   * Changes settings. Settings that you leave out stay as they are. It accepts the result of {@link configuration}.
    *
    * Request: `POST /sys/storage/raft/autopilot/configuration`. Permissions: update. Retries: yes.
    */
   async configure(update: AutopilotUpdate, options?: CallOptions): Promise<void> {
     const call = { ...options, body: update, repeat: 'safe' } as const;
-    await this.#requester.request('POST /sys/storage/raft/autopilot/configuration', call);
+    const route = 'POST /sys/storage/raft/autopilot/configuration';
+    const { disable_upgrade_migration, ...others } = { ...update };
+    try {
+      await this.#requester.request(route, call);
+    } catch (error) {
+      // Vault Community returns `false` for this setting, but rejects any value in a write.
+      const isUnavailable =
+        isVaultError(error) && /disable_upgrade_migration is only available/.test(error.message);
+      if (!isUnavailable || disable_upgrade_migration !== false) throw error;
+      await this.#requester.request(route, { ...call, body: others });
+    }
+    const ignoredBy = { openbao: { disable_upgrade_migration } };
+    await warnOfUnsupportedFields(this.#requester, 'autopilot.configure', ignoredBy, options);
   }
 }
 

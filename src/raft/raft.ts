@@ -1,8 +1,10 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import type { WithSecrets } from '../core/secret.ts';
 import { protocolError } from '../http/errors/failures.ts';
 import type { RawBody } from '../http/request/call.ts';
 import { checkOptions } from '../http/request/check-options.ts';
+import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AutopilotApi } from './autopilot.ts';
 import type { RaftConfiguration, RaftJoinRequest } from './routes.ts';
@@ -46,17 +48,27 @@ export class Raft {
    * await node.raft.join({ leader_api_addr: 'https://vault-1.example:8200' });
    * ```
    */
-  async join(request: RaftJoinRequest, options?: CallOptions): Promise<boolean> {
+  async join(
+    request: WithSecrets<RaftJoinRequest, 'leader_client_key'>,
+    options?: CallOptions,
+  ): Promise<boolean> {
     const address = request.leader_api_addr;
     if (address !== undefined && !/^https?:\/\/[^/\s]+\/?$/.test(address)) {
       const problem = 'must be the base URL of a member, such as https://node1:8200, without a path';
       throw new InvalidInputError('leader_api_addr', problem);
     }
+    if (request.non_voter && !request.retry)
+      warnOfNoEffect(
+        'raft.join',
+        'non_voter',
+        'pass "retry: true" too',
+        'with a Shamir seal and without "retry"',
+      );
     return (
       await this.#requester.request('POST /sys/storage/raft/join', {
         ...options,
         needs: ['joined'],
-        body: request,
+        body: request as RaftJoinRequest,
       })
     ).joined;
   }

@@ -91,7 +91,7 @@ export interface AutopilotUpdate {
   readonly max_trailing_logs?: number | bigint | undefined;
   readonly min_quorum?: number | bigint | undefined;
   /**
-   * Vault Enterprise: disables automated upgrades. Vault Community rejects it with 400; OpenBao ignores it.
+   * Vault Enterprise: disables automated upgrades. Vault Community rejects `true` with 400; OpenBao ignores it.
    */
   readonly disable_upgrade_migration?: boolean | undefined;
 }

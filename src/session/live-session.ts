@@ -26,7 +26,7 @@ import type { SessionOptions } from './session-options.ts';
 export class LiveSession<Client extends Requester> implements Session<Client> {
   readonly vault: Client;
   readonly #clock: Clock;
-  readonly #options: SessionOptions;
+  readonly #options: SessionOptions<string | Secret>;
   readonly #waitMs: number;
   readonly #renewal: RenewalRunner;
   readonly #controller = new AbortController();
@@ -34,7 +34,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   readonly #cleanups: ReadonlySet<SessionCleanup> = acceptCleanups(this);
   #closing: Promise<void> | undefined;
 
-  constructor(vault: SessionClient<Client>, method: AuthMethod, options: SessionOptions) {
+  constructor(vault: SessionClient<Client>, method: AuthMethod, options: SessionOptions<string | Secret>) {
     const { waitMs = 15_000, onEvent, signal } = options;
     this.#clock = vault.clock;
     this.#options = options;

@@ -1,6 +1,7 @@
 import { checkTimeLimit } from '../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import type { Secret } from '../core/secret.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { Requester } from '../routes.ts';
 import { LiveSession } from './live-session.ts';
@@ -36,7 +37,7 @@ import type { SessionOptions } from './session-options.ts';
 export function openSession<Client extends Requester, _Source = unknown>(
   source: ClientOrSession<SessionClient<Client>>,
   method: AuthMethod,
-  options?: SessionOptions,
+  options?: SessionOptions<string | Secret>,
 ): Promise<OpenedSession<Client>>;
 /**
  * Logs in, and keeps a valid token for as long as the session is open. This overload is the one that
@@ -46,13 +47,13 @@ export function openSession<Client extends Requester, _Source = unknown>(
 export function openSession<Client extends Requester, Source = unknown>(
   source: ClientOrSession<SessionClient<Client>> & Source,
   method: AuthMethod,
-  options?: SessionOptions,
+  options?: SessionOptions<string | Secret>,
   ...none: unknown extends Source ? [] : [never]
 ): Promise<Session<Client>>;
 export async function openSession<Client extends Requester>(
   source: ClientOrSession<SessionClient<Client>>,
   method: AuthMethod,
-  options: SessionOptions = {},
+  options: SessionOptions<string | Secret> = {},
   ..._: readonly never[]
 ): Promise<Session<Client>> {
   const vault = clientOf(source);

@@ -6,7 +6,7 @@ import type { RenewalConfig } from '../renewal/config.ts';
 import { checkRenewalFraction } from '../renewal/plan.ts';
 import type { SessionEvent } from './session-event.ts';
 
-export interface SessionOptions {
+export interface SessionOptions<Code = string> {
   /** The TTL to request at a renewal, for example `1h`. By default the server decides. */
   readonly increment?: Duration | undefined;
   /**
@@ -55,7 +55,7 @@ export interface SessionOptions {
    * raise `operationMs` if it prompts a person. Without this option, such a login fails with
    * {@link MfaRequiredError}.
    */
-  readonly mfa?: MfaAnswer | undefined;
+  readonly mfa?: MfaAnswer<Code> | undefined;
   /**
    * The name of this process among its replicas, for example the name of its host or pod. It spreads their
    * renewals over time. Default: random.
@@ -70,7 +70,7 @@ export interface SessionOptions {
 }
 
 /** Validates the options and returns the configuration of the state machine. */
-export function renewalConfig(options: SessionOptions, random: Random): RenewalConfig {
+export function renewalConfig(options: SessionOptions<unknown>, random: Random): RenewalConfig {
   const { increment, identity, operationMs = 10_000, backoff, deniedBackoff } = options;
   return {
     phase: identity === undefined ? random() : phaseOf(identity),

@@ -1,5 +1,6 @@
+import type { Secret } from '../core/secret.ts';
 import type { CallOptions, Requester } from '../routes.ts';
-import type { AuditDevices, AuditRequest } from './routes.ts';
+import type { AuditDevice, AuditDevices, AuditRequest } from './routes.ts';
 
 /**
  * `vault.sys.audit`: audit devices. If none of them can write, the server serves no requests.
@@ -40,8 +41,12 @@ export class AuditDevicesApi {
    *
    * Request: `POST /sys/audit/{path}`. Permissions: update and sudo. Retries: only if nothing was sent.
    */
-  async enable(path: string, request: AuditRequest, options?: CallOptions): Promise<void> {
-    await this.#requester.request('POST /sys/audit/{+path}', { ...options, params: { path }, body: request });
+  async enable(path: string, request: AuditRequest | AuditDevice, options?: CallOptions): Promise<void> {
+    await this.#requester.request('POST /sys/audit/{+path}', {
+      ...options,
+      params: { path },
+      body: request as AuditRequest,
+    });
   }
 
   /**
@@ -64,12 +69,12 @@ export class AuditDevicesApi {
    *
    * Request: `POST /sys/audit-hash/{path}`. Permissions: update. Retries: yes.
    */
-  async hash(path: string, input: string, options?: CallOptions): Promise<string> {
+  async hash(path: string, input: string | Secret, options?: CallOptions): Promise<string> {
     const call = {
       ...options,
       needs: ['data.hash'],
       params: { path },
-      body: { input },
+      body: { input: input as string },
       repeat: 'safe',
     } as const;
     return (await this.#requester.request('POST /sys/audit-hash/{+path}', call)).data.hash;

@@ -1,5 +1,6 @@
 import type { CallOptions, Requester } from '../routes.ts';
-import type { MountRequest, MountSettings, MountTable, MountTune } from './routes.ts';
+import { enableMount, type MountInput, type TuneInput, tuneMount } from './mount-settings.ts';
+import type { MountSettings, MountTable } from './routes.ts';
 
 /**
  * `vault.sys.auth`: auth methods. Pass paths without `auth/`; a slash at the end is optional.
@@ -26,14 +27,14 @@ export class AuthMethodsApi {
   }
 
   /**
-   * Enables an auth method, for example `{ type: 'approle' }`.
+   * Enables an auth method, for example `{ type: 'approle' }`. Set its lockout afterwards, with {@link tune}.
    *
    * Request: `POST /sys/auth/{path}`. Permissions: update and sudo. Retries: only if nothing was sent.
    *
    * @throws {@link InvalidRequestError} when the path is in use.
    */
-  async enable(path: string, request: MountRequest, options?: CallOptions): Promise<void> {
-    await this.#requester.request('POST /sys/auth/{+path}', { ...options, params: { path }, body: request });
+  async enable(path: string, request: MountInput, options?: CallOptions): Promise<void> {
+    await enableMount(this.#requester, 'auth', path, request, options);
   }
 
   /**
@@ -63,10 +64,12 @@ export class AuthMethodsApi {
   /**
    * Changes settings of an auth method. Settings that you leave out stay as they are.
    *
+   * Given an edited result of {@link readTune}, it reads the settings again and sends only those that differ, so an
+   * inherited TTL stays inherited.
+   *
    * Request: `POST /sys/auth/{path}/tune`. Permissions: update and sudo. Retries: yes.
    */
-  async tune(path: string, tune: MountTune, options?: CallOptions): Promise<void> {
-    const call = { ...options, params: { path }, body: tune, repeat: 'safe' } as const;
-    await this.#requester.request('POST /sys/auth/{+path}/tune', call);
+  async tune(path: string, tune: TuneInput, options?: CallOptions): Promise<void> {
+    await tuneMount(this.#requester, 'auth', path, tune, options);
   }
 }

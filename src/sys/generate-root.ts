@@ -1,4 +1,5 @@
 import type { Envelope } from '../core/envelope.ts';
+import type { WithSecrets } from '../core/secret.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { GenerateRootRequest, GenerateRootStatus, KeyPartRequest } from './key-routes.ts';
 
@@ -33,8 +34,11 @@ export class GenerateRootApi {
    *
    * Request: `POST /sys/generate-root/attempt`. Permissions: on OpenBao, update. Retries: never.
    */
-  async start(request: GenerateRootRequest = {}, options?: CallOptions): Promise<GenerateRootStatus> {
-    const call = { ...options, body: request, repeat: 'never' } as const;
+  async start(
+    request: WithSecrets<GenerateRootRequest, 'otp'> = {},
+    options?: CallOptions,
+  ): Promise<GenerateRootStatus> {
+    const call = { ...options, body: request as GenerateRootRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/attempt`, call));
   }
 
@@ -50,8 +54,11 @@ export class GenerateRootApi {
    *
    * Request: `POST /sys/generate-root/update`. Permissions: on OpenBao, update. Retries: never.
    */
-  async update(request: KeyPartRequest, options?: CallOptions): Promise<GenerateRootStatus> {
-    const call = { ...options, body: request, repeat: 'never' } as const;
+  async update(
+    request: WithSecrets<KeyPartRequest, 'key'>,
+    options?: CallOptions,
+  ): Promise<GenerateRootStatus> {
+    const call = { ...options, body: request as KeyPartRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/update`, call));
   }
 }

@@ -1,5 +1,6 @@
 import type { CallOptions, Requester } from '../routes.ts';
-import type { MountRequest, MountSettings, MountTable, MountTune } from './routes.ts';
+import { enableMount, type MountInput, type TuneInput, tuneMount } from './mount-settings.ts';
+import type { MountSettings, MountTable } from './routes.ts';
 
 /**
  * `vault.sys.mounts`: secrets engines. A slash at the end of a path is optional.
@@ -41,12 +42,8 @@ export class MountsApi {
    *
    * @throws {@link InvalidRequestError} when the path is in use.
    */
-  async enable(path: string, request: MountRequest, options?: CallOptions): Promise<void> {
-    await this.#requester.request('POST /sys/mounts/{+path}', {
-      ...options,
-      params: { path },
-      body: request,
-    });
+  async enable(path: string, request: MountInput, options?: CallOptions): Promise<void> {
+    await enableMount(this.#requester, 'mounts', path, request, options);
   }
 
   /**
@@ -76,10 +73,12 @@ export class MountsApi {
   /**
    * Changes settings of a secrets engine. Settings that you leave out stay as they are.
    *
+   * Given an edited result of {@link readTune}, it reads the settings again and sends only those that differ, so an
+   * inherited TTL stays inherited.
+   *
    * Request: `POST /sys/mounts/{path}/tune`. Permissions: update. Retries: yes.
    */
-  async tune(path: string, tune: MountTune, options?: CallOptions): Promise<void> {
-    const call = { ...options, params: { path }, body: tune, repeat: 'safe' } as const;
-    await this.#requester.request('POST /sys/mounts/{+path}/tune', call);
+  async tune(path: string, tune: TuneInput, options?: CallOptions): Promise<void> {
+    await tuneMount(this.#requester, 'mounts', path, tune, options);
   }
 }

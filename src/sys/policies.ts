@@ -1,6 +1,8 @@
 import { VaultError } from '../core/errors.ts';
 import { productOf } from '../core/product.ts';
+import { withoutFields } from '../core/without-fields.ts';
 import { recordName } from '../http/request/record-name.ts';
+import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { readHealth } from './health.ts';
 import type { Policy, PolicyRequest } from './routes.ts';
@@ -10,6 +12,23 @@ function withoutBom(request: PolicyRequest): PolicyRequest {
   return /^\uFEFF/.test(request.policy)
     ? { ...request, policy: request.policy.replace(/^\uFEFF/, '') }
     : request;
+}
+
+/** Turns a policy that was read from OpenBao into a request. */
+function asRequest(
+  name: string,
+  given: PolicyRequest & Pick<Partial<Policy>, 'name' | 'version'>,
+): PolicyRequest {
+  const request = withoutFields(given, ['name', 'version', 'modified']);
+  if (given.version === undefined || given.name === undefined) return request;
+  // A copy must not replace a policy that the caller has not read.
+  const expected = given.name === String(name).toLowerCase() ? given.version : -1;
+  return {
+    ...request,
+    cas: given.cas ?? (given.cas_required ? expected : undefined),
+    // Servers reject the two together, and only `expiration` can have come from the read.
+    expiration: given.ttl === undefined ? given.expiration : undefined,
+  };
 }
 
 /**
@@ -76,7 +95,7 @@ export class PoliciesApi {
    *   `CHECK_AND_SET_FAILED`.
    */
   async write(name: string, request: PolicyRequest | string, options?: CallOptions): Promise<void> {
-    const body = withoutBom(typeof request === 'string' ? { policy: request } : request);
+    const body = withoutBom(typeof request === 'string' ? { policy: request } : asRequest(name, request));
     await this.#checkFieldsSupported(body, options);
     const repeat = body.cas === undefined ? 'safe' : 'unsent';
     await this.#requester.request('POST /sys/policies/acl/{+name}', {
@@ -85,6 +104,9 @@ export class PoliciesApi {
       body,
       repeat,
     });
+    const { allow_slashes_in_identity_templates, allow_wildcards_in_identity_templates } = body;
+    const vault = { allow_slashes_in_identity_templates, allow_wildcards_in_identity_templates };
+    await warnOfUnsupportedFields(this.#requester, 'policies.write', { vault }, options);
   }
 
   /**

@@ -1,7 +1,9 @@
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import type { WithSecrets } from '../core/secret.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { checkInit } from './check-init.ts';
+import { checkShare } from './check-share.ts';
 import type {
   KeyPartRequest,
   RekeyBackup,
@@ -81,9 +83,9 @@ export class RekeyApi {
    *
    * Request: `POST /sys/rekey/update`. Permissions: on OpenBao, update. Retries: never.
    */
-  async update(request: KeyPartRequest, options?: CallOptions): Promise<RekeyUpdate> {
+  async update(request: WithSecrets<KeyPartRequest, 'key'>, options?: CallOptions): Promise<RekeyUpdate> {
     checkShareRequest(request);
-    const call = { ...options, body: request, repeat: 'never' } as const;
+    const call = { ...options, body: request as KeyPartRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/update`, call));
   }
 
@@ -101,9 +103,12 @@ export class RekeyApi {
    *
    * Request: `POST /sys/rekey/verify`. Permissions: on OpenBao, update. Retries: never.
    */
-  async verify(request: KeyPartRequest, options?: CallOptions): Promise<RekeyVerifyUpdate> {
+  async verify(
+    request: WithSecrets<KeyPartRequest, 'key'>,
+    options?: CallOptions,
+  ): Promise<RekeyVerifyUpdate> {
     checkShareRequest(request);
-    const call = { ...options, body: request, repeat: 'never' } as const;
+    const call = { ...options, body: request as KeyPartRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/verify`, call));
   }
 
@@ -145,9 +150,8 @@ function withoutEnvelope<Data extends object>(reply: Data | Envelope<Data>): Dat
   return 'data' in reply ? reply.data : reply;
 }
 
-function checkShareRequest({ key, nonce }: KeyPartRequest): void {
-  if (typeof key !== 'string' || key.trim() === '')
-    throw new InvalidInputError('key', 'must be a key share in hex or base64');
+function checkShareRequest({ key, nonce }: WithSecrets<KeyPartRequest, 'key'>): void {
+  checkShare(key);
   if (typeof nonce !== 'string' || nonce === '')
     throw new InvalidInputError('nonce', 'must be the nonce from the status of the attempt');
 }

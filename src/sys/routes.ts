@@ -13,7 +13,7 @@ export interface InitRequest {
   readonly recovery_shares?: number | undefined;
   readonly recovery_threshold?: number | undefined;
   readonly recovery_pgp_keys?: readonly string[] | undefined;
-  /** Vault Enterprise with an HSM: must equal `secret_shares`. */
+  /** @deprecated Servers ignore it. */
   readonly stored_shares?: number | undefined;
 }
 
@@ -169,8 +169,9 @@ export interface MountTune {
   readonly audit_non_hmac_response_keys?: readonly string[] | undefined;
   readonly passthrough_request_headers?: readonly string[] | undefined;
   readonly allowed_response_headers?: readonly string[] | undefined;
+  /** Auth methods only. */
   readonly token_type?: string | undefined;
-  /** Auth methods only, and only with `tune`: servers ignore or reject it when a method is enabled. */
+  /** Auth methods only. */
   readonly user_lockout_config?: UserLockoutConfig | undefined;
   readonly plugin_version?: string | undefined;
   /** Vault only, like the fields below. */
@@ -194,12 +195,25 @@ export interface MountSettings extends Omit<MountTune, 'user_lockout_config'>, U
 export interface MountRequest {
   readonly type: string;
   readonly description?: string | undefined;
-  readonly config?: MountTune | undefined;
+  readonly config?:
+    | (Omit<MountTune, 'description' | 'options' | 'user_lockout_config'> & {
+        /** Disables caching. Only for a secrets engine, and `tune` cannot change it. */
+        readonly force_no_cache?: boolean | undefined;
+        /** @deprecated It has no effect here. Pass it beside `config`. */
+        readonly description?: MountTune['description'];
+        /** @deprecated It has no effect here. Pass it beside `config`. */
+        readonly options?: MountTune['options'];
+        /** @deprecated It has no effect here. Pass it to `sys.auth.tune`. */
+        readonly user_lockout_config?: MountTune['user_lockout_config'];
+      })
+    | undefined;
   readonly options?: Readonly<Record<string, string>> | undefined;
   readonly local?: boolean | undefined;
   readonly seal_wrap?: boolean | undefined;
   readonly external_entropy_access?: boolean | undefined;
+  /** Only for the type `plugin`. */
   readonly plugin_name?: string | undefined;
+  /** @deprecated It has no effect here. Pass it in `config`. */
   readonly plugin_version?: string | undefined;
 }
 

@@ -1,11 +1,14 @@
-import { InvalidInputError, VaultError } from '../core/errors.ts';
+import { VaultError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import type { WithSecrets } from '../core/secret.ts';
 import { checkOptions } from '../http/request/check-options.ts';
+import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuditDevicesApi } from './audit.ts';
 import { AuthMethodsApi } from './auth-methods.ts';
 import { CapabilitiesApi } from './capabilities.ts';
 import { checkInit } from './check-init.ts';
+import { checkShare } from './check-share.ts';
 import { type Health, readHealth } from './health.ts';
 import { LeasesApi } from './leases.ts';
 import { MountsApi } from './mounts.ts';
@@ -23,7 +26,7 @@ import type {
 import { WrappingApi } from './wrapping.ts';
 
 /**
- * `vault.sys`: the server and its configuration. Each method sends one request. Those for rekeys, rotation
+ * `vault.sys`: the server and its configuration. Each method calls one endpoint. Those for rekeys, rotation
  * and root tokens are in `sysKeys` of `@org/vault-lifecycle/lifecycle`.
  *
  * @example
@@ -108,6 +111,7 @@ export class Sys {
   async init(request: InitRequest, options?: CallOptions): Promise<InitResult> {
     checkOptions(options, { rejects: ['wrapTtl'] });
     checkInit(request);
+    if (request.stored_shares) warnOfNoEffect('sys.init', 'stored_shares', 'leave it out');
     const result = await this.#requester.request('PUT /sys/init', {
       ...options,
       timeoutMs: options?.timeoutMs ?? 300_000,
@@ -150,14 +154,12 @@ export class Sys {
    * for (const key of shares) await vault.sys.unseal({ key });
    * ```
    */
-  async unseal(request: UnsealRequest, options?: CallOptions): Promise<SealStatus> {
-    if (request.reset !== true && (typeof request.key !== 'string' || request.key.trim() === '')) {
-      throw new InvalidInputError('key', 'must be a key share in hex or base64');
-    }
+  async unseal(request: WithSecrets<UnsealRequest, 'key'>, options?: CallOptions): Promise<SealStatus> {
+    if (request.reset !== true) checkShare(request.key);
     return await this.#requester.request('PUT /sys/unseal', {
       ...options,
       needs: ['sealed'],
-      body: request,
+      body: request as UnsealRequest,
       repeat: 'unsent',
     });
   }

@@ -1,10 +1,13 @@
 import { checkStorable } from '../core/check-storable.ts';
+import type { Duration } from '../core/duration.ts';
 import type { Envelope, WrapInfo } from '../core/envelope.ts';
 import { reveal, type Secret } from '../core/secret.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { WrapLookup } from './routes.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * `vault.sys.wrapping`: response wrapping, with single-use tokens that each contain a response.
@@ -33,12 +36,15 @@ export class WrappingApi {
    * @throws {@link InvalidInputError} if `data` contains a value that JSON does not support.
    */
   async wrap(
-    data: Readonly<Record<string, unknown>>,
-    options: CallOptions & { readonly ttl: string },
+    data: Fields | (object & { readonly [Symbol.iterator]?: never }),
+    options: CallOptions & { readonly ttl: Duration },
   ): Promise<WrapInfo> {
     checkStorable('data', data, false);
     return wrapInfo(
-      await this.#requester.request('POST /sys/wrapping/wrap', { ...wrapping(options), body: data }),
+      await this.#requester.request('POST /sys/wrapping/wrap', {
+        ...wrapping(options),
+        body: data as Fields,
+      }),
     );
   }
 
@@ -57,7 +63,8 @@ export class WrappingApi {
   }
 
   /**
-   * Unwraps a wrapping token and returns the response that it contains. This works only once.
+   * Unwraps a wrapping token and returns the response that it contains. This works only once. A wrapped token
+   * or login is in `auth`, and its `data` is `null`.
    *
    * Request: `POST /sys/wrapping/unwrap`. Permissions: the wrapping token itself. Retries: never, because the response
    * is returned only once.

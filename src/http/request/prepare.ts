@@ -2,6 +2,7 @@ import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
+import { placeholder } from '../../core/secret.ts';
 import type { Exchange } from '../errors/describe-request.ts';
 import type { OnStall, TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
@@ -9,6 +10,7 @@ import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
 import { checkOptions, type OptionRules } from './check-options.ts';
 import { checkCallHeaders, checkNamespace, checkToken, mergeHeaders, requestsWrapping } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
+import { warnOfPlaceholder, warnOfPlaceholderFields } from './placeholder-credentials.ts';
 import { isWriteMethod, parseRoute, type Repeat } from './route.ts';
 
 /** Paths of secrets engines, at any mount, where a read creates a user or a key, or changes a password. */
@@ -87,6 +89,8 @@ export function prepare(
   const clientReads = requestsWrapping(headers) ? 'leader' : (sender.reads ?? 'own-writes');
   const reads = namedOrigins !== undefined || isNodeLocal ? 'any' : clientReads;
   const hasEffect = writes || readCreates(call.route, path);
+  const body = call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body);
+  if (body?.includes(placeholder) && !storesBody(call)) warnOfPlaceholderFields(call, path, body);
   return {
     call,
     route: parsed.route,
@@ -103,7 +107,7 @@ export function prepare(
     isStatusRead: isStatus && !writes,
     reads: call.fromLeader ? 'leader' : reads,
     headers,
-    body: call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body),
+    body,
     timeoutMs,
     maxTextBytes: call.maxAnswerBytes ?? (isStatus ? maxStatusBytes : maxResponseBytes),
     totalTimeoutMs: call.answerTimeoutMs ?? (streams ? undefined : isStatus ? timeoutMs : 5 * timeoutMs),
@@ -193,6 +197,7 @@ export function headersOf(
 ): Record<string, string> {
   const headers: Record<string, string> = { 'X-Vault-Request': 'true' };
   if (token !== undefined) headers['X-Vault-Token'] = checkToken(token);
+  if (token === placeholder) warnOfPlaceholder(call, 'the token');
   if (namespace !== '') headers['X-Vault-Namespace'] = namespace;
   if (body !== undefined) {
     headers['Content-Type'] = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';

@@ -72,7 +72,7 @@ export type { BootstrapEvent, BootstrapOptions, BootstrapStep } from './bootstra
  */
 export function bootstrapCluster(
   nodes: readonly ClusterNode[],
-  plan: BootstrapPlan,
+  plan: BootstrapPlan<string | Secret>,
   options: BootstrapOptions & { readonly planOnly: true },
 ): Promise<Required<BootstrapReport>>;
 /**
@@ -107,12 +107,12 @@ export function bootstrapCluster(
  */
 export function bootstrapCluster(
   nodes: readonly ClusterNode[],
-  plan: BootstrapPlan,
+  plan: BootstrapPlan<string | Secret>,
   options?: BootstrapOptions,
 ): Promise<BootstrapReport>;
 export async function bootstrapCluster(
   nodes: readonly ClusterNode[],
-  plan: BootstrapPlan,
+  plan: BootstrapPlan<string | Secret>,
   options: BootstrapOptions = {},
 ): Promise<BootstrapReport> {
   checkNodes(nodes);
@@ -127,7 +127,7 @@ export async function bootstrapCluster(
 
 async function bootstrap(
   nodes: readonly ClusterNode[],
-  plan: BootstrapPlan,
+  plan: BootstrapPlan<string | Secret>,
   options: BootstrapOptions,
 ): Promise<BootstrapReport> {
   const run = new BootstrapRun(nodes, plan, options);

@@ -1,6 +1,7 @@
 import type { AppRoleRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
 import type { AutopilotUpdate } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { checkKeyStore, type KeyStore } from '../../seal/stores/key-store.ts';
@@ -18,8 +19,11 @@ export interface AppRoleCredentials {
   readonly secret_id: string;
 }
 
-/** The desired state of a cluster. */
-export interface BootstrapPlan {
+/** A plan as a run receives it. */
+export type AnyBootstrapPlan = BootstrapPlan<string | Secret>;
+
+/** The desired state of a cluster. `Text` is the type of its credentials, for which a `Secret` is accepted too. */
+export interface BootstrapPlan<Text = string> {
   /**
    * The parameters of the initialization, such as `{ secret_shares: 5, secret_threshold: 3 }`, or those of
    * the recovery keys with auto-unseal.
@@ -45,7 +49,7 @@ export interface BootstrapPlan {
   /**
    * The TLS settings with which joining nodes connect to the leader. With a private CA, set `leader_ca_cert`.
    */
-  readonly join?: JoinPlan['tls'] | undefined;
+  readonly join?: JoinPlan<Text>['tls'] | undefined;
   /**
    * The autopilot settings, which are applied before the other nodes join. Servers apply a setting that is
    * reset to 0 only at the next election, so it stays in `changes` until then.
@@ -66,7 +70,14 @@ export interface BootstrapPlan {
    */
   readonly mounts?: Readonly<Record<string, MountRequest>> | undefined;
   /** AppRole, by mount and role: `{ approle: { app: { token_policies: ['app'] } } }`. */
-  readonly appRoles?: Readonly<Record<string, Readonly<Record<string, AppRoleRequest>>>> | undefined;
+  readonly appRoles?:
+    | Readonly<
+        Record<
+          string,
+          Readonly<Record<string, Omit<AppRoleRequest, 'role_id'> & { readonly role_id?: Text | undefined }>>
+        >
+      >
+    | undefined;
   /**
    * Stores the credentials of a role for the service that logs in with them. It is called for each role that
    * has no secret_id yet, and the secret_id becomes valid right after it returns. After an interrupted run it
@@ -112,7 +123,7 @@ export interface BootstrapPlan {
 }
 
 /** Rejects a plan that cannot succeed, before any request is sent. */
-export function checkPlan(plan: BootstrapPlan): void {
+export function checkPlan(plan: AnyBootstrapPlan): void {
   checkInitPlan(plan.init);
   checkLeaderCaCert(plan.join);
   for (const name of ['emergencyLogin', 'revokeRootToken'] as const) {
@@ -156,7 +167,7 @@ export function checkPlan(plan: BootstrapPlan): void {
   }
 }
 
-function checkEmergencyLogin({ deliver, appRoles = {} }: BootstrapPlan): void {
+function checkEmergencyLogin({ deliver, appRoles = {} }: AnyBootstrapPlan): void {
   if (deliver === undefined)
     throw new InvalidInputError('emergencyLogin', 'needs "deliver" to store its credentials');
   // `deliver` often derives a file name from the role alone, so two roles of that name would overwrite each

@@ -13,7 +13,7 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { findMemberAmong } from '../members/find-member.ts';
-import type { BootstrapPlan } from './bootstrap-plan.ts';
+import type { AnyBootstrapPlan } from './bootstrap-plan.ts';
 import { Ledger } from './changes/ledger.ts';
 
 const steps = [
@@ -84,7 +84,7 @@ export interface BootstrapOptions {
 }
 
 /** Rejects options that would be silently ignored, because scripts often run without a type check. */
-export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOptions): void {
+export function checkBootstrapOptions(plan: AnyBootstrapPlan, options: BootstrapOptions): void {
   checkDurations(options, 'timeoutMs');
   for (const argument of [plan, options]) {
     checkOptions(argument, { rejects: ['wrapTtl'], obeys: ['planOnly'] });
@@ -93,7 +93,7 @@ export function checkBootstrapOptions(plan: BootstrapPlan, options: BootstrapOpt
     throw new InvalidInputError('planOnly', 'must be true or false');
   if (!Object.is(plan, options)) checkOptions(plan, { argument: 'plan', misplaced: ['planOnly'] });
   // One object may serve as both arguments.
-  const all: { readonly [Name in keyof (BootstrapPlan & BootstrapOptions)]?: unknown } = {
+  const all: { readonly [Name in keyof (AnyBootstrapPlan & BootstrapOptions)]?: unknown } = {
     ...plan,
     ...options,
   };
@@ -117,7 +117,7 @@ export class BootstrapRun {
    * order or by other addresses.
    */
   readonly nodes: readonly ClusterNode[];
-  readonly plan: BootstrapPlan;
+  readonly plan: AnyBootstrapPlan;
   readonly call: { readonly signal: AbortSignal | undefined };
   readonly timeoutMs: number;
   readonly ledger: Ledger;
@@ -141,7 +141,7 @@ export class BootstrapRun {
   #done = 0;
   #step: BootstrapStep = 'reach';
 
-  constructor(nodes: readonly ClusterNode[], plan: BootstrapPlan, options: BootstrapOptions) {
+  constructor(nodes: readonly ClusterNode[], plan: AnyBootstrapPlan, options: BootstrapOptions) {
     this.nodes = [...nodes].sort((one, other) => (one.id < other.id ? -1 : 1));
     this.plan = plan;
     this.ledger = new Ledger(options.planOnly === true);

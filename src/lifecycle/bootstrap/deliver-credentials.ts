@@ -1,11 +1,10 @@
 import type { AppRoleApi } from '../../auth/approle.ts';
-import type { AppRoleRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
-import type { BootstrapPlan } from './bootstrap-plan.ts';
+import type { AnyBootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { roleName } from './changes/roles.ts';
 
@@ -19,14 +18,14 @@ import { roleName } from './changes/roles.ts';
 export async function deliverCredentials(
   run: BootstrapRun,
   root: VaultClient,
-  appRoles: BootstrapPlan['appRoles'] = {},
+  appRoles: AnyBootstrapPlan['appRoles'] = {},
 ): Promise<void> {
   const { deliver } = run.plan;
   const { ledger } = run;
   if (deliver === undefined || ledger.isStopped) return;
   for (const [mount, roles] of Object.entries(appRoles)) {
     const approle = root.auth.approle(mount);
-    for (const [role, request] of Object.entries<AppRoleRequest>(roles)) {
+    for (const [role, request] of Object.entries(roles)) {
       if (request.bind_secret_id === false) continue;
       const name = roleName(mount, role);
       const exists = !ledger.isOnlyPlanned({ kind: 'role', name });

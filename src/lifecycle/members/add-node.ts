@@ -6,6 +6,7 @@ import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup
 import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
@@ -28,7 +29,7 @@ import { settledPlan } from './settled-plan.ts';
 import { staleMountSteps } from './stale-mounts.ts';
 import { untilCaughtUp } from './until-caught-up.ts';
 
-type Join = Omit<JoinPlan, 'member'>;
+type Join = Omit<JoinPlan<string | Secret>, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
 
 /**

@@ -1,5 +1,7 @@
 /** Explains a failed join request. The server responds with the same 500 for every cause, and only logs the reason. */
+
 import { isSameSeal } from '../../cluster/seal-type.ts';
+import type { WithSecrets } from '../../core/secret.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
@@ -10,7 +12,11 @@ import type { SealStatus } from '../../sys/routes.ts';
 export const maxMisconfiguredJoins = 16;
 
 /** Returns advice for a failed join request. A missing CA or a wrong address looks the same as a network outage. */
-export function joinAdvice(request: RaftJoinRequest, node: SealStatus, cluster: SealStatus): string {
+export function joinAdvice(
+  request: WithSecrets<RaftJoinRequest, 'leader_client_key'>,
+  node: SealStatus,
+  cluster: SealStatus,
+): string {
   if (!isSameSeal(node, cluster))
     return `Its seal is ${node.type} and the cluster's is ${cluster.type}, so give it the seal configuration of the members`;
   const { leader_api_addr: address = '', leader_ca_cert } = request;

@@ -8,6 +8,7 @@ import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import type { OnFailure } from '../../core/poll.ts';
+import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
@@ -49,7 +50,7 @@ export type { JoinOptions, JoinPlan };
  */
 export async function joinNode(
   node: ClusterNode,
-  plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
+  plan: Omit<JoinPlan<string | Secret>, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
   for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
@@ -73,7 +74,7 @@ interface Joined {
 /** Does the work of {@link joinNode}, and returns the next steps instead of printing them. */
 export async function joinMember(
   node: ClusterNode,
-  plan: Omit<JoinPlan, 'member'> & { readonly member: ClientOrSession<VaultClient> },
+  plan: Omit<JoinPlan<string | Secret>, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions,
   onFailure: OnFailure,
 ): Promise<Joined> {
@@ -110,7 +111,7 @@ export function checkNonVoter(plan: Pick<JoinPlan, 'nonVoter'>, options: object)
 /**
  * Rejects a CA that is not PEM. A server silently ignores a CA that it cannot parse, and then fails to join.
  */
-export function checkLeaderCaCert(tls: JoinPlan['tls']): void {
+export function checkLeaderCaCert(tls: JoinPlan<unknown>['tls']): void {
   const { leader_ca_cert } = tls ?? {};
   if (leader_ca_cert === undefined || leader_ca_cert.includes('-----BEGIN')) return;
   throw new InvalidInputError('leader_ca_cert', 'must be a PEM string, not a path');

@@ -1,10 +1,12 @@
 import type { VaultClient } from '../../client.ts';
 import { copyOptions } from '../../core/copy-options.ts';
+import type { Secret } from '../../core/secret.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealProgress } from '../../seal/unseal-node.ts';
 
-export interface JoinPlan {
+/** `Key` is the type of the private key in `tls`. The procedures also accept a `Secret`. */
+export interface JoinPlan<Key = string> {
   /**
    * A client of the cluster, with a token that may read the raft configuration. If it has several nodes,
    * requests go to the leader and fail over to the next leader.
@@ -22,10 +24,9 @@ export interface JoinPlan {
    * does not need them if the `retry_join` block of its configuration has them.
    */
   readonly tls?:
-    | Pick<
-        RaftJoinRequest,
-        'leader_ca_cert' | 'leader_client_cert' | 'leader_client_key' | 'leader_tls_servername'
-      >
+    | (Pick<RaftJoinRequest, 'leader_ca_cert' | 'leader_client_cert' | 'leader_tls_servername'> & {
+        readonly leader_client_key?: Key | undefined;
+      })
     | undefined;
   /**
    * Joins as a permanent non-voter. Requires OpenBao 2.2 or later. The node joins in the background, and keeps
@@ -47,6 +48,8 @@ export interface JoinOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-export function copyJoin(join: Omit<JoinPlan, 'member'>): Omit<JoinPlan, 'member'> {
+export function copyJoin(
+  join: Omit<JoinPlan<string | Secret>, 'member'>,
+): Omit<JoinPlan<string | Secret>, 'member'> {
   return copyOptions(join, ['leaderApiAddress', 'shares', 'tls', 'nonVoter']);
 }

@@ -8,6 +8,7 @@ import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
+import type { Secret, WithSecrets } from '../../core/secret.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { hungJoinAdvice } from '../../seal/rejection.ts';
 import type { KeyShare } from '../../seal/shares/share-source.ts';
@@ -50,7 +51,7 @@ interface RunOptions extends JoinOptions {
 export class JoinRun {
   readonly node: ClusterNode;
   readonly options: RunOptions;
-  readonly #plan: Omit<JoinPlan, 'shares'>;
+  readonly #plan: Omit<JoinPlan<string | Secret>, 'shares'>;
   /** The seal status of a member. */
   readonly #target: SealStatus;
   readonly #tracker: JoinTracker;
@@ -64,7 +65,12 @@ export class JoinRun {
   /** The node has no data yet, so only the cluster's current shares can unseal it. */
   isEmpty = false;
 
-  constructor(node: ClusterNode, plan: Omit<JoinPlan, 'shares'>, target: SealStatus, options: RunOptions) {
+  constructor(
+    node: ClusterNode,
+    plan: Omit<JoinPlan<string | Secret>, 'shares'>,
+    target: SealStatus,
+    options: RunOptions,
+  ) {
     this.node = node;
     this.options = options;
     this.#plan = plan;
@@ -204,7 +210,7 @@ export class JoinRun {
   async #requestJoin(leader: VaultClient, status: SealStatus, signal: AbortSignal): Promise<void> {
     const { tls, leaderApiAddress, nonVoter } = this.#plan;
     const tracker = this.#tracker;
-    const request: RaftJoinRequest = {
+    const request: WithSecrets<RaftJoinRequest, 'leader_client_key'> = {
       ...tls,
       leader_api_addr: leaderApiAddress ?? (leader.nodes[0] as string),
       // OpenBao keeps `non_voter` only if `retry` is set too.

@@ -2,10 +2,11 @@
  * Finds the settings of a join that have no effect where the caller has put them. They are not rejected, because a node
  * can join without them, as through `retry_join`.
  */
+import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
 import type { JoinPlan } from './join-plan.ts';
 
-type Join = Omit<JoinPlan, 'member'>;
+type Join = Omit<JoinPlan<string | Secret>, 'member'>;
 
 /** The TLS settings of a join request, by what a client's own TLS options call them. */
 const tlsNames = {

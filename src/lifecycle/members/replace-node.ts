@@ -6,6 +6,7 @@ import { describeFailedSetup } from '../../cluster/standby-setup.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
+import type { Secret } from '../../core/secret.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
@@ -53,7 +54,7 @@ export async function replaceNode(
   change: {
     readonly oldId: string;
     readonly node: ClusterNode;
-    readonly join: Omit<JoinPlan, 'member'>;
+    readonly join: Omit<JoinPlan<string | Secret>, 'member'>;
     /** The same as the option `stepDown`, which takes precedence. */
     readonly stepDown?: boolean | undefined;
   },

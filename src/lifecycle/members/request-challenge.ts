@@ -1,6 +1,7 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
+import type { WithSecrets } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
 import { isBlocked } from '../../http/errors/intermediary.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
@@ -16,7 +17,7 @@ const retryJoinMs = 3000;
  */
 export async function requestChallenge(
   { vault }: ClusterNode,
-  request: RaftJoinRequest,
+  request: WithSecrets<RaftJoinRequest, 'leader_client_key'>,
   onFailure: (error: unknown) => void,
   signal: AbortSignal | undefined,
 ): Promise<void> {

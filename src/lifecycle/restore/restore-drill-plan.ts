@@ -23,7 +23,7 @@ export interface DrillServers {
   stop(): Promise<void>;
 }
 
-export interface RestoreDrillPlan {
+export interface RestoreDrillPlan<Key = string> {
   readonly source: SnapshotSource;
   readonly start: () => Promise<DrillServers>;
   /**
@@ -35,7 +35,7 @@ export interface RestoreDrillPlan {
    * The TLS settings with which further nodes join the first. With a private CA, they need it as
    * `leader_ca_cert`.
    */
-  readonly join?: JoinPlan['tls'];
+  readonly join?: JoinPlan<Key>['tls'];
   /**
    * Returns a client with a token that is valid in the restored data. To join further nodes, the token must
    * be able to read the raft configuration.

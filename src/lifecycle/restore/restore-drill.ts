@@ -68,7 +68,7 @@ const logAdvice = `check the server's log, and ${auditAdvice}`;
  * ```
  */
 export async function restoreDrill(
-  plan: RestoreDrillPlan,
+  plan: RestoreDrillPlan<string | Secret>,
   options: RestoreDrillOptions = {},
 ): Promise<RestoreDrillReport> {
   checkDurations(options, 'timeoutMs');
@@ -84,14 +84,14 @@ export async function restoreDrill(
 }
 
 class Drill {
-  readonly #plan: RestoreDrillPlan;
+  readonly #plan: RestoreDrillPlan<string | Secret>;
   readonly #options: RestoreDrillOptions;
   #unsealKey: Uint8Array | undefined;
   #mark: KeyMark | undefined;
   #warnings: readonly string[] = [];
   readonly #steps: { step: DrillStep; ms: number }[] = [];
 
-  constructor(plan: RestoreDrillPlan, options: RestoreDrillOptions) {
+  constructor(plan: RestoreDrillPlan<string | Secret>, options: RestoreDrillOptions) {
     this.#plan = plan;
     this.#options = options;
     this.#unsealKey = plan.shares && unsealKeyOf(plan.shares);

@@ -1,9 +1,9 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { isSame } from '../../core/json.ts';
 import { differencesOf } from '../../secrets/folders/compare-copy.ts';
 import { readLive } from '../../secrets/folders/open-folder.ts';
 import { lifetimeOf } from '../../secrets/folders/write-copy.ts';
 import type { AnyKvSecret } from '../../secrets/kv/any-kv.ts';
-import { isSame } from '../../secrets/kv/compare-data.ts';
 import { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { Kv2Metadata } from '../../secrets/routes.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';
@@ -184,7 +184,7 @@ async function writeSettings(
   await kv.writeMetadata(
     to,
     { ...values, metadata_cas: metadata ? metadata.current_metadata_version : 0 },
-    call,
+    { ...call, isCasOptional: true },
   );
   return true;
 }

@@ -1,4 +1,4 @@
-import { isSame } from '../../secrets/kv/compare-data.ts';
+import { isSame } from '../../core/json.ts';
 import type { Kv2Metadata } from '../../secrets/routes.ts';
 
 export const settings = [

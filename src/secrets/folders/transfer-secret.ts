@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { isSame } from '../../core/json.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
-import { isSame } from '../kv/compare-data.ts';
 import { Kv2 } from '../kv/kv2.ts';
 import type { Kv2Metadata } from '../routes.ts';
 import { unlessMissing } from '../unless-missing.ts';

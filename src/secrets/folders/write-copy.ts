@@ -38,7 +38,7 @@ export async function writeCopy(
   };
   // Nothing is sent for default settings, so that most copies need no permission to write metadata.
   if (Object.values(settings).some(Boolean))
-    await kv.writeMetadata(path, { ...settings, metadata_cas: 0 }, call);
+    await kv.writeMetadata(path, { ...settings, metadata_cas: 0 }, { ...call, isCasOptional: true });
   try {
     await kv.write(path, secret.data, { ...call, cas: before?.current_version ?? 0 });
   } catch (error) {

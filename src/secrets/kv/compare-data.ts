@@ -1,21 +1,4 @@
-import { isRecord } from '../../core/json.ts';
-
-/** Returns whether two JSON values are equal, whatever the order of their fields. */
-export function isSame(one: unknown, other: unknown): boolean {
-  if (Array.isArray(one))
-    return (
-      Array.isArray(other) &&
-      one.length === other.length &&
-      one.every((item, index) => isSame(item, other[index]))
-    );
-  if (!isRecord(one)) return one === other;
-  const names = Object.keys(one);
-  return (
-    isRecord(other) &&
-    names.length === Object.keys(other).length &&
-    names.every(name => Object.hasOwn(other, name) && isSame(one[name], other[name]))
-  );
-}
+import { isRecord, isSame } from '../../core/json.ts';
 
 /** Returns whether a merge patch turns `before` into `after`. */
 export function isPatched(before: unknown, patch: unknown, after: unknown): boolean {

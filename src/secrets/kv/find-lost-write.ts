@@ -1,9 +1,9 @@
 import { VaultError } from '../../core/errors.ts';
-import { parseJson } from '../../core/json.ts';
+import { isSame, parseJson } from '../../core/json.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import type { CallTimer } from './call-timer.ts';
-import { isPatched, isSame } from './compare-data.ts';
+import { isPatched } from './compare-data.ts';
 
 /** A write whose response was lost. */
 export interface LostWrite {

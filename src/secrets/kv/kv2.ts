@@ -34,6 +34,7 @@ import { CallTimer } from './call-timer.ts';
 import type { Evidence, LostWrite } from './find-lost-write.ts';
 import { knownMount, recordWrite } from './known-versions.ts';
 import { requireVersion } from './kv-version.ts';
+import { type MetadataInput, type MetadataOptions, metadataBody, warnOfIgnoredCas } from './kv2-settings.ts';
 import { findLostResponse, writeBody } from './kv2-write.ts';
 
 /**
@@ -240,15 +241,21 @@ export class Kv2 {
   }
 
   /**
-   * Changes the settings of a secret.
+   * Changes the settings of a secret. It accepts the result of {@link readMetadata}.
    *
    * Request: `POST /{kv2}/metadata/{path}`. Permissions: create or update. Retries: yes.
    */
-  async writeMetadata(path: string, metadata: Kv2MetadataRequest, options?: CallOptions): Promise<void> {
+  async writeMetadata(
+    path: string,
+    metadata: MetadataInput<Kv2MetadataRequest>,
+    options?: MetadataOptions,
+  ): Promise<void> {
     // After a lost response, a retry would fail the `metadata_cas` check.
     const repeat = metadata.metadata_cas === undefined ? 'safe' : 'unsent';
-    const call = { ...this.#at(path, options), body: metadata, repeat } as const;
+    const call = { ...this.#at(path, options), body: metadataBody(metadata), repeat } as const;
     await this.#request('POST /{+kv2}/metadata/{+path}', call);
+    if (!options?.isCasOptional)
+      await warnOfIgnoredCas(this.#requester, 'kv.writeMetadata', metadata, options);
   }
 
   /**
@@ -299,6 +306,7 @@ export class Kv2 {
   async writeConfig(config: Kv2ConfigRequest, options?: CallOptions): Promise<void> {
     const call = { ...options, params: { kv2: this.#mount }, body: config, repeat: 'safe' } as const;
     await this.#request('POST /{+kv2}/config', call);
+    await warnOfIgnoredCas(this.#requester, 'kv.writeConfig', config, options);
   }
 
   async #load<Data>(

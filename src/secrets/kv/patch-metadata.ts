@@ -3,6 +3,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { Kv2MetadataRequest } from '../routes.ts';
 import { requireVersion } from './kv-version.ts';
+import { type MetadataInput, metadataBody, warnOfIgnoredCas } from './kv2-settings.ts';
 
 export interface Kv2MetadataPatch extends Omit<Kv2MetadataRequest, 'custom_metadata'> {
   /** The entries to change. `null` removes an entry, and entries that you leave out are kept. */
@@ -25,7 +26,7 @@ export async function patchMetadata(
   source: ClientOrSession<Requester>,
   mount: string,
   path: string,
-  patch: Kv2MetadataPatch,
+  patch: MetadataInput<Kv2MetadataPatch>,
   options?: CallOptions,
 ): Promise<void> {
   const vault = clientOf(source);
@@ -35,9 +36,10 @@ export async function patchMetadata(
     ...options,
     route: 'PATCH /{+kv2}/metadata/{+path}',
     params: { kv2: mount, path },
-    body: patch,
+    body: metadataBody(patch),
     repeat: patch.metadata_cas === undefined ? 'safe' : 'unsent',
   } as const;
   await requireVersion(vault, mount, 2, call);
   await vault.send(call);
+  await warnOfIgnoredCas(vault, 'patchMetadata', patch, options);
 }

@@ -1,8 +1,8 @@
 /** Interprets the response of a static role, whose fields differ between engines. */
+
 import type { Envelope } from '../../core/envelope.ts';
-import { isRecord } from '../../core/json.ts';
+import { isRecord, isSame } from '../../core/json.ts';
 import { never } from '../../renewal/state.ts';
-import { isSame } from '../kv/compare-data.ts';
 
 /** The LDAP engine has `static-cred`, and the others have `static-creds`. */
 export function isStaticPath(path: string): boolean {

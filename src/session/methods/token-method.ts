@@ -50,7 +50,7 @@ export function tokenMethod(token: Credential): AuthMethod {
           client_token,
           given: true,
           accessor: data.accessor,
-          policies: data.policies,
+          policies: data.policies ?? [],
           entity_id: data.entity_id,
           // A server rounds the TTL, so a token in its last moment has 0 like one that never expires.
           lease_duration: data.ttl <= 0 && data.expire_time ? 1 : data.ttl,

@@ -82,12 +82,13 @@ describe('checkStorable rejects data that JSON would change', () => {
   });
 
   test('integers of 2^53 or more, if the secrets engine stores numbers as doubles, as KV v2 does', () => {
-    for (const id of [2n ** 53n, -(2n ** 60n)]) {
+    for (const id of [2n ** 53n + 1n, -(2n ** 60n), 1234567890123456789n, 10n ** 21n]) {
       expect(verdict({ id })).toBe('accepted');
       expect(verdict({ id }, true)).toBe(
         'data.id: is 2^53 or more, which this engine rounds; write a string',
       );
     }
+    expect(verdict({ rounded: [2n ** 53n, -1234567890123456800n] }, true)).toBe('accepted');
     expect(verdict({ id: 2 ** 60 }, true)).toContain('where numbers are not exact; write a string');
     expect(verdict({ id: 2n ** 53n - 1n, small: -5n, huge: 1e21, part: 0.1 }, true)).toBe('accepted');
   });

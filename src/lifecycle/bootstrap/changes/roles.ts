@@ -2,7 +2,8 @@ import type { AppRoleRequest } from '../../../auth/routes.ts';
 import type { VaultClient } from '../../../client.ts';
 import { isVaultError } from '../../../core/errors.ts';
 import { productOf } from '../../../core/product.ts';
-import type { BootstrapPlan } from '../bootstrap-plan.ts';
+import { revealIfSecret, type WithSecrets } from '../../../core/secret.ts';
+import type { AnyBootstrapPlan } from '../bootstrap-plan.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { slashed } from './change.ts';
 import {
@@ -40,7 +41,7 @@ const normalizers: Normalizers = {
 export async function applyAppRoles(
   run: BootstrapRun,
   vault: VaultClient,
-  mounts: NonNullable<BootstrapPlan['appRoles']>,
+  mounts: NonNullable<AnyBootstrapPlan['appRoles']>,
 ): Promise<void> {
   const { ledger, call } = run;
   const present = await ledger.read(() => vault.sys.auth.list(call));
@@ -73,7 +74,7 @@ export function roleName(mount: string, role: string): string {
 interface PlannedRole {
   readonly mount: string;
   readonly role: string;
-  readonly request: AppRoleRequest;
+  readonly request: WithSecrets<AppRoleRequest, 'role_id'>;
 }
 
 async function applyRole(
@@ -87,7 +88,8 @@ async function applyRole(
   const subject = { kind: 'role', name: roleName(mount, role) };
   const old = isNewMount ? 'absent' : await ledger.readOld(() => readRole(run, vault, planned));
   const found = typeof old === 'object' ? old : undefined;
-  const different = compareFields(normalizers, withNewNames(request), found);
+  const wanted = { ...withNewNames(request), role_id: revealIfSecret(request.role_id) };
+  const different = compareFields(normalizers, wanted, found);
   const lacksBinding =
     'token_strictly_bind_ip' in different && productOf(await vault.sys.health(run.call)) === 'vault';
   const [ignored, fields] = splitFields(different, name =>
@@ -150,7 +152,7 @@ function checkLocal({ ledger }: BootstrapRun, { mount, role, request }: PlannedR
 }
 
 /** Maps the three deprecated field names that servers still accept to their current names. */
-function withNewNames(request: AppRoleRequest): object {
+function withNewNames(request: PlannedRole['request']): object {
   const { policies, period, bound_cidr_list, ...rest }: Record<string, unknown> = { ...request };
   return { token_policies: policies, token_period: period, secret_id_bound_cidrs: bound_cidr_list, ...rest };
 }

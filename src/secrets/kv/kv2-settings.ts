@@ -1,0 +1,43 @@
+import { withoutFields } from '../../core/without-fields.ts';
+import { warnOfUnsupportedFields } from '../../http/response/unsupported-fields.ts';
+import type { CallOptions, Requester } from '../../routes.ts';
+import type { Kv2Metadata, Kv2MetadataRequest } from '../routes.ts';
+
+/** A request that may be edited metadata, in which `custom_metadata` is `null` if there is none. */
+export type MetadataInput<Request extends { readonly custom_metadata?: unknown }> = Omit<
+  Request,
+  'custom_metadata'
+> & {
+  readonly custom_metadata?: Request['custom_metadata'] | null;
+};
+
+export type MetadataOptions = CallOptions & {
+  /** @internal True if a procedure has added `metadata_cas` for the servers that support it. */
+  readonly isCasOptional?: boolean;
+};
+
+const readOnlyFields: readonly (keyof Kv2Metadata)[] = [
+  'created_time',
+  'current_metadata_version',
+  'current_version',
+  'last_updated_by',
+  'oldest_version',
+  'updated_time',
+  'versions',
+];
+
+/** Removes the fields of metadata that only the server sets. */
+export function metadataBody(metadata: object): Kv2MetadataRequest {
+  return withoutFields(metadata, readOnlyFields);
+}
+
+/** Warns if Vault has ignored the check-and-set of metadata. */
+export function warnOfIgnoredCas(
+  vault: Requester,
+  method: string,
+  { metadata_cas, metadata_cas_required }: Omit<Kv2MetadataRequest, 'custom_metadata'> = {},
+  options?: CallOptions,
+): Promise<void> {
+  const fields = { metadata_cas: metadata_cas !== undefined, metadata_cas_required };
+  return warnOfUnsupportedFields(vault, method, { vault: fields }, options);
+}

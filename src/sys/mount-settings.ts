@@ -1,0 +1,127 @@
+import { isSame } from '../core/json.ts';
+import { withoutFields } from '../core/without-fields.ts';
+import { unlessBlocked } from '../http/errors/intermediary.ts';
+import { addedCheck } from '../http/request/added-check.ts';
+import { isRequested, warnOfNoEffect, warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
+import type { CallOptions, Requester } from '../routes.ts';
+import type { MountRequest, MountTune, UserLockoutConfig, UserLockoutSettings } from './routes.ts';
+
+/** The part of `sys/` that has secrets engines, or auth methods. */
+type Table = 'mounts' | 'auth';
+
+/** Settings to change, which may have the lockout under the names that reads use. */
+export type TuneInput = Omit<MountTune, 'user_lockout_config'> &
+  UserLockoutSettings & {
+    readonly user_lockout_config?: (UserLockoutConfig & UserLockoutSettings) | undefined;
+  };
+
+/** A new mount, which may be an edited entry of a list. */
+export type MountInput = Omit<MountRequest, 'config' | 'options'> & {
+  readonly options?: MountTune['options'];
+  readonly config?:
+    | (Omit<NonNullable<MountRequest['config']>, 'user_lockout_config'> & {
+        /** @deprecated It has no effect here. Pass it to `sys.auth.tune`. */
+        readonly user_lockout_config?: TuneInput['user_lockout_config'];
+      })
+    | undefined;
+};
+
+/** Enables a mount, and warns of each field that the server has ignored. */
+export async function enableMount(
+  vault: Requester,
+  table: Table,
+  path: string,
+  request: MountInput,
+  options: CallOptions | undefined,
+): Promise<void> {
+  await vault.request(`POST /sys/${table}/{+path}`, {
+    ...options,
+    params: { path },
+    body: request as MountRequest,
+  });
+  const method = `sys.${table}.enable`;
+  const config = request.config ?? {};
+  const check = (field: string, value: unknown, advice: string, applied?: unknown): void => {
+    if (isRequested(value) && !isSame(value, applied)) warnOfNoEffect(method, field, advice);
+  };
+  check('config.user_lockout_config', config.user_lockout_config, 'pass it to sys.auth.tune');
+  check('config.description', config.description, 'pass it beside "config"', request.description);
+  check('config.options', config.options, 'pass it beside "config"', request.options);
+  check('plugin_version', request.plugin_version, 'pass it in "config"', config.plugin_version);
+  if (request.type !== 'plugin') check('plugin_name', request.plugin_name, 'pass it as "type"', request.type);
+  if (table === 'mounts') check('config.token_type', config.token_type, 'only auth methods have it');
+  else {
+    for (const name of ['force_no_cache', 'delegated_auth_accessors'] as const)
+      check(`config.${name}`, config[name], 'only secrets engines have it');
+  }
+  await warnOfUnsupportedFields(vault, method, { openbao: vaultOnly(config) }, options);
+}
+
+/** Tunes a mount, and warns of each field that the server has ignored. */
+export async function tuneMount(
+  vault: Requester,
+  table: Table,
+  path: string,
+  given: TuneInput,
+  options: CallOptions | undefined,
+): Promise<void> {
+  const method = `sys.${table}.tune`;
+  const call = { ...options, params: { path } };
+  let tune = given;
+  // Every read has this field, and no tune does. A read shows inherited TTLs as if they were the mount's own, and
+  // built-in mounts reject some of their own settings, so only what differs is sent.
+  if ('force_no_cache' in Object(given)) {
+    const read = addedCheck({ ...call, fromLeader: true });
+    const current = (await vault.request(`GET /sys/${table}/{+path}/tune`, read).catch(unlessBlocked))?.data;
+    const unchanged = Object.entries(current ?? {}).filter(([name, value]) =>
+      isSame(value, Reflect.get(given, name)),
+    );
+    tune = withoutFields(
+      given,
+      unchanged.map(([name]) => name),
+    );
+    if (current && 'force_no_cache' in tune)
+      warnOfNoEffect(method, 'force_no_cache', 'it can only be set when a secrets engine is enabled');
+  }
+  const body = withLockoutConfig(withoutFields(tune, ['force_no_cache', 'external_entropy_access']));
+  await vault.request(`POST /sys/${table}/{+path}/tune`, { ...call, body, repeat: 'safe' });
+  for (const name of ['allowed_managed_keys', 'delegated_auth_accessors'] as const) {
+    if (table === 'auth' && isRequested(body?.[name]))
+      warnOfNoEffect(method, name, 'it can only be tuned for a secrets engine');
+  }
+  await warnOfUnsupportedFields(vault, method, { openbao: vaultOnly(body) }, options);
+}
+
+const lockoutNames = [
+  'user_lockout_threshold',
+  'user_lockout_duration',
+  'user_lockout_counter_reset_duration',
+  'user_lockout_disable',
+] as const;
+
+/** Moves the lockout from where reads have it to where servers expect it. A value that is already there wins. */
+function withLockoutConfig(tune: TuneInput): MountTune {
+  const config = tune?.user_lockout_config ?? {};
+  const moved = lockoutNames.flatMap(name => {
+    const value = tune?.[name] ?? config[name];
+    return value === undefined ? [] : [[name.slice('user_'.length), value]];
+  });
+  if (moved.length === 0) return tune;
+  const user_lockout_config = { ...Object.fromEntries(moved), ...withoutFields(config, lockoutNames) };
+  return { ...withoutFields(tune, lockoutNames), user_lockout_config };
+}
+
+function vaultOnly(tune: MountTune = {}): Readonly<Record<string, unknown>> {
+  const {
+    identity_token_key,
+    allowed_managed_keys,
+    delegated_auth_accessors,
+    trim_request_trailing_slashes,
+  } = tune;
+  return {
+    identity_token_key,
+    allowed_managed_keys,
+    delegated_auth_accessors,
+    trim_request_trailing_slashes,
+  };
+}
