@@ -8,7 +8,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
 import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
-import { mountInfo } from './mounts/mount-info.ts';
+import { listedConfig, mountInfo } from './mounts/mount-info.ts';
 
 /** The routes of the contract that this table implements. */
 export type InternalRoutes = `${string} /sys/internal/${string}`;
@@ -83,8 +83,9 @@ const routes = endpoints({
           403,
         );
       }
-      // A mount in a child namespace is named from the root namespace.
-      const path = namespace.id === own.namespace.id ? mount.path : namespace.path + mount.path;
+      // A mount in a child namespace is named from the root namespace. Any other is named as its table lists it.
+      const path =
+        namespace.id === own.namespace.id ? mount.path.replace(/^auth\//, '') : namespace.path + mount.path;
       return { data: { ...shown(call, mount), path } };
     },
   },
@@ -104,6 +105,6 @@ function shown(call: Pick<Call, 'core'>, mount: Mount): JsonObject {
   const { defaultSeconds, maxSeconds } = core.mounts.ttls(mount);
   return {
     ...mountInfo(mount),
-    config: { ...mount.config, default_lease_ttl: defaultSeconds, max_lease_ttl: maxSeconds },
+    config: { ...listedConfig(mount), default_lease_ttl: defaultSeconds, max_lease_ttl: maxSeconds },
   };
 }

@@ -15,7 +15,8 @@ export function tokenView(entry: TokenEntry, id: string, core: Core): JsonObject
   return {
     id,
     accessor: entry.accessor,
-    policies: entry.policies,
+    // A batch token is a protobuf message, in which an empty list is the same as none.
+    policies: entry.type === 'batch' && entry.policies.length === 0 ? null : entry.policies,
     path: entry.path,
     meta: entry.meta,
     display_name: entry.display_name,

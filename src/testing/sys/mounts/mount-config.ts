@@ -21,7 +21,7 @@ export function mountConfig(kind: Mount['class'], sent: JsonObject, facts: Facts
     ...defaultMountConfig(kind === 'auth'),
     default_lease_ttl: seconds('default'),
     max_lease_ttl: seconds('max'),
-    force_no_cache: sent['force_no_cache'] === true,
+    force_no_cache: kind !== 'auth' && sent['force_no_cache'] === true,
     ...listsOf(sent),
     ...(visibility !== undefined && { listing_visibility: visibility }),
     ...(kind === 'auth' && tokenType && { token_type: tokenType }),

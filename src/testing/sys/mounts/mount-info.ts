@@ -1,6 +1,7 @@
 import type { Mount } from '../../records/mount.ts';
 import { deprecationStatus } from '../../server/shipped-plugins.ts';
 import type { JsonObject } from '../../wire/json.ts';
+import { tunedTtl } from './mount-config.ts';
 
 const builtIn = new Set([
   'system',
@@ -17,7 +18,7 @@ export function mountInfo(mount: Mount): JsonObject {
   const status = deprecationStatus(mount.type);
   return {
     accessor: mount.accessor,
-    config: mount.config,
+    config: listedConfig(mount),
     deprecation_status: mount.dead || builtIn.has(mount.type.replace(/^ns_/, '')) ? undefined : status,
     description: mount.description,
     external_entropy_access: mount.external_entropy_access,
@@ -29,5 +30,25 @@ export function mountInfo(mount: Mount): JsonObject {
     seal_wrap: mount.seal_wrap,
     type: mount.type,
     uuid: mount.uuid,
+  };
+}
+
+/** The settings of a mount as lists show them. */
+export function listedConfig(mount: Mount): JsonObject {
+  const { user_lockout_config: _, ...config } = mount.config;
+  const lockout = lockoutSettings(mount);
+  return { ...config, ...(lockout && { user_lockout_config: lockout }) };
+}
+
+/** The tuned lockout, which is read under other names than it is written. */
+export function lockoutSettings({
+  config: { user_lockout_config: tuned = {} },
+}: Mount): JsonObject | undefined {
+  if (Object.keys(tuned).length === 0) return undefined;
+  return {
+    user_lockout_counter_reset_duration: tunedTtl(tuned['lockout_counter_reset_duration']) ?? 0,
+    user_lockout_disable: tuned['lockout_disable'] === true,
+    user_lockout_duration: tunedTtl(tuned['lockout_duration']) ?? 0,
+    user_lockout_threshold: Number(tuned['lockout_threshold'] ?? 0),
   };
 }

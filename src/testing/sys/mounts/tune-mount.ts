@@ -20,6 +20,7 @@ import {
   tunedTtl,
   withoutEmptyLists,
 } from './mount-config.ts';
+import { lockoutSettings } from './mount-info.ts';
 import { pathsOf } from './mount-paths.ts';
 
 export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: string): LogicalResponse {
@@ -43,7 +44,7 @@ export function readTune(call: Pick<Call, 'core'>, kind: Mount['class'], path: s
     const value = config[name];
     if (value !== undefined) data[name] = value;
   }
-  return { data, onTop: true };
+  return { data: { ...data, ...lockoutSettings(mount) }, onTop: true };
 }
 
 export function tuneMount(
@@ -104,7 +105,10 @@ export function tuneMount(
         token_type: input['token_type'] || 'default-service',
       }),
       ...(input['user_lockout_config'] !== undefined && {
-        user_lockout_config: input['user_lockout_config'] as JsonObject,
+        user_lockout_config: {
+          ...mount.config.user_lockout_config,
+          ...(input['user_lockout_config'] as JsonObject),
+        },
       }),
     }),
   };
