@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { MfaRequiredError, type MfaRequirement } from '../../src/auth/mfa.ts';
-import { appRole, openSession } from '../../src/index.ts';
+import { appRole, openSession, Secret } from '../../src/index.ts';
 import { totp } from '../support/logins/totp.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
@@ -160,7 +160,7 @@ describe('a login that requires MFA', () => {
     const method = appRole({ roleId: role_id, secretId: secret_id, mount });
     expect(await failure(openSession(vault, method))).toBeInstanceOf(MfaRequiredError);
     expect(logins).toEqual(['POST /auth/{+approle}/login']);
-    const session = await openSession(vault, method, { mfa: async () => ({ [phone]: code() }) });
+    const session = await openSession(vault, method, { mfa: async () => ({ [phone]: new Secret(code()) }) });
     expect((await session.vault.auth.token.lookupSelf()).path).toBe(`auth/${mount}/login`);
     await session.close();
   });
