@@ -12,7 +12,6 @@ import {
   type VaultClientOptions,
 } from './client-options.ts';
 import type { Clock, Random } from './core/clock.ts';
-import type { Envelope } from './core/envelope.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { methodGroup } from './core/method-group.ts';
 import type { Secret } from './core/secret.ts';
@@ -21,7 +20,7 @@ import { parseAddress } from './http/request/build-url.ts';
 import type { Call, Reads, Reply, TokenAuthority } from './http/request/call.ts';
 import { afterLastArgument, checkOptions } from './http/request/check-options.ts';
 import { checkNamespace } from './http/request/headers.ts';
-import type { CallOptions, RequestOptions } from './http/request/route.ts';
+import type { PathOptions, PathResponse } from './http/request/path-options.ts';
 import { isPaginated, type ListResponse, paginate } from './http/response/paginate.ts';
 import { Raft } from './raft/raft.ts';
 import type {
@@ -39,9 +38,6 @@ import { Kv2 } from './secrets/kv/kv2.ts';
 import { Sys } from './sys/sys.ts';
 
 export type { VaultClientOptions } from './client-options.ts';
-
-/** Options of a call to any path. With `wrapTtl`, the response has `wrap_info`, and its `data` is `null`. */
-type PathOptions = CallOptions & Pick<RequestOptions, 'wrapTtl' | 'repeat'>;
 
 /** Wraps a scope, so that the constructor can tell it from a user's options. */
 class Derived {
@@ -174,8 +170,12 @@ export class VaultClient implements Requester {
    * const { data } = await vault.read<{ username: string; password: string }>('database/creds/app');
    * ```
    */
-  read<Data = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Data>> {
-    return callPath(this, 'read', path, fields, options);
+  read<Data = unknown, Given = unknown>(
+    path: string,
+    fields?: object,
+    options?: PathOptions<Given>,
+  ): Promise<PathResponse<Data, Given>> {
+    return callPath(this, 'read', path, fields, options) as Promise<PathResponse<Data, Given>>;
   }
 
   /**
@@ -187,26 +187,42 @@ export class VaultClient implements Requester {
    * @throws {@link PermissionDeniedError} if the pages cannot be joined into a complete list, which happens
    *   with a `pagination_limit` of 1, and for the accessors of secret IDs.
    */
-  list<Info = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Keys<Info>>> {
-    return callPath(this, 'list', path, fields, options);
+  list<Info = unknown, Given = unknown>(
+    path: string,
+    fields?: object,
+    options?: PathOptions<Given>,
+  ): Promise<PathResponse<Keys<Info>, Given>> {
+    return callPath(this, 'list', path, fields, options) as Promise<PathResponse<Keys<Info>, Given>>;
   }
 
   /**
    * Writes to any path, as `vault write` does. `data` is `null` if the server returns nothing; the result of
    * a login is in `auth`. Retries: only if nothing was sent.
    */
-  write<Data = unknown>(path: string, fields: object = {}, options?: PathOptions): Promise<Envelope<Data>> {
-    return callPath(this, 'write', path, fields, options);
+  write<Data = unknown, Given = unknown>(
+    path: string,
+    fields: object = {},
+    options?: PathOptions<Given>,
+  ): Promise<PathResponse<Data, Given>> {
+    return callPath(this, 'write', path, fields, options) as Promise<PathResponse<Data, Given>>;
   }
 
   /** Updates individual fields at any path, as `vault patch` does. Retries: only if nothing was sent. */
-  patch<Data = unknown>(path: string, fields: object, options?: PathOptions): Promise<Envelope<Data>> {
-    return callPath(this, 'patch', path, fields, options);
+  patch<Data = unknown, Given = unknown>(
+    path: string,
+    fields: object,
+    options?: PathOptions<Given>,
+  ): Promise<PathResponse<Data, Given>> {
+    return callPath(this, 'patch', path, fields, options) as Promise<PathResponse<Data, Given>>;
   }
 
   /** Deletes the data at any path, as `vault delete` does. Retries: only if nothing was sent. */
-  delete<Data = unknown>(path: string, fields?: object, options?: PathOptions): Promise<Envelope<Data>> {
-    return callPath(this, 'delete', path, fields, options);
+  delete<Data = unknown, Given = unknown>(
+    path: string,
+    fields?: object,
+    options?: PathOptions<Given>,
+  ): Promise<PathResponse<Data, Given>> {
+    return callPath(this, 'delete', path, fields, options) as Promise<PathResponse<Data, Given>>;
   }
 
   /**

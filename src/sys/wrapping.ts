@@ -2,6 +2,7 @@ import { checkStorable } from '../core/check-storable.ts';
 import type { Duration } from '../core/duration.ts';
 import type { Envelope, WrapInfo } from '../core/envelope.ts';
 import { reveal, type Secret } from '../core/secret.ts';
+import type { IfExact } from '../core/type-options.ts';
 import { wrapping } from '../http/request/wrapping-options.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -72,7 +73,7 @@ export class WrappingApi {
    * @throws {@link InvalidRequestError} `WRAPPING_TOKEN_INVALID` if it has expired or was already unwrapped,
    *   perhaps by someone else.
    */
-  async unwrap<Data = Readonly<Record<string, unknown>>>(
+  async unwrap<Data = IfExact<Fields | null, Fields>>(
     token: string | Secret,
     options?: CallOptions,
   ): Promise<Envelope<Data>> {

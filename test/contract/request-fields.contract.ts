@@ -180,6 +180,7 @@ it('wrap accepts data of an interface type, and a TTL in seconds', async () => {
   const { token, ttl } = await root.sys.wrapping.wrap(login, { ttl: 90 });
   expect([ttl, (await root.sys.wrapping.unwrap(token)).data]).toEqual([90, login]);
   expect((await root.auth.token.createWrapped({}, { ttl: 90 })).ttl).toBe(90);
+  expect((await root.read('kv/data/app', {}, { wrapTtl: 90 })).wrap_info?.ttl).toBe(90);
 });
 
 it('a batch token without policies of its own has an empty list, and can plan a bootstrap', async () => {
