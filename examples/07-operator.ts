@@ -5,11 +5,17 @@
  *   npx tsx examples/07-operator.ts --help
  */
 import { parseArgs } from 'node:util';
-import { isVaultError, VaultClient, type VaultClientOptions } from '@org/vault-lifecycle';
-import { cliToken } from '@org/vault-lifecycle/node';
+import { isVaultError, VaultClient } from '@org/vault-lifecycle';
 import { backup } from './07-operator/backup.ts';
-import { type Command, exit, type Outcome, positiveInteger, tokenHint } from './07-operator/command.ts';
-import { clientOptions, connectionFlags } from './07-operator/connection.ts';
+import {
+  type Command,
+  type Context,
+  exit,
+  type Outcome,
+  positiveInteger,
+  tokenHint,
+} from './07-operator/command.ts';
+import { clientOptions, connectionFlags, userToken } from './07-operator/connection.ts';
 import { hideCredentials, rejectCredentials } from './07-operator/credentials.ts';
 import { diff } from './07-operator/diff.ts';
 import { doctor } from './07-operator/doctor.ts';
@@ -81,9 +87,15 @@ function readArguments() {
   };
 }
 
-async function connect(options: VaultClientOptions, anonymous = false): Promise<VaultClient> {
-  const token = anonymous ? undefined : await cliToken().get({ signal: interrupt.signal });
-  return new VaultClient(options).withToken(token);
+async function connect(
+  value: Context['value'],
+  nodes: readonly string[],
+  anonymous = false,
+): Promise<VaultClient> {
+  const options = clientOptions(value, nodes);
+  const token = anonymous ? undefined : await userToken(value, nodes).get({ signal: interrupt.signal });
+  const client = new VaultClient(options).withToken(token);
+  return nodes.length > 0 ? client.withNodes(nodes) : client;
 }
 
 const args = process.argv.slice(2);
@@ -105,7 +117,7 @@ async function main(): Promise<Outcome> {
     paths,
     signal: interrupt.signal,
     timeoutMs: positiveInteger('--timeout', flags.value('timeout') ?? '10') * 1000,
-    connect: options => connect(clientOptions(flags.value, flags.values('node')), options?.anonymous),
+    connect: options => connect(flags.value, flags.values('node'), options?.anonymous),
   });
 }
 

@@ -37,7 +37,7 @@ import { Kv1 } from './secrets/kv/kv1.ts';
 import { Kv2 } from './secrets/kv/kv2.ts';
 import { Sys } from './sys/sys.ts';
 
-export type { VaultClientOptions } from './client-options.ts';
+export type { ReadableHeaders, VaultClientOptions } from './client-options.ts';
 
 /** Wraps a scope, so that the constructor can tell it from a user's options. */
 class Derived {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { VaultClientOptions } from '@org/vault-lifecycle';
-import { fromEnv } from '@org/vault-lifecycle/node';
+import { type CliToken, cliToken, fromEnv } from '@org/vault-lifecycle/node';
 import { type Command, type Context, textOf } from './command.ts';
 
 /** The flags of `vault` and `bao`. There is none for the token, because other users can see a command line. */
@@ -21,10 +21,11 @@ export function clientOptions(value: Context['value'], addresses: readonly strin
     const path = value(flag);
     return path === undefined ? undefined : textOf(readFileSync(path));
   };
-  const [address = value('address'), ...nodes] = addresses;
+  // The shell's address stays, because it may have the password of a gateway that is among the nodes.
+  const isSet = process.env['BAO_ADDR'] ?? process.env['VAULT_ADDR'];
   return fromEnv(process.env, {
-    address,
-    nodes,
+    address: value('address') ?? (isSet ? undefined : addresses[0]),
+    nodes: addresses,
     token: '',
     namespace: value('namespace'),
     tls: {
@@ -34,4 +35,10 @@ export function clientOptions(value: Context['value'], addresses: readonly strin
       servername: value('tls-server-name'),
     },
   });
+}
+
+/** A token helper may keep a token for each address, so it must be told which one is in use. */
+export function userToken(value: Context['value'], addresses: readonly string[]): CliToken {
+  const { BAO_ADDR, VAULT_ADDR } = process.env;
+  return cliToken({ ...process.env, BAO_ADDR: value('address') ?? BAO_ADDR ?? VAULT_ADDR ?? addresses[0] });
 }

@@ -1,8 +1,7 @@
 import { VaultClient } from '@org/vault-lifecycle';
 import { type BootstrapPlan, type BootstrapReport, bootstrapCluster } from '@org/vault-lifecycle/lifecycle';
-import { cliToken } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome, readJson, tokenHint } from './command.ts';
-import { clientOptions } from './connection.ts';
+import { clientOptions, userToken } from './connection.ts';
 import { plain } from './print.ts';
 
 export const diff: Command = {
@@ -21,7 +20,7 @@ const signs = { create: '+', update: '~', revoke: '-' };
 async function run({ paths: [file = ''], signal, timeoutMs, has, value }: Context): Promise<Outcome> {
   const { nodes: addresses, ...plan } = readPlan(file);
   const vault = new VaultClient(clientOptions(value, Object.values(addresses)));
-  const token = await cliToken().get({ signal });
+  const token = await userToken(value, Object.values(addresses)).get({ signal });
   if (token === undefined) throw new Error(`there is no token. ${tokenHint}`);
   const nodes = Object.entries(addresses).map(([id, address]) => ({ id, vault: vault.withNodes([address]) }));
   // A plan must have these functions. A dry run does not call them.

@@ -159,11 +159,19 @@ export function parseAddress(address: unknown, where = 'address'): string {
 
 /**
  * `https://user:12/34@host` is a valid URL, whose host is the user and whose path has the password. A path prefix may
- * have an "@" too, so this asks which side of it looks like the server.
+ * have an "@" too, so one sign that a prefix could also have is not enough.
  */
 function hasPasswordWithSlash(address: string): boolean {
-  const [, before = '', port, after = ''] = /^\w+:\/\/([^/]*):(\d*)\/.*@([^/]*)/.exec(address) ?? [];
-  if (port === undefined) return false;
+  const [, before = '', digits, middle = '', after = ''] =
+    /^\w+:\/\/([^/]*):(\d*)\/(.*)@([^/]*)/.exec(address) ?? [];
+  if (digits === undefined) return false;
+  const port = Number(digits);
+  if (port < 80 || /:\d+$/.test(after)) return true;
   const host = /^localhost$|^\[|^(?:\d+\.){3}\d+$|\.[a-z]/i;
-  return Number(port) < 80 || /:\d+$/.test(after) || (host.test(after) && !host.test(before));
+  const signs = [
+    port < 3000 && port !== 80 && port !== 443,
+    /[A-Z]/.test(middle),
+    host.test(after) && !host.test(before),
+  ];
+  return signs.filter(Boolean).length >= 2;
 }

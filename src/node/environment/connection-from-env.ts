@@ -5,6 +5,7 @@ import { strayProblem } from '../../core/stray-characters.ts';
 import { ownTransport } from '../../http/own-transport.ts';
 import { parseAddress } from '../../http/request/build-url.ts';
 import { checkHeaders, hasHeader, mergeHeaders } from '../../http/request/headers.ts';
+import { warnOnce } from '../../http/response/warn-once.ts';
 import type { Transport } from '../../http/transport.ts';
 import { nodeTransport } from '../transport/node-transport.ts';
 import { parseProxy } from '../transport/proxy.ts';
@@ -30,7 +31,15 @@ export function connectionFromEnv(
   const given = givenTls(options.tls);
   const headers = headersOf(readSetting(environment, 'HEADERS'));
   const own = ownTransport({ fetch, transport, tls: given });
-  if (own) return { transport: withGatewayHeaders(own, address, headers) };
+  // An option wins over `HEADERS`, which in turn wins over the password of `ADDR`.
+  const userinfo =
+    options.address === undefined && hasHeader(headers, 'Authorization') ? undefined : address.userinfo;
+  const complete = (bare: Transport): Transport =>
+    withGatewayHeaders(bare, { ...address, userinfo }, headers);
+  if (own) {
+    warnOfUnusedVariables(environment, fetch ? 'fetch' : 'transport');
+    return { transport: complete(own) };
+  }
 
   if (!Array.isArray(nodes)) throw new InvalidInputError('nodes', 'must be a list of addresses');
   const origins = [address.origin, ...nodes.map((node, index) => parseAddress(node, `nodes[${index}]`))];
@@ -40,14 +49,26 @@ export function connectionFromEnv(
   const proxies = origins.flatMap(origin => (origin.startsWith('unix:') ? [] : (proxyOf(origin) ?? [])));
   for (const { value, variable } of proxies) parseProxy(value, variable);
   const trust = secure && tls?.ca === undefined && systemTrustField(environment);
-  if ((proxies[0] ?? headers ?? address.userinfo ?? useNodeHttp ?? maxSockets) === undefined)
+  if ((proxies[0] ?? headers ?? userinfo ?? useNodeHttp ?? maxSockets) === undefined)
     return { ...(tls && { tls }), ...trust };
   const open: OpenTransport = tls =>
     nodeTransport({ tls, useNodeHttp, maxSockets, proxy: origin => proxyOf(origin)?.value });
   return {
-    transport: withGatewayHeaders(withSystemTrust(open, environment)(tls), address, headers),
+    transport: complete(withSystemTrust(open, environment)(tls)),
     ...trust,
   };
+}
+
+/** A wrapper that only logs would otherwise change in silence whom the client trusts, or how it connects. */
+function warnOfUnusedVariables(environment: Environment, option: string): void {
+  for (const name of ['CACERT', 'CACERT_BYTES', 'CAPATH', 'PROXY_ADDR', 'HTTP_PROXY']) {
+    const variable = readSetting(environment, name)?.variable;
+    if (variable !== undefined)
+      warnOnce(
+        variable,
+        `fromEnv: ${variable} has no effect with "${option}", which must apply that setting itself`,
+      );
+  }
 }
 
 /** Adds the headers of the environment to every request, and the address's password to those for that address. */
@@ -57,8 +78,8 @@ function withGatewayHeaders(
   headers: Readonly<Record<string, string>> | undefined,
 ): Transport {
   const transport = headers === undefined ? bare : withHeaders(bare, headers);
-  if (userinfo === undefined || hasHeader(headers, 'Authorization')) return transport;
-  const withBasic = { Authorization: basicAuthorization(userinfo), ...headers };
+  if (userinfo === undefined) return transport;
+  const withBasic = mergeHeaders(headers, { Authorization: basicAuthorization(userinfo) });
   // A gateway may echo the credentials after it has decoded them.
   const authenticated = withHeaders(bare, withBasic, { ...withBasic, ...userinfo });
   return request =>

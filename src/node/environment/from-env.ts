@@ -1,11 +1,10 @@
-import type { VaultClientOptions } from '../../client.ts';
+import type { ReadableHeaders, VaultClientOptions } from '../../client.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { warnOfClientOptions } from '../../http/foreign-options.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
-import type { HeadersFunction } from '../../http/request/dynamic-headers.ts';
 import { checkNamespace, checkToken } from '../../http/request/headers.ts';
 import { addressFromEnv } from './address-from-env.ts';
 import { connectionFromEnv } from './connection-from-env.ts';
@@ -17,7 +16,7 @@ import {
   type Setting,
   warnOfStrayCharacters,
 } from './environment.ts';
-import { definedFields, type FromEnvOptions, type GivenHeaders, givenHeaders } from './given-options.ts';
+import { definedFields, type FromEnvOptions, givenHeaders } from './given-options.ts';
 import { readOptionalText } from './read-optional-text.ts';
 
 /**
@@ -44,23 +43,9 @@ import { readOptionalText } from './read-optional-text.ts';
  * ```
  */
 export function fromEnv(
-  environment?: Environment,
-  options?: FromEnvOptions<Exclude<GivenHeaders, HeadersFunction>>,
-): VaultClientOptions;
-/** Combines the environment with options whose `headers` may be a function. See `docs/connections.md`. */
-export function fromEnv(
-  environment?: Environment,
-  options?: FromEnvOptions,
-): VaultClientOptions<Readonly<Record<string, string | Secret>> | HeadersFunction>;
-// `ReturnType` and `Parameters` take the last overload, and programs read the fields of those types.
-export function fromEnv(
-  environment?: Environment,
-  options?: FromEnvOptions<Readonly<Record<string, string | Secret>>, string>,
-): VaultClientOptions;
-export function fromEnv(
   environment: Environment = process.env,
   options: FromEnvOptions = {},
-): VaultClientOptions<GivenHeaders> {
+): VaultClientOptions<ReadableHeaders> {
   if (typeof options === 'string' || options === null)
     throw new InvalidInputError('options', 'must be an object, such as { address }');
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });

@@ -1,5 +1,5 @@
 /** The second argument of `fromEnv`, in which `undefined` is a flag that was not given. */
-import type { VaultClientOptions } from '../../client.ts';
+import type { ReadableHeaders, VaultClientOptions } from '../../client.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeadersFunction } from '../../http/request/dynamic-headers.ts';
@@ -7,10 +7,10 @@ import type { AnyTlsOptions, TlsOptions } from '../../http/transport.ts';
 import type { NodeTransportOptions } from '../transport/node-transport.ts';
 import { pemText } from '../transport/tls-settings.ts';
 
-export type GivenHeaders = Readonly<Record<string, string | Secret | undefined>> | HeadersFunction;
+type GivenHeaders = Readonly<Record<string, string | Secret | undefined>> | HeadersFunction;
 
-export interface FromEnvOptions<HeadersOption = GivenHeaders, Pem = string | Uint8Array>
-  extends Omit<VaultClientOptions<HeadersOption, Pem>, 'address'>,
+export interface FromEnvOptions
+  extends Omit<VaultClientOptions<GivenHeaders, string | Uint8Array>, 'address'>,
     Pick<NodeTransportOptions, 'useNodeHttp' | 'maxSockets'> {
   /** Replaces `ADDR` and `AGENT_ADDR`. Like them, it may have a gateway's password, or be a socket's relative path. */
   readonly address?: string | undefined;
@@ -38,7 +38,7 @@ export function givenTls(tls: AnyTlsOptions = {}): TlsOptions | undefined {
 }
 
 /** Anything but a plain object is left for the client to call or to reject. */
-export function givenHeaders(headers: GivenHeaders | undefined): GivenHeaders | undefined {
+export function givenHeaders(headers: GivenHeaders | undefined): ReadableHeaders | undefined {
   const isPlain = typeof headers === 'object' && headers !== null && !(Symbol.iterator in headers);
-  return isPlain ? definedFields(headers) : headers;
+  return (isPlain ? definedFields(headers) : headers) as ReadableHeaders | undefined;
 }

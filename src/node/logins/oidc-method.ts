@@ -99,7 +99,7 @@ export function oidc(options: OidcMethodOptions = {}): AuthMethod {
       if (callbackMode !== 'client') {
         // A role in the device mode ignores the URI. With it, a role in the client mode reveals the mismatch.
         const uri = callbackMode === 'direct' ? redirectUri : localCallback(port);
-        const redirectUris = uri === undefined ? directRedirectUris(context.vault, mount) : [uri];
+        const redirectUris = uri === undefined ? await directRedirectUris(context, mount) : [uri];
         const body = { role, redirectUris, client_nonce };
         return await loginByPolling(context, { mount, body, timeoutMs, prompt });
       }

@@ -1,6 +1,6 @@
 /** OpenBao's direct and device logins, with a real OpenID provider. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import Provider from 'oidc-provider';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
@@ -11,6 +11,7 @@ import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
 import { expectSecondFactor } from '../../support/logins/describe-login.ts';
+import { loopback } from '../../unit/node/loopback.ts';
 import { execute } from './cli-parity/operations.ts';
 
 async function startProvider(redirect_uris: string[]): Promise<string> {
@@ -78,7 +79,7 @@ for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-2.0.1', 'vault-1.
       const uris = [callbackOf(mount, namespace), 'http://localhost:8250/oidc/callback'];
       await admin.sys.auth.enable(mount, { type: 'oidc' });
       await admin.write(`auth/${mount}/config`, {
-        oidc_discovery_url: await startProvider(uris),
+        oidc_discovery_url: await startProvider(uris.concat(role.allowed_redirect_uris ?? [])),
         oidc_client_id: 'vault',
         oidc_client_secret: 'example',
       });
@@ -147,6 +148,28 @@ for (const flavor of ['openbao-2.7.2', 'openbao-2.6.2', 'vault-2.0.1', 'vault-1.
         expect(session.health().ready).toBe(true);
       }
     });
+
+    it.each([true, false])(
+      'chooses between two allowed URIs if a gateway sets the namespace: %s',
+      async sets => {
+        const namespace = `gateway-${sets}`;
+        const { origin: address } = await loopback((from, to) => {
+          const headers = { ...from.headers, ...(sets && { 'x-vault-namespace': namespace }) };
+          from.pipe(
+            request(root.nodes[0] + from.url, { method: from.method, headers }, reply =>
+              reply.pipe(to.writeHead(reply.statusCode, reply.headers)),
+            ),
+          );
+        });
+        await root.write(`sys/namespaces/${namespace}`);
+        const uris = ['', `${namespace}/`].map(
+          part => `${address}/v1/${part}auth/sso-${mounts + 1}/oidc/callback`,
+        );
+        const options = await mounted('direct', { allowed_redirect_uris: uris }, namespace);
+        await using session = await openSession(new VaultClient({ address, namespace }), oidc(options));
+        expect(session.health().ready).toBe(true);
+      },
+    );
 
     it('logs in with a role that allows only the URI which bao sends', async () => {
       const options = await mounted('direct', { allowed_redirect_uris: 'http://localhost/other' });

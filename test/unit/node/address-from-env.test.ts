@@ -84,6 +84,8 @@ test.each([
   'deploy:7/CANARY@vault',
   'ada.l:42/a/CANARY@vault.test/prefix',
   'ada.l:4200/CANARY@vault.test:8200',
+  'deploy:123/CANARY@vault',
+  'ada.l:99/CANARY@vault.test/@team',
   'deploy:8200/CANARY@vault.test',
   'deploy:443/CANARY@127.0.0.1',
 ])('a password with a slash is rejected wherever an address is taken, and not shown (%#)', async rest => {
@@ -103,7 +105,9 @@ test.each([
 
 test.each([
   'vault:8200/@team',
-  'vault:8200/team@prod',
+  'vault:81/team@prod',
+  'vault:8200/Team@prod',
+  'hub:8000/user/ada@example.com/proxy/8200',
   'vault:8200/vault@2.0',
   'gateway/user/ada@example.com',
   'gateway.test:8443/user/ada@example.com',

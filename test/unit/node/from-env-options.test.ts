@@ -30,7 +30,6 @@ test.each<[string, Parameters<typeof fromEnv>[1], object?]>([
   ['CLIENT_CERT CLIENT_KEY CLIENT_CERT_BYTES CLIENT_KEY_BYTES', { tls: { cert, key: new Secret(key) } }],
   ['TLS_SERVER_NAME', { tls: { servername: 'other.test' } }],
   ['SKIP_VERIFY', { tls: { insecureSkipVerify: false } }],
-  ['CACERT SKIP_VERIFY PROXY_ADDR', { fetch }, { transport: expect.any(Function) }],
 ])('an option of fromEnv replaces %s, which it does not read (%#)', (names, options, expected = options) => {
   const environment = { ...shell };
   for (const name of names.split(' ').flatMap(one => [`BAO_${one}`, `VAULT_${one}`]))
@@ -120,13 +119,27 @@ test("another client's option causes a warning, also behind a proxy", () => {
   expect(warnings).toEqual([expect.stringContaining('"tls.ca"')]);
 });
 
+test('a fetch replaces the TLS variables, with a warning if they name a CA', () => {
+  const warnings = captureWarnings();
+  expect(fromEnv({ ...shell, VAULT_SKIP_VERIFY: '1' }, { fetch })).not.toHaveProperty('tls');
+  expect(warnings).toEqual([]);
+  fromEnv({ ...shell, VAULT_CACERT: 'missing' }, { fetch });
+  expect(warnings).toEqual([expect.stringContaining('VAULT_CACERT has no effect')]);
+});
+
+test('the password of an option wins over VAULT_HEADERS', async () => {
+  const address = (await echo()).origin.replace('//', '//c:d@');
+  const vault = new VaultClient(fromEnv({ VAULT_HEADERS: '{"authorization":"shell"}' }, { address }));
+  expect(await sent(vault)).toMatchObject({ authorization: `Basic ${btoa('c:d')}` });
+});
+
 test('the options are typed, and the result keeps its type', () => {
   // @ts-expect-error The option is misspelled.
   fromEnv(shell, { timeoutMs: 1, adress: address });
   // @ts-expect-error The option is misspelled.
   fromEnv(shell, { tls: { ca, serverName: 'a' } });
   const options = fromEnv(shell, { headers: { a: 'b' }, tls: { ca: Buffer.from(ca) } });
-  expectTypeOf(options).toEqualTypeOf<VaultClientOptions>();
-  expectTypeOf<ReturnType<typeof fromEnv>>().toEqualTypeOf<VaultClientOptions>();
+  expectTypeOf(options).toExtend<VaultClientOptions>();
+  expectTypeOf<() => VaultClientOptions>().toExtend<typeof fromEnv>();
   expect(options.tls?.ca).toBe(ca);
 });

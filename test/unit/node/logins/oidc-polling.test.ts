@@ -146,6 +146,7 @@ test('a device login sends no token, even if a wrapping method passes it a clien
 test.each([
   ['org/team/', ['/v1/org/team/auth/oidc', '/v1/auth/oidc']],
   ['team', ['/v1/auth/oidc']],
+  ['set-by-gateway', ['/v1/auth/oidc', '/v1/set-by-gateway/auth/oidc']],
   ['team', [':/v1/team/auth/oidc']],
   ['root', ['/v1/auth/oidc', '/v1/root/auth/oidc']],
   ['', ['/v1/auth/oidc', ':443/v1/auth/oidc']],
@@ -156,6 +157,7 @@ test.each([
   const allowed = ends.map(end => `${address}${end}/oidc/callback`);
   const transport = scriptedTransport(async ({ path, body }) => {
     if (!path.endsWith('/auth_url')) return path.endsWith('/poll') ? granted : { status: 403 };
+    if (path.includes('set-by-gateway')) return rejection('permission denied', 403);
     const index = allowed.indexOf(JSON.parse(String(body)).redirect_uri);
     return { body: { data: { auth_url: index < 0 ? '' : `${link}/${index}`, state: 'one' } } };
   });
