@@ -75,7 +75,7 @@ function read({ core, storage }: Place, name: string): LogicalResponse | undefin
     connection_url: url,
     ...details
   } = shown.connection_details;
-  const connection_url = typeof url === 'string' ? url.replace(passwordInUrl, '$1xxxxx@') : url;
+  const connection_url = typeof url === 'string' ? shownUrl(url) : url;
   return {
     data: {
       ...shown,
@@ -84,6 +84,12 @@ function read({ core, storage }: Place, name: string): LogicalResponse | undefin
       ...(core.facts.vault2 && { rotation_policy: '' }),
     },
   };
+}
+
+/** Servers parse a string of keywords as the path of a URL, so they return it percent-encoded. */
+function shownUrl(url: string): string {
+  if (!/^\w+=[^:?#%]*$/.test(url)) return url.replace(passwordInUrl, '$1xxxxx@');
+  return url.replaceAll(/[ "<>\\^`{|}]/g, encodeURIComponent);
 }
 
 function write(
@@ -96,8 +102,9 @@ function write(
   checkPlugin(facts, plugin_name, input.plugin_version);
   const enterprise = Object.keys(enterpriseFields).find(key => request.data[key]);
   if (enterprise && !facts.openbao) throw new UnsupportedByFake(`${enterprise} of a database connection`);
+  const ownFields = { ...fields, ...(!facts.openbao && enterpriseFields) };
   const given = Object.fromEntries(
-    Object.entries(request.data).filter(([key]) => !Object.hasOwn(fields, key)),
+    Object.entries(request.data).filter(([key]) => !Object.hasOwn(ownFields, key)),
   );
   const connection_details = { ...old?.connection_details, ...given };
   const url = String(connection_details['connection_url'] ?? '');

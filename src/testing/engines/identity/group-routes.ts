@@ -195,7 +195,8 @@ const routes = endpoints({
   },
   'POST /identity/group/name/{+name}': {
     fields: groupFields,
-    run: call => writeGroup(call, call.input.id, call.params.name),
+    // Unlike for an entity, servers ignore an id in the body.
+    run: call => writeGroup(call, undefined, call.params.name),
   },
   'DELETE /identity/group/name/{+name}': {
     fields: {},

@@ -66,12 +66,12 @@ export type Role = Settings<typeof appliedFields & typeof storedFields>;
 export function usableRole(call: Call<unknown>, name: string): Role {
   const role = call.storage.get<Role>(`role/${name}`);
   if (role === undefined) throw errorResponse(`Unknown role: ${name}`);
+  if (role.key_type === 'otp') throw new UnsupportedByFake('one-time passwords of the ssh engine');
   requireDefaults(call, role, storedDefaults);
   return role;
 }
 
 function checkRole(role: Role): void {
-  if (role.key_type === 'otp') throw new UnsupportedByFake('one-time passwords of the ssh engine');
   if (role.key_type === 'dynamic') throw errorResponse('dynamic key type roles are no longer supported');
   if (role.key_type !== 'ca')
     throw errorResponse(role.key_type === '' ? 'missing key type' : 'invalid key type');
@@ -98,7 +98,7 @@ function checkKeyLengths(lengths: Json): void {
 }
 
 /** Servers check the settings of one-time passwords for every type of role. */
-function checkOtpSettings(call: Call<unknown>): void {
+function otpSettings(call: Call<unknown>): { port: number; cidr_list: string; exclude_cidr_list: string } {
   const input = unusedInput(call, { port: 'int', cidr_list: 'string', exclude_cidr_list: 'string' });
   for (const [name, list] of [
     ['cidr_list', input.cidr_list],
@@ -108,6 +108,8 @@ function checkOtpSettings(call: Call<unknown>): void {
     if (wrong !== undefined)
       throw multiErrorResponse(`failed to validate ${name}: invalid CIDR address: ${wrong}`);
   }
+  const { port, cidr_list = '', exclude_cidr_list = '' } = input;
+  return { port: port || 22, cidr_list, exclude_cidr_list };
 }
 
 export const roleRoutes: RouteTable = endpoints({
@@ -137,7 +139,13 @@ export const roleRoutes: RouteTable = endpoints({
       const { storage, params, input } = call;
       // These names may also contain an at sign.
       checkName(params.name.replaceAll('@', '-'));
-      checkOtpSettings(call);
+      const otp = otpSettings(call);
+      if (input.key_type?.toLowerCase() === 'otp') {
+        const { default_user, allowed_users = '' } = input;
+        if (!default_user) throw errorResponse('missing default user');
+        storage.put(`role/${params.name}`, { ...otp, key_type: 'otp', default_user, allowed_users });
+        return undefined;
+      }
       const role = {
         ...storedDefaults,
         ...withZeroes(appliedFields, { not_before_duration: 30 }),
