@@ -1,10 +1,14 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
+import { isVaultError } from '../core/errors.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
+import { addedCheck } from '../http/request/added-check.ts';
 import type { Call } from '../http/request/call.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { type ListOptions, listKeys, listPages } from '../http/response/list-keys.ts';
-import type { Requester } from '../routes.ts';
+import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
+import type { CallOptions, Requester } from '../routes.ts';
+import { unlessMissing } from '../secrets/unless-missing.ts';
 
 type Parts = Omit<Call, 'route'>;
 
@@ -52,6 +56,43 @@ export class Endpoints {
   /** Sends an idempotent write or delete. `wrapTtl` is ignored, because there is no result to wrap. */
   async set(route: string, parts?: Parts): Promise<void> {
     await this.send(route, { ...parts, wrapTtl: undefined, repeat: 'safe' });
+  }
+
+  /**
+   * Reads what is stored before a write. A token that may only write must keep working, so a failure is `unknown`.
+   *
+   * @internal
+   */
+  async check<Data extends object>(
+    route: string,
+    params: NonNullable<Call['params']>,
+    options: CallOptions | undefined,
+  ): Promise<Data | 'missing' | 'unknown'> {
+    try {
+      const call = addedCheck({ ...options, params, repeat: 'unsent' });
+      return (await unlessMissing(this.data<Data>(route, call))) ?? 'missing';
+    } catch (error) {
+      if (isVaultError(error, 'ABORTED') || isVaultError(error, 'TIMEOUT')) throw error;
+      return 'unknown';
+    }
+  }
+
+  /**
+   * Warns of the fields of a request that one product silently drops, if the server is that product.
+   *
+   * @internal
+   */
+  warnIfDropped(
+    method: string,
+    product: 'openbao' | 'vault',
+    names: readonly string[],
+    request: object,
+    options: CallOptions | undefined,
+  ): Promise<void> {
+    const fields = Object.fromEntries(
+      Object.entries({ ...request }).filter(([name]) => names.includes(name)),
+    );
+    return warnOfUnsupportedFields(this.#vault, method, { [product]: fields }, options);
   }
 
   /** Returns the names of an unpaginated list, or `[]` if there are none. */

@@ -1,47 +1,16 @@
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../src/core/clock.ts';
+import { Secret } from '../../src/core/secret.ts';
 import { type Database, type DatabaseCredentials, database } from '../../src/engines/database/index.ts';
 import { LeaseSet, watchSecret } from '../../src/secrets/index.ts';
-import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
-import {
-  createUserSql,
-  findPostgres,
-  type Postgres,
-  postgresConnection,
-  startPostgres,
-} from '../servers/start-postgres.ts';
+import { createUserSql, findPostgres } from '../servers/start-postgres.ts';
 import { notRun } from '../support/needs-program.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
+import { startUsers, type Users } from './database-users.ts';
 import { failure, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
-
-type Users = Pick<Postgres, 'connection' | 'canLogIn' | 'stop'> & {
-  rename(from: string, to: string): Promise<unknown>;
-};
-
-async function realUsers(): Promise<Users> {
-  const postgres = await startPostgres();
-  return { ...postgres, rename: (from, to) => postgres.sql(`ALTER ROLE ${from} RENAME TO ${to}`) };
-}
-
-/** The users of a new PostgreSQL, kept by the fake's callback. */
-function usersOf(fake: Fake<FakeFlavor>): Users {
-  const connection = postgresConnection('127.0.0.1:0');
-  const passwords = new Map(['vault', 'legacy'].map(name => [name, connection.password]));
-  const stop = fake.onDatabaseUser(change => {
-    if (change.type !== 'create' && !passwords.has(change.username)) throw new Error('role does not exist');
-    if ('password' in change) passwords.set(change.username, change.password);
-    if (change.type === 'revoke') passwords.delete(change.username);
-  });
-  return {
-    connection,
-    canLogIn: async ({ username, password }) => passwords.get(username) === password,
-    rename: async (from, to) => passwords.set(to, passwords.get(from) ?? '').delete(from),
-    stop: async () => stop(),
-  };
-}
 
 describe('the database engine', () => {
   const { flavor } = target();
@@ -58,7 +27,7 @@ describe('the database engine', () => {
       const plugin = flavor && (await postgresPlugin(flavor));
       subject = await (plugin ? startReady({ storage: 'inmem', extra: plugin.extra }) : sharedNode());
       await plugin?.register((await subject.active()).address, subject.rootToken);
-      users = subject.fake ? usersOf(subject.fake) : await realUsers();
+      users = await startUsers(subject);
       await subject.root.sys.mounts.enable(mount, { type: 'database' });
       db = database(subject.root, mount);
       await db.writeConnection('pg', { ...users.connection, allowed_roles: ['app*', 'legacy'] });
@@ -71,6 +40,57 @@ describe('the database engine', () => {
       };
     }, 600_000);
   }
+
+  it('applies a password in connection_details, prefers one beside them, and shows neither', async () => {
+    const { password } = users.connection;
+    const wrong = { password: 'wrong-password', verify_connection: false };
+    for (const [inside, beside] of [
+      [password, {}],
+      [wrong.password, { password: new Secret(password) }],
+    ] as const) {
+      await db.writeConnection('edited', { ...users.connection, ...wrong });
+      const read = await db.readConnection('edited');
+      const connection_details = { ...read.connection_details, password: inside };
+      await db.writeConnection('edited', { ...read, connection_details, ...beside, verify_connection: true });
+      expect((await db.readConnection('edited')).connection_details).toEqual(read.connection_details);
+    }
+    await db.deleteConnection('edited');
+  });
+
+  it('removes a password that an earlier release stored in connection_details', async () => {
+    const connection_details = { password: 'exposed-password' };
+    await subject.root.write(`${mount}/config/exposed`, { ...users.connection, connection_details });
+    const affected = [];
+    for (const name of await db.listConnections()) {
+      if (!(await db.readConnection(name)).connection_details['connection_details']) continue;
+      affected.push(name);
+      await db.writeConnection(name, { connection_details: null });
+    }
+    expect(affected).toEqual(['exposed']);
+    expect(JSON.stringify(await db.readConnection('exposed'))).not.toContain('exposed-password');
+    await db.deleteConnection('exposed');
+  });
+
+  it('warns of a static role whose copy takes over its user, and of a schedule without effect', async () => {
+    const { data, lease_id } = await db.credentials('app');
+    const { username } = data;
+    await db.writeStaticRole('app-first', { db_name: 'pg', username, rotation_period: '1h' });
+    const read = await db.readStaticRole('app-first');
+    const warnings = captureWarnings();
+    await db.writeStaticRole('app-second', read);
+    expect(await users.canLogIn(await db.staticCredentials('app-first'))).toBe(false);
+    await db.writeStaticRole('app-second', { username, rotation_window: '2h' });
+    await db.writeStaticRole('app-second', { username, rotation_schedule: '0 0 * * *' });
+    const { rotation_schedule, rotation_window } = await db.readStaticRole('app-second');
+    expect(rotation_window).toBeUndefined();
+    expect(warnings).toEqual([
+      expect.stringContaining('"app-second" has the same database user as "app-first"'),
+      expect.stringContaining('"rotation_window" has no effect'),
+      ...(rotation_schedule ? [] : [expect.stringContaining('"rotation_schedule" has no effect on OpenBao')]),
+    ]);
+    for (const name of ['app-first', 'app-second']) await db.deleteStaticRole(name);
+    await subject.root.sys.leases.revoke(lease_id);
+  });
 
   it('creates a user who can log in until the lease is revoked', async () => {
     const { data, lease_id, lease_duration } = await db.credentials('app');

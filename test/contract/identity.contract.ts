@@ -119,3 +119,39 @@ it("groupAliases.write throws instead of replacing a group's alias in an enabled
   await groupAliases.write(first);
   expect((await groups.lookup(first))?.id).toBe(ops.id);
 });
+
+it.each(['entities', 'groups'] as const)(
+  'identity %s are renamed by an explicit id, and never by a spread record',
+  async kind => {
+    const records = identity((await sharedNode()).root)[kind];
+    const first = await records.write(unique('first'), { policies: ['a'] });
+    const second = await records.write(unique('second'));
+    expect(await records.write(second, first)).toMatchObject({ name: second.name, policies: ['a'] });
+    expect(await records.read(first)).toEqual(first);
+
+    const withId = { id: first.id, policies: ['b'] };
+    // Servers ignore the id in the body of a group.
+    expect((await records.write(unique('renamed'), withId)).id === first.id).toBe(kind === 'entities');
+    const withName = { ...first, name: unique('renamed') };
+    expect(await records.write(first, withName)).toMatchObject({ id: first.id, name: withName.name });
+  },
+);
+
+it('an alias that was read is not renamed by a write under another name', async () => {
+  const { entities, entityAliases, alias } = await setUp();
+  const { id: canonical_id } = await entities.write(unique('ada'));
+  const read = await entityAliases.read(await entityAliases.write({ ...alias, canonical_id }));
+  await expect(entityAliases.write({ ...read, name: 'bob' })).rejects.toThrow(/already/);
+  expect(await entityAliases.read(read.id)).toEqual(read);
+});
+
+it('a group alias that was read is copied to another group, and stays with its own', async () => {
+  const { groups, groupAliases, alias } = await setUp();
+  const newGroup = async () => (await groups.write(unique('group'), { type: 'external' })).id;
+  const read = await groupAliases.read(
+    await groupAliases.write({ ...alias, canonical_id: await newGroup() }),
+  );
+  const copy = { name: 'other', canonical_id: await newGroup() };
+  expect(await groupAliases.read(await groupAliases.write({ ...read, ...copy }))).toMatchObject(copy);
+  expect(await groupAliases.read(read.id)).toEqual(read);
+});

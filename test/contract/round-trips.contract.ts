@@ -1,10 +1,16 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
+import { findPostgres } from '../servers/start-postgres.ts';
+import { notRun } from '../support/needs-program.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
 import { coreRows } from './round-trips/core-rows.ts';
+import { stopDatabase } from './round-trips/database-rows.ts';
 import { engineRows } from './round-trips/engine-rows.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
+
+const plugins = fileURLToPath(new URL('./round-trips/plugins', import.meta.url));
 
 let subject: ReadySubject;
 
@@ -12,10 +18,16 @@ let subject: ReadySubject;
 beforeAll(async () => {
   const { flavor } = target();
   const plugin = flavor && (await postgresPlugin(flavor));
-  subject = await startReady({ allowApiAudit: true, extra: plugin?.extra ?? '' });
+  subject = await startReady({
+    allowApiAudit: true,
+    extra: plugin?.extra ?? `plugin_directory = ${JSON.stringify(plugins)}`,
+  });
   await plugin?.register((await subject.active()).address, subject.rootToken);
 }, 600_000);
-afterAll(() => subject?.stop());
+afterAll(async () => {
+  await subject?.stop();
+  await stopDatabase();
+});
 
 function without(fields: readonly string[], record: unknown): object {
   return Object.fromEntries(Object.entries(record as object).filter(([name]) => !fields.includes(name)));
@@ -25,6 +37,9 @@ for (const row of [...coreRows, ...engineRows].filter(({ on }) => on?.(target())
   const { changed, copy, volatile = [] } = row;
 
   describe(`${row.method} of ${row.what} that was read`, () => {
+    if (row.needsPostgres && target().flavor !== undefined && findPostgres() === undefined)
+      beforeEach(context => notRun(context, 'PostgreSQL'));
+
     it('changes one field and nothing else, without a warning', async () => {
       const name = unique('original');
       const api = await row.create(subject, name);

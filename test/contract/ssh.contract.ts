@@ -71,3 +71,18 @@ it('ssh signs a host key, and throws INVALID_INPUT if a private key is passed as
   await engine.deleteRole('hosts');
   expect(await engine.listRoles()).toEqual([]);
 });
+
+it('ssh.readRole returns every declared field for a role of one-time passwords', async () => {
+  const { engine } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+  await expect(engine.writeRole('otp', { key_type: 'otp' })).rejects.toThrow('missing default user');
+  await engine.writeRole('otp', { key_type: 'otp', default_user: 'ada' });
+  expect(await engine.readRole('otp')).toMatchObject({
+    key_type: 'otp',
+    port: 22,
+    default_user: 'ada',
+    allow_user_certificates: false,
+    allowed_domains: '',
+    default_extensions: {},
+    ttl: 0,
+  });
+});

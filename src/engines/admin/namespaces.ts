@@ -6,6 +6,7 @@ import type { CallOptions } from '../../routes.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';
 import { Endpoints } from '../endpoints.ts';
+import { writable } from '../write-back.ts';
 import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
 
 export interface Namespace {
@@ -52,11 +53,14 @@ export class Namespaces {
    */
   create(
     name: string,
-    request: { readonly custom_metadata?: Readonly<Record<string, string>> | undefined } = {},
+    request: { readonly custom_metadata?: Readonly<Record<string, string>> | null | undefined } = {},
     options?: CallOptions,
   ): Promise<Namespace> {
     return supported(
-      this.#endpoints.data('POST /sys/namespaces/{name}', { ...at(name, options), body: request }),
+      this.#endpoints.data('POST /sys/namespaces/{name}', {
+        ...at(name, options),
+        body: settingsOf(request),
+      }),
     );
   }
 
@@ -91,7 +95,7 @@ export class Namespaces {
     return supported(
       this.#endpoints.data('PATCH /sys/namespaces/{name}', {
         ...at(name, options),
-        body: change,
+        body: settingsOf(change),
         repeat: 'safe',
       }),
     );
@@ -142,6 +146,10 @@ export class Namespaces {
       this.#endpoints.send('POST /sys/namespaces/api-lock/unlock/{name}', { ...at(name, options), body }),
     );
   }
+}
+
+function settingsOf(request: object): object {
+  return writable(request, ['id', 'uuid', 'tainted'], ['path', 'locked']);
 }
 
 /** Accepts a name with a trailing slash, as `list` returns it. */

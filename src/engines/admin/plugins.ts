@@ -2,8 +2,10 @@ import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
 import { recordName } from '../../http/request/record-name.ts';
+import { warnOnce } from '../../http/response/warn-once.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
+import { type WithNulls, wasRead } from '../write-back.ts';
 
 export interface PluginRef {
   readonly type: 'auth' | 'database' | 'secret';
@@ -23,6 +25,10 @@ export interface PluginRequest extends PluginRef {
   readonly args?: readonly string[] | undefined;
   /** The environment variables of the plugin, each as `NAME=value`. */
   readonly env?: readonly (string | Secret)[] | undefined;
+  /** Vault only: the container image that runs the plugin. */
+  readonly oci_image?: string | undefined;
+  /** Vault only: the plugin runtime for `oci_image`. */
+  readonly runtime?: string | undefined;
 }
 
 export interface PluginSummary extends PluginRef {
@@ -67,13 +73,14 @@ export class Plugins {
   }
 
   /**
-   * Returns how a plugin is run.
+   * Returns how a plugin is run, without its `env`.
    *
    * Request: `GET /sys/plugins/catalog/{type}/{name}`. Permissions: read and sudo. Retries: yes.
    */
-  async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo> {
+  async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo & Pick<PluginRef, 'type'>> {
     const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
-    return await this.#endpoints.data('GET /sys/plugins/catalog/{type}/{+name}', call);
+    const info = await this.#endpoints.data<PluginInfo>('GET /sys/plugins/catalog/{type}/{+name}', call);
+    return { ...info, type: plugin.type };
   }
 
   /**
@@ -82,7 +89,7 @@ export class Plugins {
    *
    * Request: `POST /sys/plugins/catalog/{type}/{name}`. Permissions: update and sudo. Retries: yes.
    */
-  async register(plugin: PluginRequest, options?: CallOptions): Promise<void> {
+  async register(plugin: WithNulls<PluginRequest, 'args'>, options?: CallOptions): Promise<void> {
     const params = paramsOf(plugin);
     const { type, name, ...body } = plugin;
     if (!/^[0-9a-f]{64}$/i.test(body.sha256))
@@ -91,6 +98,18 @@ export class Plugins {
         'must be 64 hex digits, without the file name that sha256sum prints',
       );
     await this.#endpoints.set('POST /sys/plugins/catalog/{type}/{+name}', { ...options, params, body });
+    if (wasRead(plugin, ['builtin']) && plugin.env === undefined) {
+      const message =
+        'plugins.register: a read does not return "env", so the entry now has none; pass "env" again, or [] if it needs none';
+      warnOnce(message, message);
+    }
+    await this.#endpoints.warnIfDropped(
+      'plugins.register',
+      'openbao',
+      ['oci_image', 'runtime'],
+      body,
+      options,
+    );
   }
 
   /**

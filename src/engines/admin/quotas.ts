@@ -2,6 +2,7 @@ import { checkNumber } from '../../core/check-number.ts';
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { isRequested, warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 
@@ -125,7 +126,11 @@ export class Quotas {
    */
   async configure(change: Partial<QuotaConfig>, options?: CallOptions): Promise<void> {
     const given = Object.entries({ ...change }).filter(([, value]) => value !== undefined);
-    const body = { ...(await this.readConfig(options)), ...Object.fromEntries(given) };
+    const stored = await this.readConfig(options);
+    const body = { ...stored, ...Object.fromEntries(given) };
     await this.#endpoints.set('POST /sys/quotas/config', { ...options, body });
+    const field = 'absolute_rate_limit_exempt_paths';
+    if (isRequested(body[field]) && !(field in stored))
+      warnOfNoEffect('quotas.configure', field, 'use "rate_limit_exempt_paths"', 'on this server');
   }
 }

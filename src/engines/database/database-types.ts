@@ -31,11 +31,13 @@ export interface DatabaseConnectionInput {
 export interface DatabaseConnection {
   readonly plugin_name: string;
   readonly plugin_version: string;
-  /** The plugin's fields, such as `connection_url` and `username`. */
+  /** The plugin's fields, such as `connection_url` and `username`. A password in the URL is `xxxxx`. */
   readonly connection_details: Readonly<Record<string, unknown>>;
   readonly allowed_roles: readonly string[];
   readonly root_credentials_rotate_statements: readonly string[];
   readonly password_policy: string;
+  /** Vault only. */
+  readonly verify_connection?: boolean;
 }
 
 /** A role that creates a database user for each lease. */

@@ -2,14 +2,20 @@ import type { ClientOrSession } from '../../core/client-of.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { isRecord } from '../../core/json.ts';
+import type { WithSecrets } from '../../core/secret.ts';
 import { linkSession, sessionOf } from '../../core/session-link.ts';
+import { withoutFields } from '../../core/without-fields.ts';
 import { findLimit } from '../../http/request/check-limits.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import type { ListOptions } from '../../http/response/list-keys.ts';
+import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import { warnOnce } from '../../http/response/warn-once.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from '../../secrets/leases/lease.ts';
 import { Endpoints } from '../endpoints.ts';
+import { wasRead } from '../write-back.ts';
+import { connectionBody } from './connection-body.ts';
 import type {
   DatabaseConnection,
   DatabaseConnectionInput,
@@ -20,6 +26,7 @@ import type {
   DatabaseStaticRole,
   DatabaseStaticRoleInput,
 } from './database-types.ts';
+import { roleWithSameUser } from './role-with-same-user.ts';
 
 /**
  * Returns the methods of a database engine, which creates database users with a lease and rotates the
@@ -99,18 +106,26 @@ export class Database {
   /**
    * Creates a connection, or changes the given fields. After {@link rotateRoot}, leave out `password`.
    *
+   * It also takes the result of {@link readConnection}, and then first reads the connection, if permitted, to send
+   * only the `connection_details` that changed. A top-level field wins over them. A copy needs its `password`.
+   *
    * Request: `POST /{database}/config/{name}`. Permissions: create, or update if it exists. Retries: only if nothing
    * was sent.
    */
   async writeConnection(
     name: string,
-    connection: DatabaseConnectionInput,
+    connection:
+      | WithSecrets<DatabaseConnectionInput, 'connection_url' | 'username' | 'password'>
+      | DatabaseConnection,
     options?: CallOptions,
   ): Promise<void> {
+    const body = await connectionBody(checked('connection', connection), () =>
+      this.#endpoints.check('GET /{+database}/config/{name}', { name }, options),
+    );
     await this.#endpoints.send('POST /{+database}/config/{name}', {
       ...options,
       params: { name },
-      body: checked('connection', connection),
+      body,
       repeat: 'unsent',
     });
   }
@@ -208,18 +223,30 @@ export class Database {
 
   /**
    * Creates a static role, or changes the given fields. Creating it replaces the user's password at once.
-   * Never name the connection's own user: the server would lock itself out of the database.
+   * Never name the connection's own user: the server would lock itself out of the database. A copy of a role
+   * needs another `username`.
    *
    * Request: `POST /{database}/static-roles/{name}`. Permissions: create, or update if it exists. Retries: only if
    * nothing was sent.
    */
   async writeStaticRole(name: string, role: DatabaseStaticRoleInput, options?: CallOptions): Promise<void> {
+    const method = 'database.writeStaticRole';
+    const readOnly = ['last_vault_rotation'];
+    const body = withoutFields(checked('role', role), readOnly);
+    const other = wasRead(role, readOnly) && (await roleWithSameUser(this.#endpoints, name, role, options));
     await this.#endpoints.send('POST /{+database}/static-roles/{name}', {
       ...options,
       params: { name },
-      body: checked('role', role),
+      body,
       repeat: 'unsent',
     });
+    if (other) {
+      const message = `${method}: "${name}" has the same database user as "${other}", whose password no longer works; delete one of the roles, and rotate the other`;
+      warnOnce(message, message);
+    }
+    if (role.rotation_window && !role.rotation_schedule)
+      warnOfNoEffect(method, 'rotation_window', 'pass it together with "rotation_schedule"');
+    await this.#endpoints.warnIfDropped(method, 'openbao', ['rotation_schedule'], role, options);
   }
 
   /**
@@ -265,8 +292,8 @@ export class Database {
 
 const durations = ['default_ttl', 'max_ttl', 'rotation_period', 'rotation_window'];
 
-function checked(where: string, fields: object): object {
-  if (typeof fields !== 'object' || fields === null || Array.isArray(fields)) {
+function checked(where: string, fields: unknown): Readonly<Record<string, unknown>> {
+  if (!isRecord(fields)) {
     throw new InvalidInputError(where, 'must be an object with the fields to set');
   }
   for (const [name, value] of Object.entries(fields)) {

@@ -3,7 +3,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { type Callback, clientWithLogin, type PgClient, type PgClientClass } from './pg-client.ts';
 import { type CheckoutPool, PoolCheckout } from './pool-checkout.ts';
 import { PoolLogins } from './pool-logins.ts';
-import { type PoolCredentials, poolSource } from './pool-source.ts';
+import { type PoolInput, poolSource } from './pool-source.ts';
 
 /** The part of `pg.Pool` that is used here. */
 interface PgPool extends CheckoutPool {
@@ -49,7 +49,7 @@ const defaultLifetimeSeconds = 300;
  */
 export function pgPool<Config extends object | undefined, Pool extends object>(
   Pool: new (config: Config) => Pool,
-  credentials: PoolCredentials,
+  credentials: PoolInput,
   config?: NoInfer<Config>,
 ): Pool {
   return createPgPool(systemClock, Pool, credentials, config);
@@ -59,7 +59,7 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
 export function createPgPool<Config extends object | undefined, Pool extends object>(
   clock: Clock,
   Pool: new (config: Config) => Pool,
-  credentials: PoolCredentials,
+  credentials: PoolInput,
   config?: NoInfer<Config>,
 ): Pool {
   const logins = new PoolLogins(poolSource(credentials), clock);

@@ -1,4 +1,5 @@
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { Secret, type WithSecrets } from '../../core/secret.ts';
 import { runAtMost } from '../../core/wait.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { CallOrigin, RenewingLease } from '../../secrets/leases/lease.ts';
@@ -8,6 +9,11 @@ type ReadCredentials = (call: CallOptions) => Promise<DatabaseCredentials>;
 
 /** The result of `LeaseSet.issue`, or a function that reads the credentials for each new connection. */
 export type PoolCredentials = RenewingLease<DatabaseCredentials> | ReadCredentials;
+
+/** What a pool accepts: the function may also return the password as a `Secret`. */
+export type PoolInput =
+  | PoolCredentials
+  | ((call: CallOptions) => Promise<WithSecrets<DatabaseCredentials, 'password'>>);
 
 /** Where a pool gets its credentials. During an outage of the server, it keeps offering the last ones. */
 export interface PoolSource {
@@ -44,13 +50,20 @@ const briefWaitMs = 1000;
 const longestReadMs = 30_000;
 const background: CallOrigin = { isBackground: true };
 
-export function poolSource(credentials: PoolCredentials): PoolSource {
-  if (typeof credentials === 'function') return functionSource(credentials);
+export function poolSource(credentials: PoolInput): PoolSource {
+  if (typeof credentials === 'function')
+    return functionSource(async call => revealed(await credentials(call)));
   if (typeof credentials?.ready === 'function') return leasedSource(credentials);
   throw new InvalidInputError(
     'credentials',
     'must be the result of "await leases.issue(…)", or a function that returns a username and a password',
   );
+}
+
+function revealed(login: WithSecrets<DatabaseCredentials, 'password'>): DatabaseCredentials {
+  return login?.password instanceof Secret
+    ? { username: login.username, password: login.password.reveal() }
+    : (login as DatabaseCredentials);
 }
 
 function leasedSource(

@@ -2,6 +2,8 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
+import type { WithNulls } from '../write-back.ts';
+import { aliasBody } from './identity-bodies.ts';
 import { IdentityRecords } from './identity-records.ts';
 import type { Entity, Group, GroupAliasRequest, IdentityAlias } from './identity-types.ts';
 
@@ -30,7 +32,10 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
    * Request: `POST /identity/lookup/{kind}`, then `POST /identity/{kind}-alias` or {@link update}.
    * Permissions: update. Retries: a new alias only if nothing was sent; calling this again is safe.
    */
-  async write(request: Request, options?: CallOptions): Promise<string> {
+  async write(
+    request: Request | (GroupAliasRequest & WithNulls<Request, 'custom_metadata'>),
+    options?: CallOptions,
+  ): Promise<string> {
     // Without `canonical_id`, the server would create a new owner.
     credentialText('canonical_id', request?.canonical_id);
     const owner = await this.#owners.lookup(request, options);
@@ -44,7 +49,7 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     if (id === undefined)
       return await this.#endpoints.field('id', `POST /identity/${this.#kind}-alias`, {
         ...options,
-        body: request,
+        body: aliasBody(this.#kind, request),
       });
     await this.update(id, request, options);
     return id;
@@ -55,12 +60,23 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
    *
    * Request: `POST /identity/{kind}-alias/id/{id}`. Permissions: update. Retries: yes.
    */
-  update(id: string, request: Request, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set(`POST /identity/${this.#kind}-alias/id/{id}`, {
+  async update(
+    id: string,
+    request: Request | (GroupAliasRequest & WithNulls<Request, 'custom_metadata'>),
+    options?: CallOptions,
+  ): Promise<void> {
+    await this.#endpoints.set(`POST /identity/${this.#kind}-alias/id/{id}`, {
       ...options,
       params: { id },
-      body: request,
+      body: aliasBody(this.#kind, request),
     });
+    await this.#endpoints.warnIfDropped(
+      `${this.#kind}Aliases.update`,
+      'openbao',
+      ['external_id', 'issuer'],
+      request,
+      options,
+    );
   }
 
   /**

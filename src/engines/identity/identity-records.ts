@@ -2,6 +2,8 @@ import { checkOptions } from '../../http/request/check-options.ts';
 import { recordName } from '../../http/request/record-name.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
+import type { WithNulls } from '../write-back.ts';
+import { recordBody, warnOfExternalMembers } from './identity-bodies.ts';
 import type { AliasName, IdentityRef } from './identity-types.ts';
 
 /**
@@ -18,20 +20,29 @@ export class IdentityRecords<Stored, Request> {
 
   /**
    * Creates the record with this name, or changes the fields that you pass. Returns the stored record. A list
-   * or `metadata` replaces the old value entirely.
+   * or `metadata` replaces the old value entirely. A record that was read can be written back, or copied to
+   * another name without its aliases and the groups that it belongs to.
    *
    * Request: `POST /identity/{kind}/name/{name}` or `…/id/{id}`, then `GET`. Permissions: update and read.
    * Retries: yes.
    */
-  async write(ref: IdentityRef, request?: Request, options?: CallOptions): Promise<Stored> {
+  async write(
+    ref: IdentityRef,
+    request?:
+      | Request
+      | WithNulls<Request, 'metadata' | 'policies' | 'member_entity_ids' | 'member_group_ids'>,
+    options?: CallOptions,
+  ): Promise<Stored> {
     checkOptions(options, { rejects: ['wrapTtl'] });
     const { by, params } = this.#at(ref);
     await this.#endpoints.set(`POST /identity/${this.#kind}/${by}`, {
       ...options,
       params,
-      body: request ?? {},
+      body: recordBody(ref, request ?? {}),
     });
-    return await this.read(ref, options);
+    const stored = await this.read(ref, options);
+    warnOfExternalMembers(request ?? {}, Object(stored));
+    return stored;
   }
 
   /**

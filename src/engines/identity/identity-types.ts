@@ -22,6 +22,10 @@ export interface GroupAliasRequest extends AliasName {
 
 export interface EntityAliasRequest extends GroupAliasRequest {
   readonly custom_metadata?: Labels | undefined;
+  /** Vault 2 only: the id of the account at its `issuer`. */
+  readonly external_id?: string | undefined;
+  /** Vault 2 only. */
+  readonly issuer?: string | undefined;
 }
 
 export interface IdentityRecord {
@@ -37,6 +41,10 @@ export interface IdentityAlias extends IdentityRecord, GroupAliasRequest {
   readonly mount_path?: string;
   readonly mount_type?: string;
   readonly custom_metadata?: Labels | null;
+  /** Vault 2 only. */
+  readonly external_id?: string;
+  /** Vault 2 only. */
+  readonly issuer?: string;
 }
 
 export interface IdentityRequest {

@@ -21,6 +21,10 @@ export interface CertificateRequest {
 export interface PkiRequest extends CertificateRequest {
   /** A fixed expiry instead of `ttl`, such as `2030-01-01T00:00:00Z`. */
   readonly not_after?: string | undefined;
+  /** OpenBao only: a fixed start, in the same format. */
+  readonly not_before?: string | undefined;
+  /** The `serialNumber` attribute of the subject, which is not the certificate's serial number. */
+  readonly serial_number?: string | undefined;
   /**
    * Default `pem`. `der` is returned as base64. With `pem_bundle`, `certificate` contains the private key
    * too.
@@ -32,6 +36,10 @@ export interface PkiRequest extends CertificateRequest {
 export interface PkiIssueRequest extends PkiRequest {
   /** Default `der`, which means PKCS #1 or SEC 1, encoded as `format` says. */
   readonly private_key_format?: 'der' | 'pkcs8' | undefined;
+  /** OpenBao only, for a role whose `key_type` is `any`. */
+  readonly key_type?: 'rsa' | 'ec' | 'ed25519' | (string & {}) | undefined;
+  /** OpenBao only, with `key_type`. */
+  readonly key_bits?: number | undefined;
 }
 
 export interface PkiSignRequest extends PkiRequest {
@@ -48,6 +56,10 @@ export interface SignedCertificate {
   readonly serial_number: string;
   /** When the certificate expires, in seconds since the Unix epoch. */
   readonly expiration: number;
+  /** OpenBao only, and not for a root: when it becomes valid, in seconds since the Unix epoch. */
+  readonly not_before?: number;
+  /** Vault only: the identifier of the issuer's key, in hex with colons. */
+  readonly authority_key_id?: string;
   /** The server's warnings, and one for each name that it left out. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
@@ -62,9 +74,13 @@ export interface StoredCertificate {
   readonly certificate: string;
   /** When the certificate was revoked, in seconds since the Unix epoch, or 0 if it is not revoked. */
   readonly revocation_time: number;
+  /** The same time in RFC 3339 format, or empty. */
+  readonly revocation_time_rfc3339?: string;
+  /** The issuer of a revoked certificate. */
+  readonly issuer_id?: string;
 }
 
-/** The settings of a role that all servers have. */
+/** The settings of a role. All servers have those that are not optional. */
 export interface PkiRole {
   readonly issuer_ref: string;
   /** The TTL in seconds, or 0 for that of the mount. */
@@ -118,6 +134,18 @@ export interface PkiRole {
    * Whether the server skips storing certificates. They then cannot be listed, or revoked by serial number.
    */
   readonly no_store: boolean;
+  /** OpenBao only. */
+  readonly allow_globs_in_identity_templates?: boolean;
+  /** OpenBao only: the networks that `ip_sans` must be in. */
+  readonly allowed_ip_sans_cidr?: readonly string[];
+  /** OpenBao only: a fixed start for all certificates. */
+  readonly not_before?: string;
+  /** OpenBao only: the limit on a request's `not_before`. */
+  readonly not_before_bound?: 'permit' | 'duration' | 'forbid' | (string & {});
+  /** OpenBao only: the limit on a request's `not_after`, which may also be a timestamp. */
+  readonly not_after_bound?: 'permit' | 'ttl-limited' | 'forbid' | (string & {});
+  /** Vault only: whether the subject's `serial_number` may come from a CSR. */
+  readonly serial_number_source?: 'json-csr' | 'json' | (string & {});
 }
 
 export type PkiRoleInput = {
@@ -127,8 +155,58 @@ export type PkiRoleInput = {
 };
 
 export interface PkiRootRequest
-  extends Pick<PkiRoleInput, 'ttl' | 'key_type' | 'key_bits' | 'ou' | 'organization' | 'country'> {
+  extends Pick<
+      PkiRoleInput,
+      | 'ttl'
+      | 'key_type'
+      | 'key_bits'
+      | 'ou'
+      | 'organization'
+      | 'country'
+      | 'not_before_duration'
+      | 'signature_bits'
+      | 'use_pss'
+    >,
+    Pick<
+      PkiRequest,
+      | 'alt_names'
+      | 'ip_sans'
+      | 'uri_sans'
+      | 'other_sans'
+      | 'exclude_cn_from_sans'
+      | 'not_after'
+      | 'not_before'
+      | 'serial_number'
+    > {
   readonly common_name: string;
   readonly issuer_name?: string | undefined;
   readonly max_path_length?: number | undefined;
+  readonly key_name?: string | undefined;
+  /** Default `pem`. */
+  readonly format?: PkiRequest['format'] | (string & {});
+  readonly locality?: NameList | undefined;
+  readonly province?: NameList | undefined;
+  readonly street_address?: NameList | undefined;
+  readonly postal_code?: NameList | undefined;
+  readonly key_usage?: NameList | undefined;
+  /** OpenBao only. */
+  readonly ext_key_usage?: NameList | undefined;
+  /** OpenBao only. */
+  readonly ext_key_usage_oids?: NameList | undefined;
+  /** A name constraint: the domains for which this CA may issue certificates. */
+  readonly permitted_dns_domains?: NameList | undefined;
+  /** Vault only. */
+  readonly permitted_email_addresses?: NameList | undefined;
+  /** Vault only. */
+  readonly permitted_ip_ranges?: NameList | undefined;
+  /** Vault only. */
+  readonly permitted_uri_domains?: NameList | undefined;
+  /** Vault only. */
+  readonly excluded_dns_domains?: NameList | undefined;
+  /** Vault only. */
+  readonly excluded_email_addresses?: NameList | undefined;
+  /** Vault only. */
+  readonly excluded_ip_ranges?: NameList | undefined;
+  /** Vault only. */
+  readonly excluded_uri_domains?: NameList | undefined;
 }

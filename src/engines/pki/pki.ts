@@ -6,6 +6,7 @@ import { certificateLimits, checkLimits } from '../../http/request/check-limits.
 import { uncached } from '../../http/request/uncached.ts';
 import { listPages } from '../../http/response/list-keys.ts';
 import type { PageQuery } from '../../http/response/paginate.ts';
+import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { certificateWarnings, type RequestedNames } from './certificate-warnings.ts';
@@ -165,7 +166,14 @@ export class Pki {
   async generateRoot(
     request: PkiRootRequest,
     options?: CallOptions,
-  ): Promise<SignedCertificate & { readonly issuer_id: string }> {
+  ): Promise<
+    SignedCertificate & {
+      readonly issuer_id: string;
+      readonly issuer_name: string;
+      readonly key_id: string;
+      readonly key_name: string;
+    }
+  > {
     checkLimits(certificateLimits, request, options);
     const body = certificateBody(request);
     const route = 'POST /{+pki}/root/generate/internal';
@@ -182,6 +190,8 @@ export class Pki {
     const body =
       'allow_token_displayname' in Object(role) ? { ...role, allow_token_displayname: undefined } : role;
     await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body });
+    if (role?.no_store === true && role.generate_lease === true)
+      warnOfNoEffect('pki.writeRole', 'generate_lease', 'a role with "no_store" creates no leases');
   }
 
   /** Returns a role, or throws `NOT_FOUND`. Request: `GET /{pki}/roles/{name}`. Permissions: read. Retries: yes. */

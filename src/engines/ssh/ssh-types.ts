@@ -23,8 +23,10 @@ export interface SshCertificate {
   readonly serial_number: string;
 }
 
-/** A role that signs keys. Its lists are comma-separated strings, and `*` allows everything. */
+/** A role. Its lists are comma-separated strings, and `*` allows everything. */
 export interface SshRole {
+  /** Default `ca`. A role of one-time passwords (`otp`) signs nothing, so its settings for certificates are empty. */
+  readonly key_type?: 'ca' | 'otp' | (string & {});
   readonly allow_user_certificates: boolean;
   readonly allow_host_certificates: boolean;
   readonly allowed_users: string;
@@ -48,6 +50,20 @@ export interface SshRole {
   readonly ttl: number;
   readonly max_ttl: number;
   readonly not_before_duration: number;
+  /** Whether a certificate may name no principal, which can make it valid for any user or host. */
+  readonly allow_empty_principals?: boolean;
+  /** OpenBao only: the CA that signs. */
+  readonly issuer_ref?: string;
+  /** OpenBao only. */
+  readonly allow_commas_in_identity_templates?: boolean;
+  /** OpenBao 2.7 and later only. */
+  readonly allow_wildcards_in_identity_templates?: boolean;
+  /** For `otp`: the networks of the hosts. */
+  readonly cidr_list?: string;
+  /** For `otp`: the exceptions to `cidr_list`. */
+  readonly exclude_cidr_list?: string;
+  /** For `otp`: the port that is returned with a password. Default 22. */
+  readonly port?: number;
 }
 
 export type SshRoleInput = {
@@ -60,4 +76,6 @@ export interface SshCaRequest {
   /** Default: RSA with 4096 bits. */
   readonly key_type?: 'rsa' | 'ec' | 'ed25519' | undefined;
   readonly key_bits?: number | undefined;
+  /** OpenBao only: the name for a role's `issuer_ref`. */
+  readonly issuer_name?: string | undefined;
 }

@@ -4,6 +4,7 @@ import { checkLimits, sshLimits } from '../../http/request/check-limits.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { checkTtl, joinNames } from '../pki/issue-call.ts';
+import { noCertificates, openBaoFields, roleBody } from './role-kinds.ts';
 import type { SshCaRequest, SshCertificate, SshRole, SshRoleInput, SshSignRequest } from './ssh-types.ts';
 
 /**
@@ -80,21 +81,23 @@ export class Ssh {
   }
 
   /**
-   * Creates or replaces a role that signs keys.
+   * Creates or replaces a role, by default one that signs keys.
    *
    * Request: `POST /{ssh}/roles/{name}`. Permissions: update. Retries: yes.
    */
   async writeRole(name: string, role: SshRoleInput, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('POST /{+ssh}/roles/{name}', {
-      ...options,
-      params: { name },
-      body: { key_type: 'ca', ...role },
-    });
+    const body = roleBody(role);
+    await this.#endpoints.set('POST /{+ssh}/roles/{name}', { ...options, params: { name }, body });
+    await this.#endpoints.warnIfDropped('ssh.writeRole', 'vault', openBaoFields, body, options);
   }
 
   /** Returns a role, or throws `NOT_FOUND`. Request: `GET /{ssh}/roles/{name}`. Permissions: read. Retries: yes. */
   async readRole(name: string, options?: CallOptions): Promise<SshRole> {
-    return await this.#endpoints.data('GET /{+ssh}/roles/{name}', { ...options, params: { name } });
+    const role = await this.#endpoints.data<SshRole>('GET /{+ssh}/roles/{name}', {
+      ...options,
+      params: { name },
+    });
+    return role.key_type === 'otp' ? { ...noCertificates(), ...role } : role;
   }
 
   /** Returns the names of the roles. Request: `LIST /{ssh}/roles`. Permissions: list. Retries: yes. */

@@ -62,6 +62,8 @@ export interface TransitKey {
   readonly auto_rotate_period: number;
   readonly derived: boolean;
   readonly convergent_encryption?: boolean;
+  /** The key size in bytes, for the type `hmac`. */
+  readonly key_size?: number;
   readonly exportable: boolean;
   readonly allow_plaintext_backup: boolean;
   readonly deletion_allowed: boolean;

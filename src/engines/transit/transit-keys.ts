@@ -3,6 +3,7 @@ import { VaultError } from '../../core/errors.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
+import { configureBody, createBody, warnOfKeptSettings } from './key-settings.ts';
 import type { TransitKey, TransitKeyConfig, TransitKeyRequest } from './key-types.ts';
 
 /** Creates, rotates and deletes the keys of a transit engine. It is available as `transit(vault).keys`. */
@@ -26,7 +27,7 @@ export class TransitKeys {
     const key = await this.#endpoints.data<TransitKey>(route, {
       ...options,
       params: { name },
-      body: request,
+      body: createBody(request),
       repeat: 'safe',
     });
     for (const field of ['type', 'derived', 'convergent_encryption'] as const) {
@@ -37,6 +38,7 @@ export class TransitKeys {
           `${this.#endpoints.describe(route, { name })}: the key exists with ${field} ${found}, which cannot change; use another name`,
         );
     }
+    warnOfKeptSettings('create', request, key);
     return key;
   }
 
@@ -59,12 +61,15 @@ export class TransitKeys {
    *
    * Request: `POST /{transit}/keys/{name}/config`. Permissions: update. Retries: yes.
    */
-  configure(name: string, config: TransitKeyConfig, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set('POST /{+transit}/keys/{name}/config', {
+  async configure(name: string, config: TransitKeyConfig, options?: CallOptions): Promise<void> {
+    const { data } = await this.#endpoints.send<TransitKey>('POST /{+transit}/keys/{name}/config', {
       ...options,
       params: { name },
-      body: config,
+      body: configureBody(config),
+      wrapTtl: undefined,
+      repeat: 'safe',
     });
+    warnOfKeptSettings('configure', config, data);
   }
 
   /**
@@ -100,13 +105,14 @@ export class TransitKeys {
   }
 
   /**
-   * Returns the material of an `exportable` key by version, in base64 or PEM.
+   * Returns the material of an `exportable` key by version, in base64 or PEM. A `public-key` or
+   * `certificate-chain` can be exported without that setting.
    *
    * Request: `GET /{transit}/export/{type}/{name}`. Permissions: read. Retries: yes.
    */
   async export(
     name: string,
-    type: 'encryption-key' | 'signing-key' | 'hmac-key',
+    type: 'encryption-key' | 'signing-key' | 'hmac-key' | 'public-key' | 'certificate-chain',
     options?: CallOptions,
   ): Promise<Readonly<Record<string, Secret>>> {
     const call = { ...options, params: { name, type } };

@@ -9,6 +9,8 @@ export interface RoundTrip<Api = unknown, Stored = unknown> {
   readonly what: string;
   /** Which targets have the resource. Default: all. */
   readonly on?: (target: Target) => boolean;
+  /** Whether a real server needs PostgreSQL for it. */
+  readonly needsPostgres?: boolean;
   /**
    * Creates the resource, and returns what `read` and `write` need. Its settings should differ from the defaults,
    * or a write that resets them goes unnoticed. The name is unique, so it can also name a mount.

@@ -1,5 +1,6 @@
 import pg from 'pg';
 import { describe, expect, it } from 'vitest';
+import { Secret } from '../../../../src/core/secret.ts';
 import { createPgPool } from '../../../../src/engines/database/pg-pool.ts';
 import { VaultError } from '../../../../src/index.ts';
 import { failure } from '../../../support/failure.ts';
@@ -311,4 +312,14 @@ it('pgPool rejects credentials without a username, for which pg would use PGUSER
   const pool = createPgPool(clock, pg.Pool, async () => ({}) as never, { Client: database.Client });
   await expect(pool.connect()).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   expect(database.logins).toEqual([]);
+});
+
+it('pgPool logs in with the value of a Secret that its function returns', async () => {
+  const { clock, database } = await poolWorld();
+  database.rejects = (_, password) => (password === 'first' ? undefined : '28P01');
+  const read = async () => ({ username: 'user-1', password: new Secret('first') });
+  const pool = createPgPool(clock, pg.Pool, read, { Client: database.Client });
+  (await pool.connect()).release();
+  expect(database.open.size).toBe(1);
+  await pool.end();
 });

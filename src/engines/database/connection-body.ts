@@ -1,0 +1,84 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { isRecord, isSame } from '../../core/json.ts';
+import { revealIfSecret } from '../../core/secret.ts';
+import { withoutFields } from '../../core/without-fields.ts';
+import { warnOnce } from '../../http/response/warn-once.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+type Stored = Fields | 'missing' | 'unknown';
+
+/** Only reads have these fields. A write would store them as settings of the plugin, which every read shows. */
+const readNames = ['connection_details', 'root_credentials_rotate_statements'];
+
+/** A read masks the password of a URL, and percent-encodes a connection string that is no URL. */
+const alteredByRead = /^[^/]*\/\/[^/:]*:xxxxx@|^\w+=\S*%20|%7B%7B(?:username|password)/;
+
+/**
+ * Returns the body that writes a connection, which may have been spread from a read. Servers merge it into the
+ * stored connection, so whatever it leaves out is kept.
+ *
+ * @param readStored - Only a request that looks like the result of a read needs the stored connection.
+ */
+export async function connectionBody(request: Fields, readStored: () => Promise<Stored>): Promise<Fields> {
+  const hasDetails = isRecord(request['connection_details']);
+  const hasStatements = Array.isArray(request['root_credentials_rotate_statements']);
+  if (!hasDetails && !hasStatements && !alteredByRead.test(urlOf(request))) return request;
+
+  const stored = await readStored();
+  const old = typeof stored === 'string' ? {} : movedFields(stored);
+  const edits = Object.entries(movedFields(request)).filter(([name, value]) => !isSame(value, old[name]));
+  // Vault's community edition returns an empty `rotation_policy`, but would store it as a setting of the plugin.
+  const hasPolicy = request['rotation_policy'] || Object(stored).rotation_policy;
+  const own = withoutFields(request, hasPolicy ? readNames : [...readNames, 'rotation_policy']);
+  const body = Object.fromEntries(
+    [...edits, ...Object.entries(own)].filter(([, value]) => value !== undefined),
+  );
+  // This is the only way to erase details that were stored inside the details.
+  if (request['connection_details'] === null) body['connection_details'] = null;
+
+  if (alteredByRead.test(urlOf(body))) {
+    if (urlOf(body) === urlOf(old)) return withoutFields(body, ['connection_url']);
+    if (!hasDetails && !alteredByRead.test(urlOf(old))) {
+      // Nothing shows that this URL was read, so its password may really be "xxxxx".
+      warnOfUrl('was sent as it is');
+      return body;
+    }
+    if (stored !== 'unknown') throw new InvalidInputError('connection_url', `${urlProblem}; ${urlAdvice}`);
+    warnOfUrl('was not sent');
+    return withoutFields(body, ['connection_url']);
+  }
+  if (hasDetails && stored === 'missing' && lacksPassword(body)) {
+    throw new InvalidInputError(
+      'password',
+      'is required to copy a connection, because a read does not return it; pass it, or "" if there is none',
+    );
+  }
+  return body;
+}
+
+/** Returns the fields that a read nests or renames, as a write takes them. */
+function movedFields({ connection_details, root_credentials_rotate_statements }: Fields): Fields {
+  return {
+    ...(isRecord(connection_details) && withoutFields(connection_details, readNames)),
+    root_rotation_statements: root_credentials_rotate_statements,
+  };
+}
+
+function urlOf({ connection_url }: Fields): string {
+  const url = revealIfSecret(connection_url);
+  return typeof url === 'string' ? url : '';
+}
+
+/** Plugins without a URL, such as those for Redis and Cassandra, need a password with their user. */
+function lacksPassword(body: Fields): boolean {
+  if (body['password'] !== undefined) return false;
+  return urlOf(body) === '' ? Boolean(body['username']) : urlOf(body).includes('{{password}}');
+}
+
+const urlProblem = 'is masked or percent-encoded as in the result of a read';
+const urlAdvice = 'to set it, pass the original with {{username}} and {{password}}, and those two fields';
+
+function warnOfUrl(outcome: string): void {
+  const message = `database.writeConnection: "connection_url" ${urlProblem}, and ${outcome}; ${urlAdvice}`;
+  warnOnce(message, message);
+}

@@ -1,0 +1,119 @@
+import { X509Certificate } from 'node:crypto';
+import { expect, it } from 'vitest';
+import type { VaultClient } from '../../src/client.ts';
+import { identity, pki, quotas, ssh, type TransitKeyRequest, transit } from '../../src/engines/index.ts';
+import { captureWarnings } from '../support/process-warnings.ts';
+import { sharedNode, unique } from './shared.ts';
+import { target } from './target.ts';
+
+const isOpenBao = target().line.startsWith('openbao');
+
+async function mounted<Engine>(
+  type: string,
+  open: (vault: VaultClient, mount: string) => Engine,
+): Promise<Engine> {
+  const { root } = await sharedNode();
+  const mount = unique(type);
+  await root.sys.mounts.enable(mount, { type });
+  return open(root, mount);
+}
+
+/** Returns the fields that the warnings of a call name. */
+async function warnedOf(call: () => Promise<unknown>): Promise<unknown[]> {
+  const warnings = captureWarnings();
+  await call();
+  return warnings.map(text => /"(\w+)"/.exec(text)?.[1]);
+}
+
+it.each([
+  ['ttl', { key_type: 'otp', ttl: 60 }, false],
+  ['cidr_list', { allow_user_certificates: true, cidr_list: '127.0.0.0/8' }, false],
+  [
+    'allow_commas_in_identity_templates',
+    { allow_user_certificates: true, allow_commas_in_identity_templates: true },
+    isOpenBao,
+  ],
+  ['allow_empty_principals', { allow_user_certificates: true, allow_empty_principals: true }, true],
+] as const)('ssh.writeRole stores %s, or warns of it', async (field, role, isStored) => {
+  const engine = await mounted('ssh', ssh);
+  const warned = await warnedOf(() => engine.writeRole('a', { default_user: 'ada', ...role }));
+  expect(Boolean((await engine.readRole('a'))[field])).toBe(isStored);
+  expect(warned).toEqual(isStored ? [] : [field]);
+});
+
+it.each([true, false])(
+  'pki.writeRole with no_store %s stores generate_lease, or warns of it',
+  async no_store => {
+    const engine = await mounted('pki', pki);
+    const warned = await warnedOf(() => engine.writeRole('a', { no_store, generate_lease: true }));
+    expect((await engine.readRole('a')).generate_lease).toBe(!no_store);
+    expect(warned).toEqual(no_store ? ['generate_lease'] : []);
+  },
+);
+
+it("pki.writeRole warns of the other product's fields", async () => {
+  const engine = await mounted('pki', pki);
+  const warned = await warnedOf(() =>
+    engine.writeRole('a', { not_after_bound: 'forbid', serial_number_source: 'json' }),
+  );
+  expect(warned).toEqual([isOpenBao ? 'serial_number_source' : 'not_after_bound']);
+});
+
+it("pki returns the id and name of a root's key, and on OpenBao the start of a certificate", async () => {
+  const engine = await mounted('pki', pki);
+  const root = await engine.generateRoot({
+    common_name: 'Root',
+    key_type: 'ec',
+    key_name: 'first',
+    locality: ['Oslo'],
+    alt_names: ['ca.example.com'],
+  });
+  expect([root.key_id.length, root.key_name, root.issuer_name]).toEqual([36, 'first', '']);
+  const { subject, subjectAltName } = new X509Certificate(root.certificate);
+  expect(`${subject} ${subjectAltName}`).toMatch(/L=Oslo.*ca\.example\.com/s);
+  await engine.writeRole('a', { allow_any_name: true, key_type: 'ec', ttl: '1h' });
+  const { certificate, not_before } = await engine.issue('a', { common_name: 'a' });
+  expect(not_before).toBe(
+    isOpenBao ? Date.parse(new X509Certificate(certificate).validFrom) / 1000 : undefined,
+  );
+});
+
+it('transit keys warn of settings that an existing key does not take', async () => {
+  const { keys } = await mounted('transit', transit);
+  const request: TransitKeyRequest = { exportable: true, auto_rotate_period: '2h' };
+  await keys.create('a', request);
+  expect(await warnedOf(() => keys.create('a', request))).toEqual([]);
+  expect(await warnedOf(() => keys.create('a', { auto_rotate_period: '3h' }))).toEqual([
+    'auto_rotate_period',
+  ]);
+  expect(
+    await warnedOf(() => keys.configure('a', { exportable: false, allow_plaintext_backup: false })),
+  ).toEqual(['exportable']);
+  await keys.configure('a', { deletion_allowed: true });
+  expect(await warnedOf(async () => await keys.create('b', await keys.read('a')))).toEqual([
+    'deletion_allowed',
+  ]);
+});
+
+it('transit exports the public key of a key that is not exportable', async () => {
+  const { keys } = await mounted('transit', transit);
+  await keys.create('a', { type: 'ecdsa-p256' });
+  expect((await keys.export('a', 'public-key'))['1']?.reveal()).toContain('BEGIN PUBLIC KEY');
+});
+
+it('quotas.configure stores absolute_rate_limit_exempt_paths, or warns of it', async () => {
+  const limits = quotas((await sharedNode()).root);
+  const warned = await warnedOf(() => limits.configure({ absolute_rate_limit_exempt_paths: ['a'] }));
+  expect((await limits.readConfig()).absolute_rate_limit_exempt_paths).toEqual(isOpenBao ? undefined : ['a']);
+  expect(warned).toEqual(isOpenBao ? ['absolute_rate_limit_exempt_paths'] : []);
+  expect(await warnedOf(() => limits.configure({ absolute_rate_limit_exempt_paths: [] }))).toEqual([]);
+});
+
+it('groups.write warns of members that were added to an external group that was read', async () => {
+  const { entities, groups } = identity((await sharedNode()).root);
+  const group = await groups.write(unique('group'), { type: 'external' });
+  const member_entity_ids = [(await entities.write(unique('ada'))).id];
+  expect(await warnedOf(() => groups.write(group, { ...group, member_entity_ids }))).toEqual([
+    'member_entity_ids',
+  ]);
+});
