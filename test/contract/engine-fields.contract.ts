@@ -117,3 +117,24 @@ it('groups.write warns of members that were added to an external group that was 
     'member_entity_ids',
   ]);
 });
+
+it('an alias stores its external_id for good on Vault 2, and warns of it elsewhere', async () => {
+  const { root } = await sharedNode();
+  const { entities, entityAliases } = identity(root);
+  const { id: canonical_id, name } = await entities.write(unique('ada'));
+  const mount_accessor = (await root.sys.auth.list())['token/']?.accessor ?? '';
+  const alias = { name, canonical_id, mount_accessor, external_id: 'first' };
+  if (target().id === 'fake-vault-2.0') {
+    await expect(entityAliases.write(alias)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+    return;
+  }
+  const warnings = captureWarnings();
+  const id = await entityAliases.write(alias);
+  if (target().id.includes('vault-2.')) {
+    expect([(await entityAliases.read(id)).external_id, warnings]).toEqual(['first', []]);
+    await expect(entityAliases.update(id, { ...alias, external_id: 'second' })).rejects.toThrow('prohibited');
+  } else {
+    expect(warnings).toEqual([expect.stringContaining('"external_id"')]);
+    if (isOpenBao) expect(await warnedOf(() => entityAliases.update(id, alias))).toEqual(['external_id']);
+  }
+});

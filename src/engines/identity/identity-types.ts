@@ -22,7 +22,7 @@ export interface GroupAliasRequest extends AliasName {
 
 export interface EntityAliasRequest extends GroupAliasRequest {
   readonly custom_metadata?: Labels | undefined;
-  /** Vault 2 only: the id of the account at its `issuer`. */
+  /** Vault 2 only: the id of the account at its `issuer`. Neither can be changed later. */
   readonly external_id?: string | undefined;
   /** Vault 2 only. */
   readonly issuer?: string | undefined;

@@ -41,7 +41,11 @@ export const identityRows: readonly RoundTrip[] = [
     method: 'IdentityRecords.write',
     what: 'an external group',
     create,
-    read: ({ groups }, name) => groups.read(name),
+    async read({ groups }, name) {
+      const group = await groups.read(name);
+      // Servers also update the time of the alias with every write of its group.
+      return { ...group, alias: { ...group.alias, last_update_time: '' } };
+    },
     write: ({ groups }, name, read) => groups.write(name, { ...read, metadata }),
     changed: { metadata },
     volatile,

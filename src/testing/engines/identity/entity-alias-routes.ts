@@ -30,6 +30,10 @@ const aliasFields = {
   custom_metadata: 'kv-pairs',
 } as const;
 
+/** Vault 2 has two more fields. The fake accepts them only empty, as its reads return them. */
+const fields = { ...aliasFields, external_id: 'string', issuer: 'string' } as const;
+const fieldsOnly = { external_id: ['vault-2.0'], issuer: ['vault-2.0'] } as const;
+
 type AliasInput = InputOf<typeof aliasFields>;
 type AliasCall = Call<AliasInput, unknown>;
 
@@ -183,11 +187,12 @@ function listAliases({ core }: Call): LogicalResponse {
 }
 
 const routes = endpoints({
-  'POST /identity/entity-alias': { fields: aliasFields, run: call => writeAlias(call, call.input.id) },
+  'POST /identity/entity-alias': { fields, fieldsOnly, run: call => writeAlias(call, call.input.id) },
   'LIST /identity/entity-alias/id': { fields: {}, run: listAliases },
   'GET /identity/entity-alias/id/{id}': { fields: {}, run: readAlias },
   'POST /identity/entity-alias/id/{id}': {
-    fields: aliasFields,
+    fields,
+    fieldsOnly,
     run: call => writeAlias(call, call.params.id),
   },
   'DELETE /identity/entity-alias/id/{id}': { fields: {}, run: removeAlias },
