@@ -1,13 +1,16 @@
 import { warnOnce } from './response/warn-once.ts';
 
 /** Warns of the options of other HTTP clients, whose absence changes the route of a request or whom it trusts. */
-export function warnOfClientOptions(options: Readonly<Record<string, unknown>>): void {
+export function warnOfClientOptions(
+  options: Readonly<Record<string, unknown>>,
+  proxyAdvice = '"transport: nodeTransport({ proxy })"',
+): void {
   // A program that passes its own `fetch` or transport has probably configured it from the same object.
   if (options['fetch'] ?? options['transport']) return;
   for (const name of ['agent', 'httpAgent', 'httpsAgent', 'dispatcher'])
     if (options[name] && typeof options[name] === 'object')
       warnOf(name, '"tls", or a "fetch" that passes it on');
-  if (options['proxy']) warnOf('proxy', '"transport: nodeTransport({ proxy })"');
+  if (options['proxy']) warnOf('proxy', proxyAdvice);
   const tls = Object(options['tls']);
   warnOfTlsOptions(tls);
   for (const name of ['ca', 'cert']) if (options[name] && !tls[name]) warnOf(name, `"tls.${name}"`);

@@ -164,14 +164,15 @@ export function parseAddress(address: unknown, where = 'address'): string {
 function hasPasswordWithSlash(address: string): boolean {
   const [, before = '', digits, middle = '', after = ''] =
     /^\w+:\/\/([^/]*):(\d*)\/(.*)@([^/]*)/.exec(address) ?? [];
-  if (digits === undefined) return false;
+  const neverUser = /^localhost$|^\[|^(?:\d+\.){3}\d+$/i;
+  if (digits === undefined || neverUser.test(before)) return false;
   const port = Number(digits);
   if (port < 80 || /:\d+$/.test(after)) return true;
-  const host = /^localhost$|^\[|^(?:\d+\.){3}\d+$|\.[a-z]/i;
+  const isHost = (name: string): boolean => neverUser.test(name) || /\.[a-z]/i.test(name);
   const signs = [
     port < 3000 && port !== 80 && port !== 443,
-    /[A-Z]/.test(middle),
-    host.test(after) && !host.test(before),
+    /[^/][A-Z]/.test(middle),
+    isHost(after) && !isHost(before),
   ];
   return signs.filter(Boolean).length >= 2;
 }

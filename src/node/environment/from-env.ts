@@ -49,7 +49,7 @@ export function fromEnv(
   if (typeof options === 'string' || options === null)
     throw new InvalidInputError('options', 'must be an object, such as { address }');
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
-  warnOfClientOptions({ ...options });
+  warnOfClientOptions({ ...options }, 'the variable BAO_PROXY_ADDR, which wins over all other proxies');
   rejectUnsupported(environment);
   const address = addressFromEnv(environment, options.address);
   const {

@@ -61,7 +61,11 @@ export async function loginByPolling(context: LoginContext, login: PolledLogin):
       if (!isLast) continue;
       if (isOvertime || reason !== 'slow_down') {
         const problem = `nobody completed the login within ${login.timeoutMs} ms; the link or code may last longer, so raise "timeoutMs" to wait for it`;
-        throw oidcFailure(problem + describeOutage(outage), outage);
+        const uri = new URL(started.link).searchParams.get('redirect_uri')?.replace(/\p{C}/gu, '');
+        const other = uri
+          ? `. If the browser has shown an error, check the role and the redirect URI ${uri}`
+          : '';
+        throw oidcFailure(problem + other + describeOutage(outage), outage);
       }
       isOvertime = true;
     }

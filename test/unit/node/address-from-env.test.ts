@@ -106,7 +106,8 @@ test.each([
 test.each([
   'vault:8200/@team',
   'vault:81/team@prod',
-  'vault:8200/Team@prod',
+  'vault:8200/Team@corp.example',
+  'localhost:1443/TEAM@prod',
   'hub:8000/user/ada@example.com/proxy/8200',
   'vault:8200/vault@2.0',
   'gateway/user/ada@example.com',

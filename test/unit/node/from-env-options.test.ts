@@ -115,8 +115,8 @@ test.each<[unknown, string]>([
 
 test("another client's option causes a warning, also behind a proxy", () => {
   const warnings = captureWarnings();
-  fromEnv({ ...shell, HTTPS_PROXY: 'proxy.test' }, { ca } as never);
-  expect(warnings).toEqual([expect.stringContaining('"tls.ca"')]);
+  fromEnv({ ...shell, HTTPS_PROXY: 'proxy.test' }, { ca, proxy: 'other.test' } as never);
+  expect(warnings).toEqual([expect.stringContaining('BAO_PROXY_ADDR'), expect.stringContaining('"tls.ca"')]);
 });
 
 test('a fetch replaces the TLS variables, with a warning if they name a CA', () => {

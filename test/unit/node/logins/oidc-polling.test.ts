@@ -84,6 +84,12 @@ test.each<[string, Case, number[], string | RegExp]>([
     [2],
     'logged in',
   ],
+  [
+    'names the redirect URI at the deadline',
+    { data: { auth_url: `${link}?redirect_uri=back` }, options: { timeoutMs: 1000 } },
+    [1],
+    'redirect URI back',
+  ],
   ['ends with the signal', { abortsAtMs: 3000 }, [2], 'ABORTED'],
   ['ends with a denial', { polls: [rejection('access_denied')] }, [2], /LOGIN_FAILED.*access_denied/],
   [
