@@ -6,7 +6,7 @@
  * them, so a class is the same type for `require` and `import`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
@@ -32,15 +32,38 @@ const program = ts.createProgram(subpaths, options);
 /** The sources import each other as `./name.ts`, the package has them as `./name.cjs`. */
 const imported = /(?<=\b(?:from |import\()['"])\.[^'"]+\.ts(?=['"])/g;
 
+/**
+ * The subpaths that export the types of another subpath's results. With `declaration: true`, the compiler can name a
+ * type only through an entry point that it has loaded, and a library may import just one.
+ */
+const companions: Readonly<Record<string, readonly string[]>> = {
+  api: ['.'],
+  engines: ['.', 'secrets'],
+  lifecycle: ['.', 'raft/archive'],
+  node: ['.', 'audit', 'engines', 'lifecycle'],
+  secrets: ['.'],
+  'session/methods': ['.'],
+  testing: ['.'],
+};
+
 const reached = new Set(subpaths);
 for (const path of reached) {
   const source = program.getSourceFile(path);
   if (source === undefined) throw new Error(`${path} is imported, but not there`);
   const declarations = source.statements.every(isType) ? `${source.text}export {};\n` : emitted(source);
   for (const [to] of declarations.matchAll(imported)) reached.add(join(dirname(path), to));
-  write(path, '.d.cts', published(declarations));
+  write(path, '.d.cts', published(declarations) + companionImports(path, '.cjs'));
 }
-for (const path of subpaths) write(path, '.d.ts', `export * from './${basename(path, '.ts')}.cjs';\n`);
+for (const path of subpaths)
+  write(path, '.d.ts', `export * from './${basename(path, '.ts')}.cjs';\n${companionImports(path, '.js')}`);
+
+function companionImports(source: string, extension: string): string {
+  const [folder = '', others = []] =
+    Object.entries(companions).find(([name]) => join(root, 'src', name, 'index.ts') === source) ?? [];
+  return others
+    .map(other => `import type {} from '${posix.relative(folder, other)}/index${extension}';\n`)
+    .join('');
+}
 
 function write(source: string, extension: string, text: string): void {
   const file = join(root, 'dist', relative(join(root, 'src'), source).replace(/\.ts$/, extension));

@@ -1,4 +1,5 @@
 /** The main entry point: the client, its APIs and sessions. Procedures are exported from `./lifecycle`. */
+export type { Keys } from './api/operation.ts';
 export type { ServerInfo } from './api/server-info.ts';
 export {
   type AppRole,
@@ -28,6 +29,7 @@ export {
 } from './auth/index.ts';
 export { VaultClient, type VaultClientOptions } from './client.ts';
 export { type Clock, type Random, systemClock } from './core/clock.ts';
+export type { ClosableLoop } from './core/closable-loop.ts';
 export type { Duration } from './core/duration.ts';
 export type { AuthEnvelope, AuthInfo, Envelope, KeyList, WrapInfo } from './core/envelope.ts';
 export {

@@ -26,13 +26,13 @@ export interface AuditAlertOptions {
   readonly clusterId?: string | undefined;
 }
 
-interface Alerts extends AsyncGenerator<AuditAlert, void, undefined> {
+type Alerts = AsyncGenerator<AuditAlert, void, undefined> & {
   /**
    * Returns the counters so far. `formatPrometheus` exports them as `vault_watch_audit_alerts_total`,
    * `vault_watch_audit_entries_total` and `vault_watch_audit_last_entry_timestamp_seconds`.
    */
   status(): AuditAlertStatus;
-}
+};
 
 /**
  * Yields security alerts for the entries of an audit log. There is one alert for each request that uses or

@@ -22,10 +22,10 @@ export interface AuditLogOptions {
   readonly clock?: Clock | undefined;
 }
 
-export interface AuditLog extends AsyncGenerator<AuditLogEntry, void, undefined> {
+type AuditLog = AsyncGenerator<AuditLogEntry, void, undefined> & {
   /** The number of entries read and lines skipped so far. Empty lines are not counted. */
   readonly counts: { readonly entries: number; readonly skipped: number };
-}
+};
 
 const where = 'readAuditLog';
 

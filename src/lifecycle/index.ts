@@ -148,7 +148,13 @@ export { restoreSnapshot } from './restore/restore-snapshot.ts';
 export { recoverSecrets } from './secret-recovery/recover-secrets.ts';
 export type { RecoverSecretsOptions, RecoverSecretsReport } from './secret-recovery/recovery-types.ts';
 export { type OpenSnapshotOptions, openSnapshot } from './snapshot-reader/open-snapshot.ts';
-export type { OpenedSnapshot, SnapshotProof } from './snapshot-reader/snapshot-types.ts';
+export type {
+  OpenedSnapshot,
+  SnapshotMount,
+  SnapshotProof,
+  SnapshotSecrets,
+  SnapshotView,
+} from './snapshot-reader/snapshot-types.ts';
 export {
   type SavedSnapshot,
   type SaveProgress,

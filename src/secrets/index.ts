@@ -58,4 +58,4 @@ export {
   type WatchSecretOptions,
   watchSecret,
 } from './watch/watch-secret.ts';
-export type { SecretWatchEvent, WatchHandle, WatchSecretClient } from './watch/watch-types.ts';
+export type { SecretWatchEvent, WatchHandle, WatchHealth, WatchSecretClient } from './watch/watch-types.ts';

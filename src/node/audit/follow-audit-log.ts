@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { markIncomplete, mayLoseEntry } from '../../audit/data-loss.ts';
 import type { AuditLogEntry } from '../../audit/entry.ts';
 import { lineLimit } from '../../audit/log-parser.ts';
-import type { AuditLog, AuditLogOptions } from '../../audit/read-audit-log.ts';
+import type { AuditLogOptions, readAuditLog } from '../../audit/read-audit-log.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { systemClock } from '../../core/clock.ts';
 import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
@@ -33,10 +33,12 @@ export interface FollowAuditLogOptions extends Omit<AuditLogOptions, 'onEvent' |
   readonly onEvent?: ((event: FileEvent & { readonly at: string }) => void) | undefined;
 }
 
-interface FollowedLog extends ClosableLoop<AuditLogEntry>, Pick<AuditLog, 'counts'> {
+type FollowedLog = ClosableLoop<AuditLogEntry> & {
+  /** The number of entries read and lines skipped so far. */
+  readonly counts: ReturnType<typeof readAuditLog>['counts'];
   /** Whether reading resumed from a saved position. It is valid once the first entry has been yielded. */
   readonly resumed: boolean;
-}
+};
 
 /**
  * Follows an audit log file and yields its entries as the server writes them, across log rotations and

@@ -40,10 +40,13 @@ export interface Inspector {
   /** Returns how many unseal key shares a node has received so far. Default: the first node. */
   sealProgress(node?: string): number;
   /** Returns whether a token may perform an operation, and which policy rule decides that. */
-  explain(token: string, operation: Operation, path: string, data?: JsonObject): Verdict;
+  explain(token: string, operation: Operation, path: string, data?: JsonObject): Explanation;
   /** Returns every storage entry below a prefix, with its value. */
   storage(prefix?: string): Readonly<Record<string, unknown>>;
 }
+
+/** `Verdict` has no public name. A library's declarations can spell out this copy of it. */
+type Explanation = { [Field in keyof Verdict]: Verdict[Field] };
 
 export function inspector(harness: Harness): Inspector {
   const serving = (): FakeNode => {
