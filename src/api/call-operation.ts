@@ -1,6 +1,8 @@
 import { warn } from '#platform';
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import type { Exchange } from '../http/errors/describe-request.ts';
+import { protocolError } from '../http/errors/failures.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 import { warnOfIgnoredParameters } from '../http/response/ignored-parameters.ts';
@@ -41,12 +43,14 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
   const { verb, path, params, fields, options } = call;
   const fieldsIn = verb === 'write' || verb === 'patch' ? 'body' : 'query';
   const route = `${methods[verb]} ${path}`;
-  // Vault does not support `scan` and treats it as a plain read, whose response has no `data.keys`.
-  const needs = verb === 'scan' ? ['data.keys'] : undefined;
+  const needs = verb === 'scan' ? ['data'] : undefined;
   const send = async (sent: object | undefined): Promise<unknown> => {
-    const { body, stream } = await vault.send({ ...options, route, params, [fieldsIn]: sent, needs });
+    const { body, stream, node } = await vault.send({ ...options, route, params, [fieldsIn]: sent, needs });
     if (fieldsIn === 'query') warnOfIgnoredParameters({ route, params }, body, pageOfCaller(call));
-    return stream ?? inEnvelope(body);
+    if (stream !== undefined) return stream;
+    return verb === 'scan'
+      ? scanResult(inEnvelope(body), { route, params, node, attempts: 1 })
+      : inEnvelope(body);
   };
   if (fieldsIn === 'body') rejectMisplacedCas(call);
   if (typeof Object(fields).signal?.aborted === 'boolean') {
@@ -64,6 +68,14 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
     if (verb === 'list' && isEmptyList(error)) return inEnvelope({ keys: [] });
     throw error;
   }
+}
+
+/** OpenBao leaves `keys` out of an empty scan. Vault treats a scan as a plain read, and returns other fields. */
+function scanResult(envelope: Envelope, exchange: Exchange): Envelope {
+  const data = Object(envelope.data);
+  if (Array.isArray(data.keys)) return envelope;
+  if (Object.keys(data).length === 0) return { ...envelope, data: { keys: [] } };
+  throw protocolError('responded without "data.keys"; only OpenBao supports scan, so use list', exchange);
 }
 
 /** Servers also treat a read with `list=true` as a list, and a `limit` of 0 as no limit. */
