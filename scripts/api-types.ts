@@ -3,39 +3,31 @@
  *
  * `npm run api-types -- openbao-2.7.2 vault-1.21.0`, or `-- all`, first starts these servers and records their
  * operations and responses again. The engines that the minimal build of Vault lacks are recorded from the nearest full
- * build.
+ * build. A server that is not one of `documentedServers` adds only its responses.
  */
-import { realpathSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { type FlavorId, flavorIdOf, flavors, recordedFlavorIds } from '../test/servers/flavors.ts';
+import { writeFileSync } from 'node:fs';
+import { type FlavorId, flavorIdOf, flavors } from '../test/servers/flavors.ts';
 import { installServer } from '../test/servers/install-server.ts';
-import { createDoomedFolder } from '../test/servers/reaper.ts';
-import { startClouds } from '../test/support/logins/cloud-stand-ins.ts';
 import { fullVault } from '../test/support/logins/plugin-server.ts';
-import { readResponses, readServers, writeResponses, writeServer } from './api/api-files.ts';
+import {
+  documentedServers,
+  readDefaultTypes,
+  readResponses,
+  readServers,
+  writeResponses,
+  writeServer,
+} from './api/api-files.ts';
 import { type Operations, partsOf } from './api/operation.ts';
-import { recordResponses } from './api/record-responses.ts';
-import { startApi } from './api/record-server.ts';
 import type { Sample } from './api/samples.ts';
 import { withSample } from './api/samples.ts';
+import { tourServer } from './api/tour-server.ts';
 import { writeTypes } from './api/write-types.ts';
 
 /** Records the responses of a server, and returns its operations. */
 async function tour(id: FlavorId): Promise<Operations> {
   await installServer(id);
-  await using clouds = await startClouds();
-  const plugins = realpathSync(createDoomedFolder());
-  writeFileSync(join(plugins, 'tour'), '');
-  await using api = await startApi(id, {
-    // The Kubernetes engine only checks that these two are set.
-    env: {
-      ...clouds.env,
-      KUBERNETES_SERVICE_HOST: 'kubernetes.example',
-      KUBERNETES_SERVICE_PORT_HTTPS: '443',
-    },
-    extra: `plugin_directory = ${JSON.stringify(plugins)}\nintrospection_endpoint = true`,
-  });
-  const { responses, rejections } = await recordResponses(api);
+  const api = await tourServer(id);
+  const { responses, rejections } = api.recorder;
   const operations: Record<string, Operations[string]> = { ...api.operations };
   for (const [name, reason] of rejections) {
     if (/enterprise-only/i.test(reason)) operations[name] = { ...operations[name], enterprise: true };
@@ -57,6 +49,7 @@ async function tour(id: FlavorId): Promise<Operations> {
 
 async function record(id: FlavorId): Promise<void> {
   const own = await tour(id);
+  if (!documentedServers.includes(id)) return;
   const engines = new Set(Object.keys(own).map(name => partsOf(name).engine));
   const full = flavors[id].source === 'go' ? await tour(fullVault) : {};
   const missing = Object.entries(full).filter(([name]) => !engines.has(partsOf(name).engine));
@@ -66,8 +59,8 @@ async function record(id: FlavorId): Promise<void> {
 
 async function main(): Promise<void> {
   const wanted = process.argv.slice(2);
-  for (const id of wanted[0] === 'all' ? recordedFlavorIds : wanted.map(flavorIdOf)) await record(id);
-  const text = writeTypes(readServers(), readResponses());
+  for (const id of wanted[0] === 'all' ? documentedServers : wanted.map(flavorIdOf)) await record(id);
+  const text = writeTypes(readServers(), readResponses(), readDefaultTypes());
   writeFileSync(new URL('../src/api/engines.ts', import.meta.url), text);
 }
 

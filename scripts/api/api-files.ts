@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { type FlavorId, recordedFlavorIds } from '../../test/servers/flavors.ts';
 import type { OperationName, Operations } from './operation.ts';
 import type { Sample } from './samples.ts';
 
@@ -12,6 +13,15 @@ export interface RecordedServer {
 }
 
 export type RecordedResponses = Readonly<Record<OperationName, readonly Sample[]>>;
+
+/** The types that a release has published for an operation. Programs rely on them, so they never change. */
+export interface DefaultTypes {
+  readonly gives: string;
+  readonly on?: string;
+}
+
+/** The servers whose OpenAPI documents supply the operations. */
+export const documentedServers: readonly FlavorId[] = [...recordedFlavorIds, 'vault-2.0.1'];
 
 const folder = new URL('./recorded/', import.meta.url);
 /** The response shapes of all servers. */
@@ -32,6 +42,10 @@ export function readResponses(): RecordedResponses {
   return existsSync(responsesFile)
     ? (JSON.parse(readFileSync(responsesFile, 'utf8')) as RecordedResponses)
     : {};
+}
+
+export function readDefaultTypes(): Readonly<Record<OperationName, DefaultTypes>> {
+  return JSON.parse(readFileSync(new URL('default-types.json', folder), 'utf8'));
 }
 
 export function writeServer({ id, recorded, operations }: RecordedServer): void {

@@ -3,14 +3,15 @@ import { unsealWith } from '../../test/servers/init-and-unseal.ts';
 import { plainRequest } from '../../test/servers/plain-request.ts';
 import { type ServerCluster, type StartOptions, startCluster } from '../../test/servers/start-cluster.ts';
 import { waitUntil } from '../../test/servers/wait-until.ts';
-import { type Operations, sameEngines } from './operation.ts';
+import { type OperationName, type Operations, sameEngines } from './operation.ts';
 import { type ApiDocument, readDocument } from './read-document.ts';
 
 export interface RunningApi extends AsyncDisposable {
   readonly cluster: ServerCluster;
   readonly token: string;
   readonly keys: readonly string[];
-  readonly initResponse: string;
+  /** The responses that only a new server gives: its status before the initialization, and the keys. */
+  readonly firstResponses: ReadonlyMap<OperationName, string>;
   readonly operations: Operations;
   /** Engines and auth methods that are built in and could not be mounted, each with the server's reason. */
   readonly notMounted: readonly string[];
@@ -28,9 +29,13 @@ export async function startApi(
     extraListener: oldCeremonies(flavor),
   });
   try {
-    const { body, text: initResponse } = await plainRequest(cluster.first, 'PUT', 'sys/init', {
+    const firstResponses = new Map<OperationName, string>();
+    for (const path of ['init', 'seal-status'])
+      firstResponses.set(`sys read ${path}`, (await plainRequest(cluster.first, 'GET', `sys/${path}`)).text);
+    const { body, text } = await plainRequest(cluster.first, 'PUT', 'sys/init', {
       body: { secret_shares: 1, secret_threshold: 1 },
     });
+    firstResponses.set('sys write init', text);
     const { keys, root_token: token } = body as unknown as { keys: readonly string[]; root_token: string };
     await unsealWith(cluster.first, keys);
     await waitUntil('the node is active', async () => {
@@ -42,7 +47,7 @@ export async function startApi(
       cluster,
       token,
       keys,
-      initResponse,
+      firstResponses,
       operations,
       notMounted,
       [Symbol.asyncDispose]: () => cluster.stop(),

@@ -1,4 +1,4 @@
-import { type OperationName, type Operations, partsOf, type Verb } from './operation.ts';
+import { nameOf, type OperationName, type Operations, partsOf, type Verb } from './operation.ts';
 import { type Sample, sampleOf, withSample } from './samples.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -26,24 +26,41 @@ const methods = {
   delete: 'DELETE',
 } as const;
 
+interface Server {
+  readonly address: string;
+  readonly fetch: typeof fetch;
+}
+
+/** A successful response, with its values. It is never stored. */
+export interface Received {
+  readonly name: OperationName;
+  readonly text: string;
+  /** Whether the request asked for response wrapping. */
+  readonly wrapped: boolean;
+}
+
 /** Calls a server's operations and records the shape of each response. */
 export class Recorder {
   readonly responses: Map<OperationName, readonly Sample[]> = new Map();
+  readonly received: Received[] = [];
+  /** The writes that succeeded. */
+  readonly writes: (readonly [OperationName, Fields])[] = [];
   /** The rejected operations, each with the server's error. */
   readonly rejections: Map<OperationName, string> = new Map();
   /** The latest raw response. */
-  last: { readonly headers: globalThis.Headers; readonly text: string } = {
+  last: { readonly ok: boolean; readonly headers: globalThis.Headers; readonly text: string } = {
+    ok: false,
     headers: new Headers(),
     text: '',
   };
-  readonly #server: { readonly address: string };
+  readonly #server: Server;
   readonly #token: string;
   /** `{name}` may be written for `{+name}`. */
   readonly #names: ReadonlyMap<string, OperationName>;
   /** Values that path parameters had in calls that worked: `transit name`. */
   readonly #values = new Map<string, Set<unknown>>();
 
-  constructor(server: { readonly address: string }, token: string, operations: Operations) {
+  constructor(server: Server, token: string, operations: Operations) {
     this.#server = server;
     this.#token = token;
     this.#names = new Map(Object.keys(operations).map(name => [name.replaceAll('{+', '{'), name]));
@@ -60,8 +77,11 @@ export class Recorder {
   }
 
   /** Records a response, including one that was obtained without this class. */
-  keep(name: OperationName, text: string): ResponseData {
+  keep(name: OperationName, text: string, wrapped = false): ResponseData {
+    this.received.push({ name, text, wrapped });
     const { sample, result } = parseResponse(text);
+    // On request, any operation returns a wrapping token, which says nothing about its own response.
+    if (wrapped && name !== 'sys write wrapping/wrap') return result;
     this.responses.set(name, withSample(this.responses.get(name) ?? [], sample));
     this.rejections.delete(name);
     return result;
@@ -103,7 +123,8 @@ export class Recorder {
       const key = `${engine} ${parameter}`;
       this.#values.set(key, (this.#values.get(key) ?? new Set()).add(fields[parameter]));
     }
-    return this.keep(name, text);
+    if (verb === 'write') this.writes.push([nameOf(engine, verb, path), fields]);
+    return this.keep(name, text, 'X-Vault-Wrap-TTL' in headers);
   }
 
   async #send(
@@ -118,13 +139,36 @@ export class Recorder {
     const signal = AbortSignal.timeout(20_000);
     try {
       const init = { method, headers, signal, ...(body && { body: JSON.stringify(body) }) };
-      const response = await fetch(`${this.#server.address}/v1/${path}`, init);
-      this.last = { headers: response.headers, text: await textOf(response) };
+      const response = await this.#server.fetch(`${this.#server.address}/v1/${path}`, init);
+      this.last = { ok: response.ok, headers: response.headers, text: await textOf(response) };
       return { status: response.status, text: this.last.text };
     } catch (error) {
       // A server that panics closes the connection.
       return { status: 0, text: String(error) };
     }
+  }
+
+  /** Calls every read and list with each parameter value that has worked in its engine, and with an unknown name. */
+  async readAll(leaveOut: (name: OperationName) => boolean, headers: Headers = {}): Promise<void> {
+    for (const name of this.#names.keys()) {
+      const { engine, verb, path } = partsOf(name);
+      if (methods[verb] !== 'GET' || leaveOut(name)) continue;
+      for (const fields of this.#parameters(engine, path, 'missing'))
+        await this.#call(verb, engine, path, fields, headers);
+    }
+  }
+
+  /** Returns sets of path parameters, in which each known value and `otherwise` occur at least once. */
+  #parameters(engine: string, path: string, otherwise: string | undefined): readonly Fields[] {
+    const known = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => {
+      const values = [...(this.#values.get(`${engine} ${name}`) ?? []), otherwise];
+      // An empty value would address another operation.
+      return { name, values: values.filter(Boolean) };
+    });
+    if (known.some(({ values }) => values.length === 0)) return [];
+    return Array.from({ length: Math.max(1, ...known.map(({ values }) => values.length)) }, (_, turn) =>
+      Object.fromEntries(known.map(({ name, values }) => [name, values[turn % values.length]])),
+    );
   }
 
   /**
@@ -140,14 +184,8 @@ export class Recorder {
     for (const [plain, name] of this.#names) {
       const { engine, verb, path } = partsOf(plain);
       if (!verbs.includes(verb) || this.responses.has(name) || leaveOut(plain)) continue;
-      const parameters = [...path.matchAll(/\{(\w+)\}/g)].map(([, each = '']) => each);
-      const known = parameters.map(each => [...(this.#values.get(`${engine} ${each}`) ?? [otherwise])]);
-      if (known.some(each => each[0] === undefined)) continue;
-      const turns = Math.max(1, ...known.map(each => each.length));
-      for (let turn = 0; turn < turns && !this.responses.has(name); turn++) {
-        const fields = parameters.map((each, at) => [each, known[at]?.[turn % (known[at]?.length ?? 1)]]);
-        await this.#call(verb, engine, path, Object.fromEntries(fields));
-      }
+      for (const fields of this.#parameters(engine, path, otherwise))
+        if (!this.responses.has(name)) await this.#call(verb, engine, path, fields);
     }
   }
 }

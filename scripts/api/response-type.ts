@@ -1,5 +1,6 @@
+import type { EngineFields } from './engine-fields.ts';
 import type { Operation, OperationName } from './operation.ts';
-import { type Sample, typeOfSamples } from './samples.ts';
+import { hasFields, type Sample, typeOfSamples } from './samples.ts';
 
 /** Names of fields, and the type of each. */
 export type FieldTypes = Readonly<Record<string, string>>;
@@ -7,9 +8,12 @@ export type FieldTypes = Readonly<Record<string, string>>;
 /** Responses whose content the caller defines. */
 const callerDefinedResponses: FieldTypes = {
   'cubbyhole read {+path}': 'Values',
+  'identity read oidc/provider/{name}/userinfo': '{ sub: string; [claim: string]: unknown }',
+  'identity write oidc/provider/{name}/userinfo': '{ sub: string; [claim: string]: unknown }',
   'kv1 read {+path}': 'Values',
   'sys read external-keys/configs/{config}': 'Values',
   'sys read external-keys/configs/{config}/keys/{key}': 'Values',
+  'sys read loggers/{+name}': 'Texts',
   'sys read internal/specs/openapi': 'Values',
   'sys write internal/specs/openapi': 'Values',
   'sys write workflows/execute/{+path}': 'unknown',
@@ -23,11 +27,26 @@ const callerDefinedFields: Readonly<Record<OperationName, FieldTypes>> = {
   'kv2 read subkeys/{+path}': { subkeys: 'Values' },
 };
 
+/** Responses whose fields depend on the host or on the server's configuration file, which the tour does not vary. */
+const dependsOnHost = /^sys read (?:host-info|config\/state\/sanitized|internal\/inspect\/request)$/;
+
+/** A role with another `credential_type` returns a key instead of a password. The tour's database has only passwords. */
+const unrecorded: Readonly<Record<OperationName, (sample: Readonly<Record<string, Sample>>) => Sample>> = {
+  'database read creds/{name}': ({ password: _, ...rest }) => ({
+    ...rest,
+    rsa_private_key: '',
+    client_certificate: '',
+    private_key: '',
+    private_key_type: '',
+  }),
+  'database read static-creds/{name}': ({ password: _, ...rest }) => ({ ...rest, rsa_private_key: '' }),
+};
+
 /** Samples that stand for a kind of response, rather than for its data. */
 const kinds: FieldTypes = { login: "'login'", wrapped: "'wrapped'", bytes: "'bytes'" };
 
 /**
- * Returns an operation's response type: the recorded shape, completed by what the OpenAPI documents declare.
+ * Returns an operation's exact response type: the recorded shape, completed by what the OpenAPI documents declare.
  *
  * @param written - The fields that a write to the same path accepts. They supply the item type of an empty list.
  */
@@ -36,6 +55,7 @@ export function responseType(
   variants: readonly Operation[],
   samples: readonly Sample[],
   written: FieldTypes,
+  engine: EngineFields,
 ): string {
   const own = callerDefinedResponses[name];
   if (own !== undefined) return own;
@@ -43,46 +63,43 @@ export function responseType(
     if (typeof sample === 'string' && sample in kinds) return kinds[sample] as string;
   // All logins have the same response, and some cannot be recorded without an external provider.
   if (/^auth\/\S+ write (?:\S+\/)?login\b/.test(name)) return "'login'";
-  if (/^\S+ (?:list|scan)\b/.test(name)) return listType(samples);
+  const typeOf = (all: readonly Sample[]): string =>
+    typeOfSamples(all, (field, values) => engine.typeOf(field, values));
+  if (dependsOnHost.test(name)) return typeOf(samples).replaceAll(/\??:/g, '?:');
+  if (/^\S+ (?:list|scan)\b/.test(name)) return listType(samples, typeOf);
 
   const declared: Record<string, string> = {};
   for (const { gives = {} } of variants)
     for (const [field, type] of Object.entries(gives)) declared[field] ??= type;
-  const seen = samples.filter(hasFields);
-  if (seen.length === 0 && samples.some(each => each !== null)) return typeOfSamples(samples);
+  const seen = samples
+    .filter(hasFields)
+    .flatMap(each => [each, unrecorded[name]?.(each) ?? null])
+    .filter(hasFields);
+  if (samples.some(each => each !== null && !hasFields(each))) return typeOf(samples);
   const fields = [...new Set([...Object.keys(declared), ...seen.flatMap(each => Object.keys(each))])].sort();
-  if (fields.length === 0) return samples.length > 0 || /^\S+ delete\b/.test(name) ? 'null' : 'unknown';
+  if (fields.length === 0) return typeOf(samples);
   const lines = fields.map((field): Field => {
     const values = seen.flatMap(each => (field in each ? [each[field] as Sample] : []));
     const declaredType = declared[field] ?? written[field];
-    const type = callerDefinedFields[name]?.[field] ?? fieldType(values, declaredType);
-    return [field, values.length < seen.length ? '?' : '', type];
+    const type = callerDefinedFields[name]?.[field] ?? engine.typeOf(field, values, declaredType);
+    // The documents do not say reliably which fields are always present.
+    return [field, values.length === 0 || values.length < seen.length ? '?' : '', type];
   });
   return `{ ${membersOf(lines).join('; ')} }${samples.includes(null) ? ' | null' : ''}`;
 }
 
-function hasFields(sample: Sample): sample is Readonly<Record<string, Sample>> {
-  return typeof sample === 'object' && sample !== null && !Array.isArray(sample) && !('*' in sample);
-}
-
-/** Returns the recorded type. The declared type completes an empty list or `null`. */
-function fieldType(samples: readonly Sample[], declaredType: string | undefined): string {
-  const type = typeOfSamples(samples);
-  if (declaredType === undefined) return type === 'null' ? 'unknown' : type;
-  if (type === 'unknown') return declaredType;
-  if (type === 'null') return `${declaredType} | null`;
-  return declaredType.endsWith('[]') ? type.replace('readonly unknown[]', declaredType) : type;
-}
-
 /** A list returns keys, and some lists add `key_info` for each key. */
-function listType(samples: readonly Sample[]): string {
+function listType(samples: readonly Sample[], typeOf: (infos: readonly Sample[]) => string): string {
+  const others = samples.filter(hasFields).filter(each => !('keys' in each) && Object.keys(each).length > 0);
+  // A few lists return something else. The client still reports an empty one with `keys`.
+  if (others.length > 0) return typeOf([...samples, { keys: [''] }]);
   const infos = samples.filter(hasFields).flatMap(({ key_info: info }) => {
     if (typeof info !== 'object' || info === null) return [];
     return '*' in info
       ? (info['*'] as readonly Sample[])
       : Object.values(info as Readonly<Record<string, Sample>>);
   });
-  return infos.length === 0 ? 'Keys' : `Keys<${typeOfSamples(infos)}>`;
+  return infos.length === 0 ? 'Keys' : `Keys<${typeOf(infos)}>`;
 }
 
 export type Field = readonly [name: string, modifier: '' | '?', type: string];

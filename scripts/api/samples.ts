@@ -43,8 +43,16 @@ function distinct(samples: readonly Sample[]): readonly Sample[] {
   return samples.reduce<readonly Sample[]>(withSample, []);
 }
 
+export function hasFields(sample: Sample): sample is Readonly<Record<string, Sample>> {
+  return typeof sample === 'object' && sample !== null && !Array.isArray(sample) && !('*' in sample);
+}
+
+type FieldType = (name: string, samples: readonly Sample[]) => string;
+
+const asRecorded: FieldType = (_, samples) => typeOfSamples(samples);
+
 /** The TypeScript type of all these samples. A field is optional when one of them lacks it. */
-export function typeOfSamples(samples: readonly Sample[]): string {
+export function typeOfSamples(samples: readonly Sample[], fieldType: FieldType = asRecorded): string {
   const types = new Set<string>();
   const objects: Readonly<Record<string, Sample>>[] = [];
   const items: Sample[] = [];
@@ -57,8 +65,8 @@ export function typeOfSamples(samples: readonly Sample[]): string {
       objects.push(sample as Readonly<Record<string, Sample>>);
     } else types.add(sample === null ? 'null' : typeof sample);
   }
-  if (lists) types.add(listOf(items.length === 0 ? 'unknown' : typeOfSamples(items)));
-  if (objects.length > 0) types.add(objectType(objects));
+  if (lists) types.add(listOf(items.length === 0 ? 'unknown' : typeOfSamples(items, fieldType)));
+  if (objects.length > 0) types.add(objectType(objects, fieldType));
   return types.size === 0 ? 'unknown' : [...types].sort().join(' | ');
 }
 
@@ -66,20 +74,22 @@ function listOf(type: string): string {
   return `readonly ${/[|&]/.test(type) && !/^\{.*\}$/.test(type) ? `(${type})` : type}[]`;
 }
 
-function objectType(objects: readonly Readonly<Record<string, Sample>>[]): string {
+function objectType(objects: readonly Readonly<Record<string, Sample>>[], fieldType: FieldType): string {
   const maps = objects.flatMap(each => (each['*'] as readonly Sample[] | undefined) ?? []);
   const names = [...new Set(objects.flatMap(each => Object.keys(each)))].sort();
   if (names.length === 0) return 'Values';
   if (names.includes('*')) {
     const others = objects.filter(each => !('*' in each)).flatMap(each => Object.values(each));
-    const type = typeOfSamples([...maps, ...others]);
+    const type = typeOfSamples([...maps, ...others], fieldType);
     return type === 'string' ? 'Texts' : type === 'unknown' ? 'Values' : `Readonly<Record<string, ${type}>>`;
   }
   const fields = names.map(name => {
     const there = objects.filter(each => name in each);
-    const type = typeOfSamples(there.map(each => each[name] as Sample));
-    // A field that was always null can have any type.
-    return `${name}${there.length < objects.length ? '?' : ''}: ${type === 'null' ? 'unknown' : type}`;
+    const type = fieldType(
+      name,
+      there.map(each => each[name] as Sample),
+    );
+    return `${name}${there.length < objects.length ? '?' : ''}: ${type}`;
   });
   return `{ ${fields.join('; ')} }`;
 }

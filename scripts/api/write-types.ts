@@ -1,12 +1,21 @@
-import type { RecordedResponses, RecordedServer } from './api-files.ts';
+import type { DefaultTypes, RecordedResponses, RecordedServer } from './api-files.ts';
+import { EngineFields } from './engine-fields.ts';
 import { nameOf, type Operation, type OperationName, partsOf, sameEngines } from './operation.ts';
+import { relatedOperations } from './related-operations.ts';
 import { type Field, type FieldTypes, membersOf, responseType } from './response-type.ts';
+import { hasFields, type Sample } from './samples.ts';
 import { SharedTypes, typeName } from './shared-types.ts';
 
 /** One operation, merged across all servers. */
 interface Entry {
   readonly on: readonly string[];
   readonly variants: readonly Operation[];
+}
+
+interface Row {
+  readonly line: string;
+  /** Whether the operation is also declared without `exact`. */
+  readonly isDefault: boolean;
 }
 
 /** Operations that also take fields which only a plugin or the caller knows. */
@@ -23,23 +32,40 @@ const moreFields: Readonly<Record<OperationName, FieldTypes>> = {
 };
 
 /** Writes the table of types for every operation of these servers. */
-export function writeTypes(servers: readonly RecordedServer[], responses: RecordedResponses): string {
+export function writeTypes(
+  servers: readonly RecordedServer[],
+  responses: RecordedResponses,
+  defaults: Readonly<Record<OperationName, DefaultTypes>>,
+): string {
   const entries = join(servers);
+  const fieldsOf = fieldsByEngine(entries, responses);
   const shared = new SharedTypes();
-  const engines = new Map<string, Map<string, string[]>>();
+  const engines = new Map<string, Map<string, Row[]>>();
   for (const [name, { on, variants }] of entries) {
     const { engine, verb, path } = partsOf(name);
     const written = entries.get(nameOf(engine, 'write', path))?.variants ?? [];
     const takes = shared.use(`${name} Fields`, fieldsType(name, path, variants));
-    const gives = shared.use(
-      `${name} Data`,
-      responseType(name, variants, responses[name] ?? [], plainFields(written)),
+    const exact = responseType(
+      name,
+      variants,
+      samplesOf(name, responses),
+      plainFields(written),
+      fieldsOf.get(engine) as EngineFields,
     );
-    const where =
-      on.join() === servers.map(({ id }) => id).join() ? '' : `, ${on.map(id => `'${id}'`).join(' | ')}`;
-    const verbs = engines.get(engine) ?? new Map<string, string[]>();
+    const released = defaults[name];
+    const gives = shared.use(`${name} Data`, ifExact(exact, released?.gives));
+    const isEverywhere = on.join() === servers.map(({ id }) => id).join();
+    const only = ifExact(
+      isEverywhere ? 'never' : on.map(id => `'${id}'`).join(' | '),
+      released && (released.on ?? 'never'),
+    );
+    const where = only === 'never' ? '' : `, ${shared.use('Servers', only)}`;
+    const verbs = engines.get(engine) ?? new Map<string, Row[]>();
     engines.set(engine, verbs);
-    verbs.set(verb, [...(verbs.get(verb) ?? []), `    '${path}': Op<${takes}, ${gives}${where}>;`]);
+    verbs.set(verb, [
+      ...(verbs.get(verb) ?? []),
+      { line: `    '${path}': Op<${takes}, ${gives}${where}>;`, isDefault: released !== undefined },
+    ]);
   }
   return [
     '/**',
@@ -49,17 +75,14 @@ export function writeTypes(servers: readonly RecordedServer[], responses: Record
     ' *',
     ' * Written by `npm run api-types` from their own OpenAPI documents and from recorded responses. Do not edit.',
     ' */',
+    "import type { IfExact } from '../core/type-options.ts';",
     "import type { Duration, Keys, None, Op, OwnFields, Texts, Values } from './operation.ts';",
     '',
     ...shared.declare(),
     '',
     ...[...engines].flatMap(([engine, verbs]) => [
       `export interface ${typeName(engine)} {`,
-      ...[...verbs].flatMap(([verb, lines]) => [
-        `  ${verb}: {`,
-        ...lines.map(line => shared.unfold(line)),
-        '  };',
-      ]),
+      ...[...verbs].flatMap(([verb, rows]) => verbLines(verb, rows).map(line => shared.unfold(line))),
       '}',
       '',
     ]),
@@ -72,6 +95,44 @@ export function writeTypes(servers: readonly RecordedServer[], responses: Record
     '}',
     '',
   ].join('\n');
+}
+
+function verbLines(verb: string, rows: readonly Row[]): readonly string[] {
+  const lines = (isDefault: boolean): string[] =>
+    rows.filter(row => row.isDefault === isDefault).map(row => row.line);
+  const added = lines(false);
+  return [
+    `  ${verb}: {`,
+    ...lines(true),
+    ...(added.length === 0 ? ['  };'] : ['  } & IfExact<{', ...added, '  }, unknown>;']),
+  ];
+}
+
+function ifExact(exact: string, otherwise: string = exact): string {
+  return exact === otherwise ? exact : `IfExact<${exact}, ${otherwise}>`;
+}
+
+/** Returns the samples of an operation and of its related ones. A read never inherits the empty response of a write. */
+function samplesOf(name: OperationName, responses: RecordedResponses): readonly Sample[] {
+  return relatedOperations(name, Object.keys(responses)).flatMap(other =>
+    (responses[other] ?? []).filter(
+      sample => hasFields(sample) || partsOf(other).verb === partsOf(name).verb,
+    ),
+  );
+}
+
+function fieldsByEngine(
+  entries: ReadonlyMap<OperationName, Entry>,
+  responses: RecordedResponses,
+): ReadonlyMap<string, EngineFields> {
+  const engines = new Map<string, EngineFields>();
+  for (const [name, { variants }] of entries) {
+    const { engine } = partsOf(name);
+    const fields = engines.get(engine) ?? new EngineFields();
+    fields.add(Object.keys(plainFields(variants)), responses[name] ?? []);
+    engines.set(engine, fields);
+  }
+  return engines;
 }
 
 function join(servers: readonly RecordedServer[]): ReadonlyMap<OperationName, Entry> {

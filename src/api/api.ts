@@ -1,11 +1,15 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { Secret } from '../core/secret.ts';
+import type { IfExact } from '../core/type-options.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { recordName } from '../http/request/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
 import { checkOperationLimits } from './check-operation-limits.ts';
+import type { WithSecrets } from './credential-fields.ts';
 import type { Engines } from './engines.ts';
-import type { Operation, OperationAnswer, OperationArguments } from './operation.ts';
+import type { ArgumentsWith, None, OnlyOn, Operation } from './operation.ts';
+import type { AnswerWith, WrapTtlOf } from './wrapped-answer.ts';
 
 export type EngineName = keyof Engines;
 
@@ -14,11 +18,26 @@ export type EngineName = keyof Engines;
  * with the path parameters and the fields.
  */
 // With `infer`, the compiler evaluates only the operation that is called, instead of all operations of this
-// verb.
-export type CallPath<Paths> = <Path extends keyof Paths & string>(
+// verb. The alias is not itself conditional, so that a library's declarations can refer to it by name.
+export type CallPath<Paths> = <Path extends keyof Paths & string, Given = None>(
   path: Path,
-  ...rest: Paths[Path] extends infer Called extends Operation ? OperationArguments<Called> : never
-) => Promise<Paths[Path] extends infer Called extends Operation ? OperationAnswer<Called['gives']> : never>;
+  ...rest: Paths[Path] extends infer Called extends Operation
+    ? ArgumentsWith<
+        Called,
+        WithSecrets<Called['takes'], Path>,
+        IfExact<Given & NoOtherOptions<Given>, unknown>
+      >
+    : never
+) => Promise<
+  Paths[Path] extends infer Called extends Operation
+    ? AnswerWith<Called['gives'], Path, IfExact<WrapTtlOf<Given>, undefined>>
+    : never
+>;
+
+/** The compiler does not report a misspelled property of an argument whose type it infers. */
+type NoOtherOptions<Given> = {
+  readonly [Name in Exclude<keyof Given, keyof OnlyOn<never> | 'expect'>]: never;
+};
 
 /** The hover text of each verb. `EngineApi` supplies the types. */
 interface VerbDocs {
@@ -67,7 +86,7 @@ type MountArgument<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth
  * fields go into one object. The server's result is in `data`, or in `auth` for a login. If only some servers
  * support an operation, the type of its options names them: `OnlyOn<'openbao-2.7.2'>`. `+ent` stands for
  * Vault Enterprise. The types come from the servers' OpenAPI documents and from recorded responses, and `data`
- * is `unknown` where neither describes it.
+ * is `unknown` where neither describes it. `TypeOptions` makes them exact.
  *
  * Permissions: the client's. Retries: reads; writes, and reads that create something such as `creds/`,
  * only when the request was not sent.
@@ -102,6 +121,7 @@ export function api<Name extends EngineName>(
           verb !== 'list' && /name$|^role$/.test(name) ? recordName(rest[name], name) : rest[name];
         delete rest[name];
       }
+      if (verb !== 'write' && verb !== 'patch') revealInQuery(rest, params);
       return await callOperation(client, {
         verb,
         path: path === '' ? mountPath : `${mountPath}/${path}`,
@@ -119,4 +139,13 @@ export function api<Name extends EngineName>(
     delete: on('delete'),
   };
   return verbs as unknown as EngineApi<Name>;
+}
+
+/** A few reads and deletes take a credential in the query. It is also added to `params`, which errors redact. */
+function revealInQuery(query: Record<string, unknown>, params: Record<string, unknown>): void {
+  for (const [name, value] of Object.entries(query)) {
+    if (!(value instanceof Secret)) continue;
+    query[name] = value.reveal();
+    params[name] ??= value;
+  }
 }

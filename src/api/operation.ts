@@ -1,4 +1,5 @@
-import type { AuthEnvelope, Envelope, WrapInfo } from '../core/envelope.ts';
+import type { AuthEnvelope, AuthInfo, Envelope, WrapInfo } from '../core/envelope.ts';
+import type { IfExact } from '../core/type-options.ts';
 import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 
 export type { Duration } from '../core/duration.ts';
@@ -68,15 +69,29 @@ export interface OnlyOn<Servers> extends WrapOptions {
 type Options<Called extends Operation> = [Called['on']] extends [never] ? WrapOptions : OnlyOn<Called['on']>;
 
 /** The arguments after the path: the fields, which are optional if none is required, and the options. */
-export type OperationArguments<Called extends Operation> = [Called['gives']] extends ['bytes']
-  ? [fields: OrUndefined<Called['takes']>, options: Options<Called> & { readonly expect: 'stream' }]
+export type OperationArguments<Called extends Operation> = ArgumentsWith<Called, never, unknown>;
+
+/** The arguments after the path. The fields may also be `Fields`, and the options must also be `Given`. */
+export type ArgumentsWith<Called extends Operation, Fields, Given> = [Called['gives']] extends ['bytes']
+  ? [
+      fields: OrUndefined<Called['takes']> | OrUndefined<Fields>,
+      options: Options<Called> & Given & { readonly expect: 'stream' },
+    ]
   : None extends Called['takes']
-    ? [fields?: OrUndefined<Called['takes']>, options?: Options<Called>]
-    : [fields: OrUndefined<Called['takes']>, options?: Options<Called>];
+    ? [fields?: OrUndefined<Called['takes']> | OrUndefined<Fields>, options?: Options<Called> & Given]
+    : [fields: OrUndefined<Called['takes']> | OrUndefined<Fields>, options?: Options<Called> & Given];
+
+/** A login that still needs MFA has no token, so it has neither policies nor a token type. */
+type LoginAnswer = Omit<Envelope<Values | null>, 'auth'> & {
+  readonly auth: Omit<AuthInfo, 'policies' | 'token_type'> & {
+    readonly policies: readonly string[] | null;
+    readonly token_type: AuthInfo['token_type'] | 'default';
+  };
+};
 
 /** The response of an operation: an envelope with `data`, a login, a wrapping token, or a stream of bytes. */
 export type OperationAnswer<Gives> = [Gives] extends ['login']
-  ? AuthEnvelope
+  ? IfExact<LoginAnswer, AuthEnvelope>
   : [Gives] extends ['wrapped']
     ? Envelope<null> & { readonly wrap_info: WrapInfo }
     : [Gives] extends ['bytes']

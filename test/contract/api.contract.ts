@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import { database } from '../../src/engines/index.ts';
-import type { ServerInfo, VaultClient } from '../../src/index.ts';
+import { Secret, type ServerInfo, type VaultClient } from '../../src/index.ts';
 import { surveyCluster } from '../../src/lifecycle/index.ts';
 import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
@@ -67,6 +67,31 @@ describe('the typed operations of api()', () => {
     expect((await transit.list('keys')).data.keys).toEqual(['orders']);
     await api(root, 'sys').delete('mounts/{+path}', { path: place });
   });
+
+  it('accept a Secret as a credential, in a body and in a query', async () => {
+    const path = unique('approle');
+    await api(root, 'sys').write('auth/{+path}', { path, type: 'approle' });
+    const approle = api(root, 'auth/approle', path);
+    const [role_name, secret_id] = ['app', new Secret('chosen-by-the-test')];
+    await approle.write('role/{role_name}', { role_name, role_id: new Secret('app') });
+    await approle.write('role/{role_name}/custom-secret-id', { role_name, secret_id });
+    const { auth } = await approle.write('login', { role_id: 'app', secret_id: secret_id.reveal() });
+    const { data } = await api(root, 'auth/token').read('lookup', { token: new Secret(auth.client_token) });
+    expect(data.accessor).toBe(auth.accessor);
+  });
+
+  it.runIf(target().line.startsWith('openbao'))('scan an empty folder without an error', async () => {
+    const { data } = await api(root, 'kv2', mount).scan('metadata/{+path}', { path: 'no/such/folder' });
+    expect(data.keys).toEqual([]);
+  });
+
+  it.runIf(target().line.startsWith('vault'))(
+    'do not mistake a scan that Vault serves as a read for an empty one',
+    async () => {
+      const scan = api(root, 'kv2', mount).scan('metadata/{+path}', { path: 'first' });
+      await expect(scan).rejects.toMatchObject({ code: 'PROTOCOL' });
+    },
+  );
 
   it('read an older version of a KV v2 secret with the version parameter', async () => {
     const kv = api(root, 'kv2', { mount });

@@ -60,7 +60,11 @@ async function order(recorder: Recorder, directory: string, publish: (proof: str
     });
   };
 
-  await post('new-account', { termsOfServiceAgreed: true, contact: ['mailto:ada@a.example'] });
+  await pki.write(`${directory}/new-eab`, names);
+  await post('new-account', {
+    termsOfServiceAgreed: true,
+    contact: directory === 'acme' ? [] : ['mailto:ada@a.example'],
+  });
   kid = recorder.last.headers.get('location');
   names['kid'] = idOf(kid);
   await post('account/{kid}', { contact: ['mailto:bob@a.example'] });

@@ -102,6 +102,8 @@ export async function tourClouds(recorder: Recorder): Promise<void> {
       if (recorder.rejections.has(`${engine} write ${path}`) && path.startsWith('config'))
         throw new Error(`${engine}/${path} was rejected: ${recorder.last.text}`);
       await read(path, named(path));
+      await write(path, { ...named(path), ...fields });
+      await read(path, named(path));
       for (const get of [list, read]) await get(path.replace(/\/\{.*/, ''));
     }
   }

@@ -1,10 +1,14 @@
+import type { OperationName } from '../operation.ts';
 import type { Recorder } from '../recorder.ts';
 import { serviceAccountToken, startLdap, startRedis, startWebServices } from './stand-ins.ts';
+
+/** Reads that make the server call a stand-in of this file, which listens only during its own tour. */
+export const needsStandIn: RegExp = /^(?:database|rabbitmq|ldap) read creds\//;
 
 /** Credentials for databases; the plugin speaks to a stand-in. */
 export async function tourDatabase(recorder: Recorder): Promise<void> {
   await using redis = await startRedis();
-  const { read, write, list } = recorder.at('database');
+  const { read, write, list, delete: remove } = recorder.at('database');
   const allowed_roles = ['*'];
   const place = { host: '127.0.0.1', port: redis.port, username: 'root', password: 'tour' };
   await write('config/{name}', { name: 'db', plugin_name: 'redis-database-plugin', allowed_roles, ...place });
@@ -17,6 +21,12 @@ export async function tourDatabase(recorder: Recorder): Promise<void> {
     username: 'ada',
     rotation_period: '24h',
   });
+  const scheduled = { name: 'scheduled', db_name: 'db', username: 'bob', rotation_schedule: '0 0 1 1 *' };
+  await write('static-roles/{name}', scheduled);
+  for (const path of ['static-roles/{name}', 'static-creds/{name}']) await read(path, { name: 'scheduled' });
+  await remove('static-roles/{name}', { name: 'scheduled' });
+  await read('static-roles/{name}', { name: 'fixed' });
+  await write('reload/{plugin_name}', { plugin_name: 'missing' });
   for (const path of ['config', 'roles', 'static-roles']) await list(path);
   await read('creds/{name}', { name: 'app' });
   await renewLease(recorder);
@@ -25,8 +35,7 @@ export async function tourDatabase(recorder: Recorder): Promise<void> {
   await write('rotate-root/{name}', { name: 'db' });
   await write('reset/{name}', { name: 'db' });
   await write('reload/{plugin_name}', { plugin_name: 'redis-database-plugin' });
-  for (const verb of ['read', 'delete'] as const)
-    await recorder.sweep([verb], name => !name.startsWith('database'));
+  await readAndDelete(recorder, name => !name.startsWith('database'));
 }
 
 /** Database credentials have a renewable lease, so the renewal endpoints are recorded here. */
@@ -80,8 +89,7 @@ export async function tourWebServices(recorder: Recorder): Promise<void> {
   await logins.write('role/{name}', { name: 'app', ...names, token_policies: ['default'] });
   await logins.list('role');
   await logins.write('login', { role: 'app', jwt: serviceAccountToken() });
-  for (const verb of ['read', 'delete'] as const)
-    await recorder.sweep([verb], name => !/^(?:rabbitmq|kubernetes|auth\/kubernetes)/.test(name));
+  await readAndDelete(recorder, name => !/^(?:rabbitmq|kubernetes|auth\/kubernetes)/.test(name));
 }
 
 /** LDAP, as an auth method and as a secrets engine. */
@@ -115,6 +123,11 @@ export async function tourLdap(recorder: Recorder): Promise<void> {
   await write('library/manage/{name}/check-in', { name: 'set', service_account_names: ['two@example'] });
   await write('rotate-role/{name}', { name: 'ada' });
   await write('rotate-root');
-  for (const verb of ['read', 'delete'] as const)
-    await recorder.sweep([verb], name => !/^(?:auth\/)?ldap/.test(name));
+  await readAndDelete(recorder, name => !/^(?:auth\/)?ldap/.test(name));
+}
+
+/** Finishes the tour of an engine while its stand-in still listens. */
+async function readAndDelete(recorder: Recorder, leaveOut: (name: OperationName) => boolean): Promise<void> {
+  await recorder.readAll(leaveOut);
+  await recorder.sweep(['delete'], leaveOut);
 }

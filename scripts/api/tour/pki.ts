@@ -83,5 +83,9 @@ export async function tourPki(recorder: Recorder): Promise<void> {
   await write('root/sign-self-issued', { certificate });
   const success = "{'subject': {'common_name': 'a.example'}}";
   await write('cel/roles/{name}', { name: 'program', cel_program: { expression: success } });
+  await patch('cel/roles/{name}', { name: 'program', cel_program: { expression: success } });
+  const { crl } = await read('issuer/{issuer_ref}/crl', { issuer_ref: 'root' });
+  await write('issuer/{issuer_ref}/resign-crls', { issuer_ref: 'root', crl_number: 9, crls: [crl] });
+  await write('issuer/{issuer_ref}/sign-revocation-list', { issuer_ref: 'root', crl_number: 9 });
   await write('issuer/{issuer_ref}/revoke', { issuer_ref: 'third' });
 }

@@ -175,5 +175,11 @@ export async function tourSeal(recorder: Recorder, keys: readonly string[]): Pro
   // One node elects itself again within seconds.
   await new Promise(resolve => setTimeout(resolve, 15_000));
   await write('seal');
-  await write('unseal', { key: keys[0] });
+  await read('seal-status');
+  await write('unseal', { reset: true });
+  await read('health', { sealedcode: 200 });
+  for (const key of keys) await write('unseal', { key });
+  // The node is a standby until it has elected itself.
+  await read('leader');
+  await read('health', { standbyok: true });
 }

@@ -1,14 +1,16 @@
 import { expect, it } from 'vitest';
+import { documentedServers } from '../../../scripts/api/api-files.ts';
 import { partsOf } from '../../../scripts/api/operation.ts';
 import { startApi } from '../../../scripts/api/record-server.ts';
 import { targets } from '../../contract/target-ids.ts';
-import { recordedFlavorIds } from '../../servers/flavors.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { readTable } from '../../unit/api/read-table.ts';
 
 describeOnServers('the generated table of typed API operations', flavor => {
-  /** The table is generated from three servers. Any other version is compared with the nearest of them. */
-  const recorded = recordedFlavorIds.find(id => targets[id].line === targets[flavor.id].line);
+  /** The table is generated from four servers. Any other version is compared with the nearest of them. */
+  const recorded = documentedServers.includes(flavor.id)
+    ? flavor.id
+    : documentedServers.find(id => targets[id].line === targets[flavor.id].line);
 
   /** Vault names a community and an enterprise edition; one document has the operations of both. */
   const isOn = (on: readonly string[]): boolean =>

@@ -31,12 +31,21 @@ function costOf(code: string): { readonly types: number; readonly files: readonl
   return { types: program.getTypeCount(), files: program.getSourceFiles().map(({ fileName }) => fileName) };
 }
 
-// The compiler's memory grows with the size of the table: about 8 MB for these three calls.
-test('three api() calls make tsc create under 2000 more types, and tsc loads api/engines.ts only if api() is used', () => {
-  const without = costOf(client);
-  const typed = costOf(client + typedCalls);
-  const table = join(root, 'src/api/engines.ts');
-  expect([without, typed].map(({ files }) => files.includes(table))).toEqual([false, true]);
-  expect(typed.types - without.types).toBeLessThan(2000);
-  expect(statSync(table).size).toBeLessThan(230_000);
-});
+const exact = `
+declare module '@org/vault-lifecycle/api' { interface TypeOptions { exact: true } }`;
+
+// The compiler's memory grows with the size of the table.
+test.for([
+  ['default', ''],
+  ['exact', exact],
+])(
+  'with %s types, three api() calls make tsc create under 2000 more types, and tsc loads api/engines.ts only if api() is used',
+  ([, options]) => {
+    const without = costOf(client);
+    const typed = costOf(client + typedCalls + options);
+    const table = join(root, 'src/api/engines.ts');
+    expect([without, typed].map(({ files }) => files.includes(table))).toEqual([false, true]);
+    expect(typed.types - without.types).toBeLessThan(2000);
+    expect(statSync(table).size).toBeLessThan(260_000);
+  },
+);

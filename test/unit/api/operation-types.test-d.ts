@@ -1,7 +1,7 @@
 import { expectTypeOf, test } from 'vitest';
 import { api, type Engines } from '../../../src/api/index.ts';
 import type { AuthEnvelope } from '../../../src/core/envelope.ts';
-import type { VaultClient } from '../../../src/index.ts';
+import type { Secret, VaultClient } from '../../../src/index.ts';
 
 /* Checked by tsc, never run; see types.test-d.ts. */
 declare const vault: VaultClient;
@@ -39,6 +39,20 @@ test('api() has separate types for login, list and streaming operations', async 
   expectTypeOf(snapshot).resolves.toEqualTypeOf<ReadableStream<Uint8Array>>();
   // @ts-expect-error: it is not JSON
   void api(vault, 'sys').read('storage/raft/snapshot');
+});
+
+declare const secret: Secret;
+
+test('a credential may be a Secret in a call, but not in the path or in the table of operations', () => {
+  void api(vault, 'auth/userpass').write('login/{username}', { username: 'ada', password: secret });
+  void api(vault, 'sys').write('unseal', { key: secret });
+  void api(vault, 'ldap').write('config', { bindpass: secret });
+  void api(vault, 'database').write('config/{name}', { name: 'db', password: secret });
+  // @ts-expect-error: this key is a name in the path
+  void api(vault, 'auth/github').read('map/teams/{key}', { key: secret });
+  // @ts-expect-error: this is a flag
+  void api(vault, 'ssh').write('config/ca', { generate_signing_key: secret });
+  expectTypeOf<Engines['sys']['write']['unseal']['takes']['key']>().toEqualTypeOf<string | undefined>();
 });
 
 test('the type of an operation lists the servers that support it', () => {

@@ -14,17 +14,24 @@ export function readTable(): readonly TableEntry[] {
   const nameOf = new Map(
     [...engines.matchAll(/^ {2}'(.+)': (\w+);$/gm)].reverse().map(([, name, type]) => [type, name]),
   );
+  const aliases = new Map(
+    [...tables.matchAll(/^type (Servers\d*) = (.+);$/gm)].map(([, name, type]) => [name, type]),
+  );
   const entries: TableEntry[] = [];
   let engine = '';
   let verb = '';
   for (const line of tables.split('\n')) {
     engine = /^export interface (\w+) \{$/.exec(line)?.[1] ?? engine;
     verb = /^ {2}(\w+): \{$/.exec(line)?.[1] ?? verb;
-    const [, path, on = ''] = /^ {4}'(.*?)': Op<.*?(?:, ('(?:openbao|vault)-[^;]+))?>;$/.exec(line) ?? [];
+    const [, path, servers = ''] =
+      /^ {4}'(.*?)': Op<.*?(?:, (Servers\d*|(?:IfExact<(?:never, )?)?'(?:openbao|vault)-[^;]+))?>;$/.exec(
+        line,
+      ) ?? [];
+    const [exact = ''] = (aliases.get(servers) ?? servers).split(',');
     if (path === undefined) continue;
     entries.push({
       name: `${nameOf.get(engine)} ${verb} ${path}`.trimEnd(),
-      on: on.match(/[\w.+-]+/g) ?? [],
+      on: exact.match(/\w+-[\w.+]+/g) ?? [],
     });
   }
   return entries;

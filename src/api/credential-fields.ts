@@ -1,0 +1,41 @@
+import type { Secret } from '../core/secret.ts';
+
+/** The names of the request fields that can hold a credential, key material or plaintext. */
+type CredentialName =
+  | `${string}${'password' | 'secret' | 'token' | 'key' | 'jwt' | 'otp' | 'nonce' | 'request_headers'}`
+  | 'backup'
+  | 'bindpass'
+  | 'code'
+  | 'code_verifier'
+  | 'connection_uri'
+  | 'credentials'
+  | 'identity_request_url'
+  | 'input'
+  | 'keytab'
+  | 'mfa_code'
+  | 'password_hash'
+  | 'pem_bundle'
+  | 'pkcs7'
+  | 'plaintext'
+  | 'role_id'
+  | 'secret_id'
+  | 'settings_file_base64'
+  | 'signature'
+  | 'url';
+
+/** A path parameter is never a `Secret`, because errors show the path. */
+type OrSecret<Value, Name, Path> = Name extends CredentialName
+  ? Path extends `${string}{${'' | '+'}${Name}}${string}`
+    ? Value
+    : string extends Value
+      ? Value | Secret
+      : Value
+  : Value;
+
+/**
+ * The fields of a request in which each credential may be a `Secret`, or `never` if it has none. The table of
+ * operations keeps `string`, because programs read its types.
+ */
+export type WithSecrets<Fields, Path> = [keyof Fields & CredentialName] extends [never]
+  ? never
+  : { [Name in keyof Fields]: OrSecret<Fields[Name], Name, Path> };
