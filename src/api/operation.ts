@@ -56,7 +56,7 @@ type OrUndefined<Fields> = {
   [Name in keyof Fields]: None extends Pick<Fields, Name> ? Fields[Name] | undefined : Fields[Name];
 };
 
-interface WrapOptions extends CallOptions, Pick<RequestOptions, 'wrapTtl'> {}
+type WrapOptions = CallOptions & Pick<RequestOptions, 'wrapTtl'>;
 
 /**
  * Options of an operation that only some servers support. `Servers` names them for information; you do not
