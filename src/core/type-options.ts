@@ -1,13 +1,7 @@
 /**
  * Options for the types of this package. With `exact: true`, response types include each `null` and missing field that
- * servers are known to return, and reflect `wrapTtl`. Declare it once in an application. See docs/api.md.
- *
- * @example
- * ```ts
- * declare module '@org/vault-lifecycle/api' {
- *   interface TypeOptions { exact: true }
- * }
- * ```
+ * servers are known to return. Declare it once in an application, as docs/api.md shows:
+ * `declare module '@org/vault-lifecycle/api' { interface TypeOptions { exact: true } }`.
  */
 // biome-ignore lint/suspicious/noEmptyInterface: Programs merge their options into it.
 export interface TypeOptions {}

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readDefaultTypes } from '../../scripts/api/api-files.ts';
 import { partsOf } from '../../scripts/api/operation.ts';
-import { importable } from '../compat/comparable.ts';
-import type { Declarations } from '../compat/public-api.ts';
-import { readKept, writeFiles } from '../compat/releases.ts';
-import { errorsOf } from './snippets.ts';
+import { errorsOf } from '../package/snippets.ts';
+import { importable } from './comparable.ts';
+import type { Declarations } from './public-api.ts';
+import { readKept, writeFiles } from './releases.ts';
 
 /** Returns a compiler error for each operation that a program of 0.8.0 could no longer call, read or mock. */
 function brokenOperations(names: readonly string[], options: string): readonly string[] {
