@@ -1,6 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
+import { warnIfPlaceholder } from './placeholder-warning.ts';
 
 type HeaderValues = Readonly<Record<string, string>>;
 
@@ -62,6 +63,7 @@ export function checkHeaders(headers: Readonly<Record<string, string>>): void {
     if (instead !== undefined)
       throw new InvalidInputError(`headers.${name}`, `cannot be set here; ${instead}`);
     if (typeof value !== 'string') throw new InvalidInputError(`headers.${name}`, 'must be a string');
+    warnIfPlaceholder(`the header ${name}`, value);
     if (!headerValue.test(value)) {
       throw new InvalidInputError(
         `headers.${name}`,

@@ -2,6 +2,7 @@ import { placeholder } from '../../core/secret.ts';
 import { describeRequest } from '../errors/describe-request.ts';
 import { warnOnce } from '../response/warn-once.ts';
 import type { Call } from './call.ts';
+import { placeholderProblem } from './placeholder-warning.ts';
 
 const credentialNames =
   /pass|secret|token|key|jwt|otp|credential|signature|pkcs7|pem|url|mfa_payload|_json$|^(?:(?:role_)?id|code|pin|input)$/;
@@ -22,12 +23,7 @@ export function warnOfPlaceholderFields(call: Call, path: string, json: string):
 
 /** Warns that a `Secret` was converted to a string, once for each route. */
 export function warnOfPlaceholder(call: Call, what: string): void {
-  const problem = `${what} has the text "${placeholder}", which is how a Secret prints`;
-  warnOnce(
-    `${call.route} ${problem}`,
-    `${describeRequest(call)}: ${problem}; pass the Secret itself, or the result of its reveal()`,
-    'CREDENTIALS',
-  );
+  warnOnce(`${call.route} ${what}`, `${describeRequest(call)}: ${what} ${placeholderProblem}`, 'CREDENTIALS');
 }
 
 function hasPlaceholder(value: unknown, isCredential: boolean): boolean {

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
 import { parseAddress } from '../../http/request/build-url.ts';
+import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
 import { encodingAdvice, type Userinfo, userinfoOf } from '../transport/userinfo.ts';
 import { type Environment, readSetting } from './environment.ts';
 
@@ -32,5 +33,7 @@ export function addressFromEnv(environment: Environment, given?: string): Server
       variable,
       strayProblem(value) ?? `is not a URL; check its host and port, and ${encodingAdvice}`,
     );
-  return { origin: parseAddress(bare, variable), userinfo: userinfoOf(new URL(value), variable) };
+  const userinfo = userinfoOf(new URL(value), variable);
+  warnIfPlaceholder(`the password in ${variable}`, userinfo?.password);
+  return { origin: parseAddress(bare, variable), userinfo };
 }

@@ -1,5 +1,5 @@
 import type { ReadableHeaders, VaultClientOptions } from '../../client.ts';
-import { checkInteger } from '../../core/check-number.ts';
+import { checkInteger, checkTimeLimit } from '../../core/check-number.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
@@ -51,7 +51,6 @@ export function fromEnv(
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
   warnOfClientOptions({ ...options }, 'the variable BAO_PROXY_ADDR, which wins over all other proxies');
   rejectUnsupported(environment);
-  const address = addressFromEnv(environment, options.address);
   const {
     namespace = namespaceOf(readSetting(environment, 'NAMESPACE')),
     timeoutMs = timeoutOf(readSetting(environment, 'CLIENT_TIMEOUT')),
@@ -61,9 +60,11 @@ export function fromEnv(
     clock,
     random,
   } = options;
+  if (options.timeoutMs !== undefined) checkTimeLimit('timeoutMs', options.timeoutMs);
   const token = tokenOf(environment, options.token);
   const retry = retryOf(environment, options.retry);
   const headers = givenHeaders(options.headers);
+  const address = addressFromEnv(environment, options.address);
   const merged = { token, namespace, timeoutMs, retry, headers, nodes, reads, onEvent, clock, random };
   return {
     address: address.origin,
@@ -116,7 +117,9 @@ function retryOf(environment: Environment, given: FromEnvOptions['retry']): From
     baseDelayMs,
     maxDelayMs,
   } = given ?? {};
-  return definedFields({ attempts, forMs, baseDelayMs, maxDelayMs });
+  const times = { forMs, baseDelayMs, maxDelayMs };
+  for (const [name, ms] of Object.entries(times)) if (ms !== undefined) checkTimeLimit(`retry.${name}`, ms);
+  return definedFields({ attempts, ...times });
 }
 
 function attemptsOf(setting: Setting | undefined): number | undefined {

@@ -1,4 +1,5 @@
 import { reveal } from '../../core/secret.ts';
+import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
 import type { AwsCredentials } from './aws-options.ts';
 
 export interface AwsRequest {
@@ -36,6 +37,8 @@ export function signAwsRequest(request: AwsRequest, credentials: AwsCredentials)
   const canonical = [method, path, query, ...lines, '', names, payload].join('\n');
   const scope = [time.slice(0, 8), request.region, request.service, 'aws4_request'];
   const signed = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash(canonical)].join('\n');
+  warnIfPlaceholder('secretAccessKey', secretAccessKey);
+  warnIfPlaceholder('sessionToken', sessionToken);
   let key: Buffer = Buffer.from(`AWS4${reveal(secretAccessKey)}`);
   for (const part of scope) key = createHmac('sha256', key).update(part).digest();
   const signature = createHmac('sha256', key).update(signed).digest('hex');

@@ -1,6 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import { warnOfTlsOptions } from '../../http/foreign-options.ts';
+import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { type ForwardProxy, parseProxy } from './proxy.ts';
 import { socketTransport } from './socket-transport.ts';
@@ -63,6 +64,7 @@ export function nodeTransport(options: NodeTransportOptions<string | Uint8Array>
     throw new InvalidInputError('maxSockets', 'must be 1 or more');
   const proxyOf = (origin: string): ForwardProxy | undefined => {
     const address = typeof proxy === 'function' ? proxy(origin) : proxy;
+    warnIfPlaceholder('the password in proxy', address);
     return address === undefined || origin.startsWith('unix:') ? undefined : parseProxy(reveal(address));
   };
   // An invalid proxy address is rejected here, and not at the first request.
