@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { compareFields, type RequestRow } from './compare-fields.ts';
+import { coreRequests } from './core-requests.ts';
 import { engineRequests } from './engine-requests.ts';
 
-const rows: readonly RequestRow[] = [...engineRequests];
+const rows: readonly RequestRow[] = [...coreRequests, ...engineRequests];
 const planted: RequestRow = {
   type: `Omit<Engines.SshSignRequest, 'key_id' | 'cert_type'> & { cert_type: boolean; colour: string }`,
   operation: 'ssh write sign/{role}',
