@@ -19,10 +19,13 @@ import type { RetryOptions } from './http/retry/backoff.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
 /** A type of `headers` that accepts a function, and that a program can still read as an object. */
-export type ReadableHeaders =
+export type ReadableHeaders = HeadersOrFunction;
+
+/** This is not exported, so that a library's declarations spell it out instead of failing to import it. */
+type HeadersOrFunction =
   | Readonly<Record<string, string | Secret>>
   // biome-ignore lint/suspicious/noExplicitAny: A function satisfies no other index signature.
-  | (HeadersFunction & Readonly<Record<string, any>>);
+  | ((() => ReturnType<HeadersFunction>) & Readonly<Record<string, any>>);
 
 /** The options that the constructor takes. */
 export type AnyClientOptions = VaultClientOptions<

@@ -23,9 +23,8 @@ export type PathOptions<Given> = IfExact<Options & Given & NoOthers<Given>, Opti
  * could not return a conditional type, and overloads would make `vault[verb](path)` a compile error.
  */
 export type PathResponse<Data, Given> = IfExact<
-  Envelope &
-    (Given extends { readonly wrapTtl: Duration }
-      ? { readonly data: null; readonly wrap_info: WrapInfo }
-      : { readonly data: Data }),
+  Given extends { readonly wrapTtl: Duration }
+    ? Envelope & { readonly data: null; readonly wrap_info: WrapInfo }
+    : Envelope & { readonly data: Data },
   Envelope<Data>
 >;

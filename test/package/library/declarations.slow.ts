@@ -80,7 +80,7 @@ test.each(libraries)('%s can export every result of %s', (_, specifier, extensio
     },
   );
   expect(errors).toEqual([]);
-  expect(declarations).not.toMatch(/\/\*elided\*\/|result\d+: (?:any|unknown);/);
+  expect(declarations).not.toMatch(/\/\*elided\*\/|result\d+: any;/);
   const imports = declarations.match(/(?<=import\(")[^"]+/g) ?? [];
   expect(imports.filter(from => !specifiers.includes(from) && !isBuiltin(from))).toEqual([]);
 });

@@ -40,6 +40,9 @@ function* reachableResults(checker: ts.TypeChecker, module: ts.Symbol): Generato
     for (const [index, overload] of overloads.entries()) {
       const position = 4 - overloads.length + index;
       yield reach(`results(${expression})[${position}]`, overload.getReturnType());
+      // Only a call applies the defaults of type parameters.
+      if (overload.typeParameters?.every(parameter => parameter.getDefault()))
+        yield `${expression}(${overload.parameters.map(() => 'undefined!').join(', ')})`;
       for (const choice of literalArguments(overload))
         yield `results((${expression})<'${choice}'>)[${position}]`;
     }

@@ -36,6 +36,7 @@ export function schemaBuilder(checker: ts.TypeChecker): (type: ts.Type) => Schem
     // Type arguments are gone at run time, so this takes what a caller gets who passes none.
     if (type.flags & TypeFlags.TypeParameter)
       return schemaOf(type.getDefault() ?? type.getConstraint() ?? checker.getUnknownType());
+    if (type.flags & TypeFlags.Conditional) return schemaOf(type.getConstraint() ?? checker.getAnyType());
     const found = known.get(type);
     if (found !== undefined) return found;
     // The schema is registered while it is still empty, so that a recursive type can refer to it.
