@@ -3,6 +3,7 @@ import { Secret } from '../core/secret.ts';
 import type { IfExact } from '../core/type-options.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { recordName } from '../http/request/record-name.ts';
+import { warnOnce } from '../http/response/warn-once.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
 import { checkOperationLimits } from './check-operation-limits.ts';
@@ -145,6 +146,8 @@ export function api<Name extends EngineName>(
 function revealInQuery(query: Record<string, unknown>, params: Record<string, unknown>): void {
   for (const [name, value] of Object.entries(query)) {
     if (!(value instanceof Secret)) continue;
+    const message = `api: the Secret in "${name}" is sent in the URL, which proxies and tracers log; use write if the path has one`;
+    warnOnce(message, message, 'CREDENTIALS');
     query[name] = value.reveal();
     params[name] ??= value;
   }

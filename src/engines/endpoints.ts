@@ -69,7 +69,7 @@ export class Endpoints {
     options: CallOptions | undefined,
   ): Promise<Data | 'missing' | 'unknown'> {
     try {
-      const call = addedCheck({ ...options, params, repeat: 'unsent' });
+      const call = addedCheck({ ...options, params, repeat: 'unsent', fromLeader: true });
       return (await unlessMissing(this.data<Data>(route, call))) ?? 'missing';
     } catch (error) {
       if (isVaultError(error, 'ABORTED') || isVaultError(error, 'TIMEOUT')) throw error;

@@ -68,7 +68,7 @@ it("pki returns the id and name of a root's key, and on OpenBao the start of a c
     locality: ['Oslo'],
     alt_names: ['ca.example.com'],
   });
-  expect([root.key_id.length, root.key_name, root.issuer_name]).toEqual([36, 'first', '']);
+  expect([root.key_id?.length, root.key_name, root.issuer_name]).toEqual([36, 'first', '']);
   const { subject, subjectAltName } = new X509Certificate(root.certificate);
   expect(`${subject} ${subjectAltName}`).toMatch(/L=Oslo.*ca\.example\.com/s);
   await engine.writeRole('a', { allow_any_name: true, key_type: 'ec', ttl: '1h' });

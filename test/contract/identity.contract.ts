@@ -137,12 +137,15 @@ it.each(['entities', 'groups'] as const)(
   },
 );
 
-it('an alias that was read is not renamed by a write under another name', async () => {
+it('an alias that was read is copied to another entity, and renamed only within its own', async () => {
   const { entities, entityAliases, alias } = await setUp();
   const { id: canonical_id } = await entities.write(unique('ada'));
   const read = await entityAliases.read(await entityAliases.write({ ...alias, canonical_id }));
-  await expect(entityAliases.write({ ...read, name: 'bob' })).rejects.toThrow(/already/);
+  const bob = await entities.write(unique('bob'));
+  expect(await entityAliases.write({ ...read, name: 'bob', canonical_id: bob.id })).not.toBe(read.id);
   expect(await entityAliases.read(read.id)).toEqual(read);
+  await entityAliases.write({ ...read, name: 'lovelace' });
+  expect((await entityAliases.read(read.id)).name).toBe('lovelace');
 });
 
 it('a group alias that was read is copied to another group, and stays with its own', async () => {

@@ -215,3 +215,10 @@ it.each(['token', 'approle'])('sys/internal/ui/mounts names the %s mount without
   const { data } = await root.read(`sys/internal/ui/mounts/auth/${type}/any`);
   expect(data).toMatchObject({ type, path: `${type}/` });
 });
+
+it('patchMetadata with null removes all custom metadata', async () => {
+  const kv = root.kv('kv');
+  await kv.writeMetadata('labelled', { custom_metadata: { team: 'web' } });
+  await patchMetadata(root, 'kv', 'labelled', { custom_metadata: null });
+  expect((await kv.readMetadata('labelled')).custom_metadata).toBeNull();
+});

@@ -77,10 +77,9 @@ export class Plugins {
    *
    * Request: `GET /sys/plugins/catalog/{type}/{name}`. Permissions: read and sudo. Retries: yes.
    */
-  async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo & Pick<PluginRef, 'type'>> {
+  async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo> {
     const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
-    const info = await this.#endpoints.data<PluginInfo>('GET /sys/plugins/catalog/{type}/{+name}', call);
-    return { ...info, type: plugin.type };
+    return await this.#endpoints.data('GET /sys/plugins/catalog/{type}/{+name}', call);
   }
 
   /**

@@ -53,6 +53,12 @@ export async function connectionBody(request: Fields, readStored: () => Promise<
       'is required to copy a connection, because a read does not return it; pass it, or "" if there is none',
     );
   }
+  const hasOtherUser = stored !== 'unknown' && edits.some(([name]) => name === 'username');
+  if (hasDetails && hasOtherUser && lacksPassword({ ...old, ...body })) {
+    const message =
+      'database.writeConnection: "username" changes, but the connection keeps its old password; pass "password" too';
+    warnOnce(message, message);
+  }
   return body;
 }
 

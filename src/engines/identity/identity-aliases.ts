@@ -1,5 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText } from '../../core/secret.ts';
+import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { WithNulls } from '../write-back.ts';
@@ -40,7 +42,9 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     credentialText('canonical_id', request?.canonical_id);
     const owner = await this.#owners.lookup(request, options);
     const aliases = owner === undefined ? [] : 'aliases' in owner ? owner.aliases : [owner.alias];
-    const id = aliases.find(alias => alias.mount_accessor === request.mount_accessor)?.id;
+    const id =
+      aliases.find(alias => alias.mount_accessor === request.mount_accessor)?.id ??
+      (await this.#renamed(request, options));
     if (this.#kind === 'group' && owner?.id !== request.canonical_id) {
       if (owner !== undefined)
         throw aliasConflictError('name', `is the alias of the group "${owner.name}"`, id);
@@ -103,6 +107,23 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
       ...options,
       params: { id },
     });
+  }
+
+  /**
+   * Returns the id of an entity's alias that was read, if it keeps its owner and auth method. An entity has one alias
+   * for each auth method, so a new name cannot mean a copy.
+   */
+  async #renamed(
+    request: GroupAliasRequest & { readonly id?: string },
+    options: CallOptions | undefined,
+  ): Promise<string | undefined> {
+    if (this.#kind === 'group' || aliasBody(this.#kind, request) === request) return undefined;
+    const call = addedCheck({ ...options, body: { id: request.canonical_id }, repeat: 'safe' });
+    const owner = await this.#endpoints
+      .send<Entity>('POST /identity/lookup/entity', call)
+      .catch(unlessBlocked);
+    const own = owner?.data?.aliases.find(alias => alias.id === request.id);
+    return own?.mount_accessor === request.mount_accessor ? own.id : undefined;
   }
 
   /**

@@ -1,6 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope, KeyList } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { IfExact } from '../../core/type-options.ts';
 import type { Call } from '../../http/request/call.ts';
 import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
 import { uncached } from '../../http/request/uncached.ts';
@@ -21,6 +22,9 @@ import type {
   SignedCertificate,
   StoredCertificate,
 } from './pki-types.ts';
+
+/** Servers always return these. By default they are optional, because stubs of earlier releases lack them. */
+type RootNames = Readonly<Record<'issuer_name' | 'key_id' | 'key_name', string>>;
 
 /**
  * Returns the methods of a PKI engine, which issues, signs and revokes X.509 certificates. For a certificate
@@ -166,14 +170,7 @@ export class Pki {
   async generateRoot(
     request: PkiRootRequest,
     options?: CallOptions,
-  ): Promise<
-    SignedCertificate & {
-      readonly issuer_id: string;
-      readonly issuer_name: string;
-      readonly key_id: string;
-      readonly key_name: string;
-    }
-  > {
+  ): Promise<SignedCertificate & { readonly issuer_id: string } & IfExact<RootNames, Partial<RootNames>>> {
     checkLimits(certificateLimits, request, options);
     const body = certificateBody(request);
     const route = 'POST /{+pki}/root/generate/internal';

@@ -5,7 +5,7 @@ import type { Call } from './call.ts';
 import { placeholderProblem } from './placeholder-warning.ts';
 
 const credentialNames =
-  /pass|secret|token|key|jwt|otp|credential|signature|pkcs7|pem|url|mfa_payload|_json$|^(?:(?:role_)?id|code|pin|input)$/;
+  /pass|secret|token|key|jwt|otp|credential|signature|pkcs7|pem|ur[il]|mfa_|verifier|_json$|^(?:(?:role_)?id|code|pin|input)$/;
 /** The names within these fields are the caller's own. */
 const freeFormNames = /(?:data|meta)$/;
 /** No KV engine can be mounted at these paths. */

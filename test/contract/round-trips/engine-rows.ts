@@ -151,7 +151,8 @@ export const engineRows: readonly RoundTrip[] = [
       return plugins(root);
     },
     read: (catalog, name) => catalog.read({ type: 'secret', name, version: 'v1.0.0' }),
-    write: (catalog, name, read) => catalog.register({ ...read, name, sha256: 'b'.repeat(64), env: [] }),
+    write: (catalog, name, read) =>
+      catalog.register({ ...read, type: 'secret', name, sha256: 'b'.repeat(64), env: [] }),
     changed: { sha256: 'b'.repeat(64) },
     copy: { except: ['name'] },
   }),

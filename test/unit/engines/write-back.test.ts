@@ -2,13 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { Secret } from '../../../src/core/secret.ts';
 import { database, plugins } from '../../../src/engines/index.ts';
+import { createFakeCluster } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { captureWarnings } from '../../support/process-warnings.ts';
 import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
 
 function scripted(...reads: readonly Step[]) {
   const transport = scriptedTransport(...reads, { status: 204 });
-  const vault = new VaultClient({ address: 'http://127.0.0.1:8200', transport });
+  const probes = scriptedTransport({ status: 403 });
+  const vault = new VaultClient({
+    address: 'http://127.0.0.1:8200',
+    transport: request =>
+      (/sys\/(?:health|leader|seal-status)/.test(request.path) ? probes : transport)(request),
+  });
   const written = () =>
     transport.sent.filter(({ method }) => method !== 'GET').map(({ body }) => JSON.parse(String(body)));
   return { vault, written, sent: transport.sent };
@@ -39,6 +45,7 @@ describe('database.writeConnection', () => {
       stored(templated),
       { connection_details: { ...templated, username: 'b' } },
       { username: 'b' },
+      'keeps its old password',
     ],
     [
       'a top-level field instead of a detail',
@@ -57,6 +64,12 @@ describe('database.writeConnection', () => {
       stored({}),
       { connection_details: {}, root_credentials_rotate_statements: ['a'], root_rotation_statements: ['b'] },
       { root_rotation_statements: ['b'] },
+    ],
+    [
+      'another user with its password',
+      stored(templated),
+      { connection_details: { username: 'b' }, password: 'c' },
+      { username: 'b', password: 'c' },
     ],
     ['no masked URL from the top level', stored(masked), masked, {}],
     [
@@ -108,11 +121,32 @@ describe('database.writeConnection', () => {
 it('plugins.register warns that an entry that was read has lost its env', async () => {
   const entry = { name: 'own', command: 'own', sha256: 'a'.repeat(64) };
   const catalog = plugins(scripted({ body: { data: { ...entry, args: null, builtin: false } } }).vault);
-  const read = await catalog.read({ type: 'secret', name: 'own' });
+  const read = { ...(await catalog.read({ type: 'secret', name: 'own' })), type: 'secret' } as const;
   const warnings = captureWarnings();
   await catalog.register({ ...entry, type: 'secret' });
   await catalog.register({ ...read, env: [] });
   expect(warnings).toEqual([]);
   await catalog.register(read);
   expect(warnings).toEqual([expect.stringContaining('"env"')]);
+});
+
+it('database.writeConnection compares an edit with the leader, and not with a stale standby', async () => {
+  await using cluster = createFakeCluster({ nodes: 3 });
+  const { rootToken: token } = cluster.initAndUnseal();
+  const on = (id: string) =>
+    new VaultClient({ address: cluster.node(id).url, transport: cluster.transport, token });
+  await on('node1').sys.mounts.enable('database', { type: 'database' });
+  const db = database(on('node1'));
+  await db.writeConnection('a', {
+    plugin_name: 'postgresql-database-plugin',
+    connection_url: 'postgresql://db/shop',
+    verify_connection: false,
+    max_open_connections: 5,
+  });
+  const first = await db.readConnection('a');
+  cluster.clock.advance('5s');
+  cluster.lag('node2', Number.POSITIVE_INFINITY);
+  await db.writeConnection('a', { max_open_connections: 50 });
+  await database(on('node2')).writeConnection('a', first);
+  expect(await db.readConnection('a')).toEqual(first);
 });

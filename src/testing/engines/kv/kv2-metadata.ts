@@ -75,7 +75,9 @@ export function patchMetadata(call: Call<MetadataInput, PathParams>): LogicalRes
     for (const [name, value] of Object.entries(merged)) if (value === null) delete merged[name];
     custom = customMetadata(merged, core.facts.openbao);
   }
-  writeKey(storage, params.path, touched(changed(key, input, custom), core));
+  const patched = changed(key, input, custom);
+  const isErased = call.request.data['custom_metadata'] === null;
+  writeKey(storage, params.path, touched(isErased ? { ...patched, customMetadata: null } : patched, core));
   return { status: 204 };
 }
 
