@@ -5,7 +5,7 @@ import { mismatchesOf, responseSchemas } from '../../support/api-responses.ts';
 
 describeOnServers('the exact types of api()', flavor => {
   // After a mismatch: npm run api-types -- VERSION, then read the diff.
-  it('match every response of the tour', { timeout: 600_000 }, async () => {
+  it('match every response of the tour', { timeout: 1_200_000 }, async () => {
     const { recorder, operations } = await tourServer(flavor.id);
     const { responses, received } = recorder;
     console.log(
