@@ -1,6 +1,6 @@
 /**
  * Every operation of these servers, with all engines and auth methods that are built in:
- * openbao-2.7.2 (2026-12-31), openbao-2.6.2 (2026-12-25), vault-2.0.1 (2026-12-31), vault-1.21.0 (2026-12-25).
+ * openbao-2.7.2 (2026-12-31), openbao-2.6.2 (2026-12-31), vault-2.0.1 (2026-12-31), vault-1.21.0 (2026-12-25).
  * The engines that a minimal build of Vault lacks are from the nearest full build.
  *
  * Written by `npm run api-types` from their own OpenAPI documents and from recorded responses. Do not edit.
