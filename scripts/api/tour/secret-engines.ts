@@ -37,6 +37,8 @@ export async function tourSsh(recorder: Recorder): Promise<void> {
   await read('issuer/{issuer_ref}', { issuer_ref: 'second' });
   await write('issuer/{issuer_ref}', { issuer_ref: 'second', issuer_name: 'second' });
   await write('config/issuers', { default: 'second' });
+  // A write that changes nothing returns no data.
+  await write('config/issuers', { default: 'second' });
   const signer = { key_type: 'ca', allow_user_certificates: true, allowed_users: '*', default_user: 'ada' };
   await write('roles/{role}', { role: 'signer', ...signer, default_extensions: { 'permit-pty': '' } });
   await write('roles/{role}', {
