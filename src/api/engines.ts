@@ -1412,7 +1412,7 @@ export interface Ssh {
   };
   write: {
     'config/ca': Op<{ generate_signing_key?: boolean; 'issuer_name key_type managed_key_id managed_key_name private_key public_key recover_snapshot_id'?: string; key_bits?: number }, SshConfigCaData>;
-    'config/issuers': Op<PkiConfigKeysFields, PkiConfigKeysData, Servers2>;
+    'config/issuers': Op<PkiConfigKeysFields, IfExact<{ default: string } | null, { default: string }>, Servers2>;
     'config/zeroaddress': Op<{ roles?: readonly string[] }, null>;
     'creds/{role}': Op<{ role: string; 'ip username'?: string }, { 'ip key key_type username': string; port: number }>;
     'issue/{role}': Op<{ role: string; 'cert_type key_id key_type valid_principals'?: string; 'critical_options extensions'?: Values; key_bits?: number; ttl?: Duration }, { issuer_id?: string; 'private_key private_key_type serial_number signed_key': string }>;
