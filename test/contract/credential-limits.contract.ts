@@ -1,4 +1,4 @@
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import type { VaultClient } from '../../src/client.ts';
 import { rotateSecretId } from '../../src/lifecycle/index.ts';
@@ -81,6 +81,7 @@ it.for(['the same limits', 'no limits'])(
       token_no_default_policy: true,
     };
     await token.roles.write(role, kind === 'no limits' ? {} : limits);
+    onTestFinished(() => token.roles.delete(role));
     expect(await token.create(limits, { role })).toMatchObject({
       policies: ['a'],
       lease_duration: 600,
