@@ -8,7 +8,7 @@ import type { DatabaseCredentials } from './database-types.ts';
 type ReadCredentials = (call: CallOptions) => Promise<DatabaseCredentials>;
 
 /** The result of `LeaseSet.issue`, or a function that reads the credentials for each new connection. */
-export type PoolCredentials = RenewingLease<DatabaseCredentials> | ReadCredentials;
+type PoolCredentials = RenewingLease<DatabaseCredentials> | ReadCredentials;
 
 /** What a pool accepts: the function may also return the password as a `Secret`. */
 export type PoolInput =

@@ -124,10 +124,10 @@ function handleLookupFailure(known: KnownMount, error: unknown): KvVersion | 'un
 }
 
 /** Returns the error for a method that was called on the other KV version. */
-export function wrongVersion(wanted: KvVersion, what = ''): VaultError {
+function wrongVersion(wanted: KvVersion): VaultError {
   const message =
     wanted === 2
-      ? `vault.kv: this mount is not a KV engine of version 2${what}; use vault.kv1 for version 1`
-      : `vault.kv1: this mount is a KV engine of version 2${what}; use vault.kv`;
+      ? 'vault.kv: this mount is not a KV engine of version 2; use vault.kv1 for version 1'
+      : 'vault.kv1: this mount is a KV engine of version 2; use vault.kv';
   return new VaultError('UNSUPPORTED_BY_SERVER', message);
 }
