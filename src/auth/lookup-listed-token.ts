@@ -1,6 +1,7 @@
 import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
-import { type WaitOptions, waitAtMost } from '../core/wait.ts';
+import { sleepInRealTime } from '../core/real-time.ts';
+import type { WaitOptions } from '../core/wait.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 
 /** The time that a server gets to finish the few storage writes that create or revoke a token. */
@@ -15,18 +16,7 @@ export async function pauseAfterListing(
   { signal }: WaitOptions,
   limitMs: number = Number.POSITIVE_INFINITY,
 ): Promise<void> {
-  const pauseMs = Math.min(1000, Math.ceil(limitMs));
-  // The server needs real time, so the pause also ends if the clock stands still, as it does under fake timers.
-  // Jest with jsdom also fakes `AbortSignal.timeout`, and most browser pages have no shared memory to wait on.
-  const cell = typeof SharedArrayBuffer === 'function' ? new Int32Array(new SharedArrayBuffer(4)) : undefined;
-  const wait = cell && Object(Atomics).waitAsync?.(cell, 0, 0, pauseMs);
-  const elapsed = new Promise(resolve => {
-    AbortSignal.timeout?.(pauseMs).addEventListener('abort', resolve);
-    if (wait?.async) wait.value.then(resolve);
-  });
-  await waitAtMost(pauseMs, elapsed, { clock, signal, where: 'token lookup' }).finally(
-    () => cell && wait && Atomics.notify(cell, 0),
-  );
+  await sleepInRealTime(clock, Math.min(1000, Math.ceil(limitMs)), { signal, where: 'token lookup' });
 }
 
 /**

@@ -2,6 +2,7 @@ import { stat, writeFile } from 'node:fs/promises';
 import { parseObject } from '../../audit/unwrap-line.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { decodeText } from '../files/decode-text.ts';
+import { retryWhileLocked } from '../files/locked-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { withoutPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
@@ -49,7 +50,7 @@ export async function readPosition(path: string): Promise<Position | undefined> 
 
 export async function writePosition(path: string, position: Position): Promise<void> {
   try {
-    await writeFile(path, '', { flag: 'a', mode: 0o600 });
+    await retryWhileLocked(() => writeFile(path, '', { flag: 'a', mode: 0o600 }));
     await replaceFile(path, `${JSON.stringify({ format: 1, ...position })}\n`);
   } catch (error) {
     const cause = withoutPath(error);

@@ -1,9 +1,10 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { chmod, mkdir, mkdtemp, open, readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
+import { chmod, mkdtemp, open, readdir, readlink, rm, symlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { CertificateVersion } from '../../engines/pki/certificate-types.ts';
-import { diskError, findExisting, syncFile, syncFolder } from '../files/disk-file.ts';
+import { createFolder, diskError, findExisting, syncFile, syncFolder } from '../files/disk-file.ts';
+import { renameWithRetry } from '../files/locked-file.ts';
 import { redactPath } from '../files/redact-path.ts';
 
 const prefix = '.certificate-';
@@ -13,7 +14,7 @@ const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;
 export async function writeVersion(folder: string, version: CertificateVersion): Promise<void> {
   checkPair(version);
   try {
-    await mkdir(folder, { recursive: true, mode: 0o755 });
+    await createFolder(folder, 0o755);
     const link = join(folder, 'current');
     const previous = await linkedVersion(link);
     // The previous version is kept, because a reader may have followed the link a moment ago.
@@ -24,7 +25,7 @@ export async function writeVersion(folder: string, version: CertificateVersion):
     const versionFolder = await mkdtemp(join(folder, prefix));
     await writePemFiles(versionFolder, version);
     await symlink(basename(versionFolder), join(versionFolder, 'link'), 'dir');
-    await rename(join(versionFolder, 'link'), link);
+    await renameWithRetry(join(versionFolder, 'link'), link);
     await syncFolder(folder);
   } catch (error) {
     if (isVaultError(error)) throw error;

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, readdir, stat, unlink } from 'node:fs/promises';
+import { readdir, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName } from '../../lifecycle/backups/backup-store.ts';
-import { ignoreMissing, syncFolder } from './disk-file.ts';
+import { createFolder, ignoreMissing, syncFolder } from './disk-file.ts';
 import { readPartialName, removeLeftovers } from './partial-file.ts';
 import { redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
 import { fileSink } from './snapshot-file.ts';
@@ -32,7 +32,7 @@ export function backupFolder(folder: string): BackupStore {
       const sink = fileSink(pathOf(name));
       return {
         async open() {
-          await mkdir(folder, { recursive: true, mode: 0o700 }).catch((cause: { code?: string }) => {
+          await createFolder(folder, 0o700).catch((cause: { code?: string }) => {
             const problem = `${redactPath(folder)} cannot be created: ${cause.code}`;
             throw new InvalidInputError('folder', problem, { cause: withoutPath(cause) });
           });

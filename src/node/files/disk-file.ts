@@ -1,7 +1,8 @@
 import { fsync, type Stats } from 'node:fs';
-import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
+import { type FileHandle, link, lstat, mkdir, open, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { mayBeLocked, renameWithRetry } from './locked-file.ts';
 import { describeDenial, explainDenial } from './permission-model.ts';
 import { redactPath, withoutPath } from './redact-path.ts';
 
@@ -107,7 +108,7 @@ const unsupportedCodes = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'E
 /**
  * Gives a complete file its final name without overwriting another. It uses a hard link because, unlike a
  * rename, that fails if the name was taken in the meantime. On file systems without hard links,
- * `rejectExisting` checks the name immediately before a rename.
+ * `rejectExisting` checks the name immediately before each attempt to rename.
  */
 export async function renameNoReplace(
   partial: string,
@@ -118,9 +119,19 @@ export async function renameNoReplace(
     await link(partial, path);
   } catch (error) {
     const { code = '' } = error as { code?: string };
-    if (code === 'EEXIST' || unsupportedCodes.has(code)) await rejectExisting(path);
-    if (!unsupportedCodes.has(code)) throw error;
-    await rename(partial, path);
+    if (code === 'EEXIST') await rejectExisting(path);
+    if (!unsupportedCodes.has(code) && !mayBeLocked(error)) throw error;
+    await renameWithRetry(partial, path, () => rejectExisting(path));
+  }
+}
+
+/** Creates a folder and its parents, unless it exists. */
+export async function createFolder(path: string, mode = 0o777): Promise<void> {
+  try {
+    await mkdir(path, { recursive: true, mode });
+  } catch (error) {
+    // On Windows, even a recursive `mkdir` fails for the root of a drive.
+    if (!(await stat(path).catch(() => undefined))?.isDirectory()) throw error;
   }
 }
 

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { open, readFile, realpath, rename, stat, unlink } from 'node:fs/promises';
+import { open, readFile, realpath, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncFile, syncFolder } from './disk-file.ts';
+import { renameWithRetry } from './locked-file.ts';
 import { explainDenial } from './permission-model.ts';
 
 /**
@@ -10,7 +11,7 @@ import { explainDenial } from './permission-model.ts';
  */
 export async function replaceFile(path: string, text: string): Promise<void> {
   const target = await realpath(path);
-  const { mode, uid, gid } = await stat(target);
+  const { mode, uid, gid, ino, size, mtimeMs } = await stat(target);
   const partial = `${target}.${randomBytes(4).toString('hex')}.partial`;
   const file = await open(partial, 'wx', 0o600);
   try {
@@ -25,7 +26,13 @@ export async function replaceFile(path: string, text: string): Promise<void> {
     }
     if ((await readFile(partial, 'utf8')) !== text)
       throw new Error(`${partial} does not read back as it was written`);
-    await rename(partial, target);
+    await renameWithRetry(partial, target, async isRetry => {
+      if (!isRetry) return;
+      // The process that had the file open may have written other keys to it.
+      const now = await stat(target);
+      if (now.ino !== ino || now.size !== size || now.mtimeMs !== mtimeMs)
+        throw new Error(`${target} was changed by another process, so it was not replaced`);
+    });
   } catch (error) {
     await unlink(partial).catch(() => {});
     throw explainDenial(error);

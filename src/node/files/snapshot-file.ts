@@ -11,6 +11,7 @@ import {
   renameNoReplace,
   syncFolder,
 } from './disk-file.ts';
+import { retryWhileLocked } from './locked-file.ts';
 import { partialPath, removeLeftovers, startHeartbeat } from './partial-file.ts';
 import { redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
 
@@ -98,7 +99,7 @@ export function fileSink(path: string): SnapshotSink {
 async function finishCommit(partial: string, path: string): Promise<void> {
   try {
     // The temporary name no longer exists if the file was renamed instead of linked.
-    await unlink(partial).catch(ignoreMissing);
+    await retryWhileLocked(() => unlink(partial)).catch(ignoreMissing);
     await syncFolder(dirname(path));
   } catch (error) {
     throw diskError(

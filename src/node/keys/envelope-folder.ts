@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, readdir, readFile, rename, rm, rmdir } from 'node:fs/promises';
+import { lstat, open, readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
-import { ignoreMissing, syncFile, syncFolder } from '../files/disk-file.ts';
+import { createFolder, ignoreMissing, syncFile, syncFolder } from '../files/disk-file.ts';
+import { renameWithRetry, retryWhileLocked } from '../files/locked-file.ts';
 import { describeDenial } from '../files/permission-model.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { isPartialOf } from './partial-name.ts';
@@ -49,13 +50,11 @@ export class EnvelopeFolder {
     const trial = `${this.path}.${randomUUID()}.testing`;
     const files = new Map([...names, ...optional].map(name => [name, name.padEnd(trialBytes)]));
     try {
-      await mkdir(dirname(this.path), { recursive: true });
+      await createFolder(dirname(this.path));
       await writeFiles(trial, files);
-      for (const name of files.keys()) await rm(join(trial, name));
-      // An existing empty folder must be removed for the rename. This fails if it is a mount point.
-      await rmdir(this.path).catch(ignoreMissing);
-      await rename(trial, this.path);
-      await rename(this.path, trial);
+      for (const name of files.keys()) await retryWhileLocked(() => rm(join(trial, name)));
+      await renameFolder(trial, this.path);
+      await retryWhileLocked(() => rmdir(this.path));
     } catch (cause) {
       const { code = (cause as Error).message } = cause as { code?: string };
       throw new InvalidInputError(
@@ -113,9 +112,7 @@ export class EnvelopeFolder {
 
   async #moveIntoPlace(partial: string): Promise<void> {
     try {
-      // `rmdir` only removes an empty folder, so no files can be lost here.
-      await rmdir(this.path).catch(ignoreMissing);
-      await rename(partial, this.path);
+      await renameFolder(partial, this.path);
     } catch (cause) {
       const { code } = cause as { code?: string };
       const message = `${this.path} cannot be created (${code}); the files are complete in ${partial}. Rename that folder`;
@@ -161,8 +158,18 @@ export class EnvelopeFolder {
   }
 }
 
+/** Renames a folder, and replaces nothing but an empty folder. That fails if it is a mount point. */
+function renameFolder(from: string, to: string): Promise<void> {
+  return renameWithRetry(from, to, async () => {
+    await rmdir(to).catch(ignoreMissing);
+    // On Windows, `rmdir` reports a file as missing, and the rename would replace it.
+    if ((await lstat(to).catch(ignoreMissing))?.isFile())
+      throw Object.assign(new Error(`${to} is a file`), { code: 'ENOTDIR' });
+  });
+}
+
 async function writeFiles(folder: string, files: Envelopes): Promise<void> {
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await createFolder(folder, 0o700);
   let denial: unknown;
   for (const [name, text] of files) {
     const file = await open(join(folder, name), 'w', 0o600);

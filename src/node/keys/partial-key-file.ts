@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { findExisting, ignoreMissing, renameNoReplace, syncFile, syncFolder } from '../files/disk-file.ts';
+import { retryWhileLocked } from '../files/locked-file.ts';
 import { describeDenial } from '../files/permission-model.ts';
 import { isPartialOf } from './partial-name.ts';
 
@@ -58,7 +59,7 @@ export async function publishKeys(
       throw new Error(message, { cause });
     }
   }
-  await unlink(partial).catch(() => {});
+  await retryWhileLocked(() => unlink(partial)).catch(() => {});
   // The keys are already in place, so a failure to flush the folder must not be reported as a failed save.
   await syncFolder(dirname(path)).catch(() => {});
 }

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { rename, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptionalText } from '../environment/read-optional-text.ts';
+import { renameWithRetry } from '../files/locked-file.ts';
 import { redactPath, withoutPath } from '../files/redact-path.ts';
 
 /** Where the CLIs keep the user's token. */
@@ -29,7 +30,7 @@ export function fileTokenHelper(path: string): TokenHelper {
       const partial = `${path}.${randomBytes(4).toString('hex')}.partial`;
       try {
         await writeFile(partial, token, { flag: 'wx', mode: 0o600, flush: true });
-        await rename(partial, path);
+        await renameWithRetry(partial, path);
       } catch (error) {
         await rm(partial).catch(() => {});
         fail('written', error);

@@ -1,8 +1,7 @@
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { readSetting } from '../environment/environment.ts';
 import { type CredentialFileOptions, watchedCredential } from '../files/watched-credential.ts';
+import { homeTokenFile } from './home-token-file.ts';
 
 export type { CredentialFileOptions };
 
@@ -24,7 +23,8 @@ export function secretIdFile(path: string, options: CredentialFileOptions = {}):
  * Returns a credential source that reads a token from a file, such as one that an agent rewrites. When the
  * file changes, the session uses the new token immediately. The default path is where `bao login` and
  * `vault login` store their token: `BAO_TOKEN_PATH`, `VAULT_TOKEN_PATH` or `~/.vault-token`. To also honour
- * `VAULT_TOKEN` and token helpers as they do, use `cliToken`.
+ * `VAULT_TOKEN` and token helpers as they do, use `cliToken`. On Windows, `~` is `HOME` if that has a token
+ * file, and otherwise the user's profile.
  *
  * @example
  * ```ts
@@ -32,10 +32,10 @@ export function secretIdFile(path: string, options: CredentialFileOptions = {}):
  * ```
  */
 export function tokenFile(
-  path: string = readSetting(process.env, 'TOKEN_PATH')?.value ?? join(homedir(), '.vault-token'),
+  path: string | undefined = readSetting(process.env, 'TOKEN_PATH')?.value,
   options: CredentialFileOptions = {},
 ): CredentialSource {
-  return watchedCredential('token', path, options);
+  return path === undefined ? homeTokenFile(options) : watchedCredential('token', path, options);
 }
 
 /**

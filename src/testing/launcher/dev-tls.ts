@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { makeCertificate } from '../adapters/certificate.ts';
 import type { TlsFiles } from '../adapters/tls-files.ts';
+import { createFolder } from './create-folder.ts';
 
 export interface DevTls {
   readonly files: TlsFiles;
@@ -12,7 +13,7 @@ export interface DevTls {
 
 /** The files of `-dev-tls`: `vault-ca.pem`, `vault-cert.pem`, `vault-key.pem`. */
 export function makeDevTls(folder: string | undefined, names: readonly string[]): DevTls {
-  if (folder !== undefined) mkdirSync(folder, { recursive: true });
+  if (folder !== undefined) createFolder(folder);
   const place = folder ?? mkdtempSync(join(tmpdir(), 'vault-tls'));
   const local = [
     'localhost',

@@ -1,5 +1,6 @@
-import { lstatSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { lstatSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createFolder } from './create-folder.ts';
 import { flavorOfCommand } from './flavor-of-name.ts';
 import { type LauncherIo, LauncherProblem } from './launcher-io.ts';
 import { systemError } from './server-options.ts';
@@ -25,7 +26,7 @@ export function runLink(args: readonly string[], launcher: string, io: LauncherI
   try {
     for (const { file } of commands) checkNotForeign(file);
     const quoted = `'${realpathSync(launcher).replaceAll("'", `'\\''`)}'`;
-    mkdirSync(folder, { recursive: true });
+    createFolder(folder);
     for (const { name, file, flavor } of commands) {
       const script = `${header}export VAULT_FAKE_COMMAND=${name} VAULT_FAKE_FLAVOR="\${VAULT_FAKE_FLAVOR:-${flavor}}"\nexec node ${quoted} "$@"\n`;
       writeFileSync(file, script, { mode: 0o755 });

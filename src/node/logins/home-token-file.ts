@@ -1,0 +1,33 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { CredentialSource } from '../../session/methods/credential-source.ts';
+import { type CredentialFileOptions, watchedCredential } from '../files/watched-credential.ts';
+
+/**
+ * Returns a source for `~/.vault-token`. On Windows that can be two files: the CLIs write under `HOME` in a shell
+ * that sets it, and otherwise into the user's profile.
+ */
+export function homeTokenFile(options: CredentialFileOptions): CredentialSource {
+  const homePath = join(process.env['HOME'] || homedir(), '.vault-token');
+  const profilePath = join(homedir(), '.vault-token');
+  const home = watchedCredential('token', homePath, options);
+  if (homePath === profilePath) return home;
+  const profile = watchedCredential('token', profilePath, options);
+  let found: CredentialSource | undefined;
+  return {
+    read(context) {
+      // Deleting the token under `HOME` must not switch a running program to another login.
+      if (existsSync(homePath)) found = home;
+      else if (existsSync(profilePath)) found ??= profile;
+      return (found ?? home).read(context);
+    },
+    watch(changed) {
+      const stops = [home, profile].map(source => source.watch?.(changed));
+      return () => {
+        for (const stop of stops) stop?.();
+      };
+    },
+    accepted: async () => await found?.accepted?.(),
+  };
+}

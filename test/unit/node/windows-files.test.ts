@@ -1,0 +1,229 @@
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { systemClock } from '../../../src/core/clock.ts';
+import { writePosition } from '../../../src/node/audit/position-file.ts';
+import { backupFolder } from '../../../src/node/files/backup-folder.ts';
+import { replaceFile } from '../../../src/node/files/replace-file.ts';
+import { EnvelopeFolder } from '../../../src/node/keys/envelope-folder.ts';
+import { publishKeys } from '../../../src/node/keys/partial-key-file.ts';
+import { cliToken } from '../../../src/node/logins/cli-token.ts';
+import { tokenFile } from '../../../src/node/logins/credential-file.ts';
+import type { CredentialContext, CredentialSource } from '../../../src/session/methods/credential-source.ts';
+import { makeDevTls } from '../../../src/testing/launcher/dev-tls.ts';
+
+const { platform } = process;
+let folder: string;
+let path: string;
+
+beforeEach(() => {
+  folder = fs.mkdtempSync(join(os.tmpdir(), 'windows-'));
+  path = join(folder, 'target');
+  setPlatform('win32');
+});
+afterEach(() => {
+  setPlatform(platform);
+  vi.useRealTimers();
+  vi.unstubAllEnvs();
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+  fs.rmSync(folder, { recursive: true });
+});
+
+function setPlatform(value: string): void {
+  Object.defineProperty(process, 'platform', { value });
+}
+
+const failure = (code: string): Error => Object.assign(new Error(code), { code });
+const textOf = (...parts: string[]): string => fs.readFileSync(join(...parts), 'utf8');
+
+/** Makes the next calls of a function fail. `meanwhile` is what another process does after each failure. */
+function deny(
+  name: 'rename' | 'link' | 'unlink' | 'rm' | 'rmdir' | 'writeFile' | 'mkdir',
+  { code = 'EPERM', times = 1, meanwhile = (): void => {} } = {},
+) {
+  const spy = vi.spyOn(fs.promises, name);
+  for (let call = 0; call < times; call++) {
+    spy.mockImplementationOnce(async () => {
+      meanwhile();
+      throw failure(code);
+    });
+  }
+  syncBuiltinESMExports();
+  return spy;
+}
+
+const storeToken = () => cliToken({ HOME: folder, VAULT_TOKEN_PATH: path }).store('new');
+const savePosition = () => writePosition(path, { firstEntry: 'new', firstEntryMs: 0, offset: 0, line: 0 });
+const saveKeys = () => publishKeys('new', { partial: `${path}.partial`, path, isSaved: async () => false });
+const saveEnvelopes = () => new EnvelopeFolder(path).publish(new Map([['Alice', 'new']]), 'attempt');
+const prepareEnvelopes = () => new EnvelopeFolder(path).prepare(['Alice'], []);
+
+async function saveMark(): Promise<void> {
+  fs.writeFileSync(path, 'old');
+  await replaceFile(path, 'new');
+}
+
+async function saveBackup(): Promise<void> {
+  const file = await backupFolder(folder).put('target').open();
+  await file.write(Buffer.from('new'));
+  await file.commit({} as never);
+}
+
+describe.each([
+  ['a token', storeToken, ''],
+  ['the position in an audit log', savePosition, ''],
+  ['a key mark', saveMark, ''],
+  ['a key file', saveKeys, ''],
+  ['a backup', saveBackup, ''],
+  ['a folder of envelopes', saveEnvelopes, 'Alice'],
+])('saving %s', (_, save, inside) => {
+  test.each(['EPERM', 'EBUSY', 'EACCES'])('outlasts a brief %s on Windows', async code => {
+    deny('link', { code });
+    deny('rename', { code, times: 2 });
+    await save();
+    expect(textOf(path, inside)).toContain('new');
+    expect(fs.readdirSync(folder)).toEqual(['target']);
+  });
+
+  test.each([
+    ['EPERM', 'linux'],
+    ['EBUSY', 'darwin'],
+    ['ENOSPC', 'win32'],
+  ])('fails at once with %s on %s', async (code, system) => {
+    setPlatform(system);
+    deny('link');
+    const rename = deny('rename', { code });
+    await expect(save()).rejects.toThrow();
+    expect(rename).toHaveBeenCalledOnce();
+  });
+});
+
+test.each([
+  ['opening the position file', 'writeFile', savePosition, ['target']],
+  ['deleting the temporary name of a backup', 'unlink', saveBackup, ['target']],
+  ['deleting the temporary name of a key file', 'unlink', saveKeys, ['target']],
+  ['deleting a test envelope', 'rm', prepareEnvelopes, []],
+  ['renaming the folder of test envelopes', 'rename', prepareEnvelopes, []],
+] as const)('%s outlasts a reader on Windows', async (_, call, work, left) => {
+  deny(call, { code: 'EBUSY' });
+  await work();
+  expect(fs.readdirSync(folder)).toEqual(left);
+});
+
+describe('a retried rename', () => {
+  test('gives up after five seconds, and keeps the old file', async () => {
+    let waitedMs = 0;
+    vi.spyOn(systemClock, 'schedule').mockImplementation((delayMs, callback) => {
+      waitedMs += delayMs;
+      callback();
+      return () => {};
+    });
+    deny('rename', { times: 1000 });
+    await expect(saveMark()).rejects.toMatchObject({ code: 'EPERM' });
+    expect(Math.round(waitedMs / 1000)).toBe(5);
+    expect([fs.readdirSync(folder), textOf(path)]).toEqual([['target'], 'old']);
+  });
+
+  test('does not hang under fake timers', async () => {
+    vi.useFakeTimers();
+    deny('rename');
+    await storeToken();
+    expect([textOf(path), vi.getTimerCount()]).toEqual(['new', 0]);
+  });
+
+  test.each([
+    ['a key file', saveKeys, 'the keys are in'],
+    ['a key mark', saveMark, 'was changed by another process'],
+    ['a backup', saveBackup, 'never overwritten'],
+    ['envelopes', saveEnvelopes, 'the files are complete in'],
+  ])('of %s does not overwrite a file that was written meanwhile', async (_, save, message) => {
+    deny('link');
+    // This is what `rmdir` of a file reports on Windows.
+    deny('rmdir', { code: 'ENOENT', times: 2 });
+    const rename = deny('rename', { meanwhile: () => fs.writeFileSync(path, 'other keys') });
+    await expect(save()).rejects.toThrow(message);
+    expect(textOf(path)).toBe('other keys');
+    expect(rename).toHaveBeenCalledOnce();
+  });
+
+  test('does not bring back a file that was moved away meanwhile', async () => {
+    deny('rename', { meanwhile: () => fs.rmSync(path) });
+    await expect(saveMark()).rejects.toMatchObject({ code: 'ENOENT' });
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+});
+
+test('the test of an envelope folder does not delete envelopes that another run saves meanwhile', async () => {
+  vi.spyOn(fs.promises, 'rename').mockImplementationOnce(async (from, to) => {
+    fs.renameSync(from, to);
+    fs.writeFileSync(join(path, 'Alice'), 'share');
+  });
+  syncBuiltinESMExports();
+  await expect(prepareEnvelopes()).rejects.toThrow('ENOTEMPTY');
+  expect(textOf(path, 'Alice')).toBe('share');
+});
+
+describe("a drive's root, for which mkdir fails,", () => {
+  test.each([
+    ['backups', saveBackup],
+    ['envelopes', prepareEnvelopes],
+  ])('takes %s, unlike a folder that cannot be created', async (_, work) => {
+    deny('mkdir');
+    await work();
+    fs.rmSync(folder, { recursive: true });
+    deny('mkdir');
+    await expect(work()).rejects.toThrow('cannot be created: EPERM');
+    fs.mkdirSync(folder);
+  });
+
+  test('takes the certificates of vault-fake', () => {
+    vi.spyOn(fs, 'mkdirSync').mockImplementation(() => {
+      throw failure('EPERM');
+    });
+    syncBuiltinESMExports();
+    expect(textOf(makeDevTls(folder, []).caFile)).toContain('CERTIFICATE');
+    expect(() => makeDevTls(path, [])).toThrow('EPERM');
+  });
+});
+
+describe('tokenFile() with a HOME outside the profile', () => {
+  const read = (source: CredentialSource) => source.read({} as CredentialContext);
+  const logIn = (place: string): void => {
+    const file = join(folder, place, '.vault-token');
+    fs.writeFileSync(file, place);
+    fs.utimesSync(file, 1, 1);
+  };
+  beforeEach(() => {
+    for (const place of ['home', 'profile']) fs.mkdirSync(join(folder, place));
+    for (const name of ['VAULT_TOKEN_PATH', 'BAO_TOKEN_PATH']) vi.stubEnv(name, undefined);
+    vi.stubEnv('HOME', join(folder, 'home'));
+    vi.spyOn(os, 'homedir').mockReturnValue(join(folder, 'profile'));
+    syncBuiltinESMExports();
+  });
+
+  test('reads the profile until HOME has a token, and does not return to it after a logout', async () => {
+    const source = tokenFile();
+    for (const place of ['profile', 'home']) {
+      logIn(place);
+      expect(await read(source)).toBe(place);
+    }
+    fs.rmSync(join(folder, 'home', '.vault-token'));
+    await expect(read(source)).rejects.toThrow('there is no such file');
+  });
+
+  test.each(['home', 'profile'])('notices a later login in the %s folder', async place => {
+    const source = tokenFile(undefined, { pollMs: 5 });
+    const changed = vi.fn();
+    onTestFinished(source.watch?.(changed) ?? (() => {}));
+    await expect(read(source)).rejects.toThrow('there is no such file');
+    await vi.waitFor(() => {
+      logIn(place);
+      fs.utimesSync(join(folder, place, '.vault-token'), 1, performance.now());
+      expect(changed).toHaveBeenCalled();
+    });
+    expect(await read(source)).toBe(place);
+  });
+});
