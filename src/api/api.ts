@@ -1,9 +1,9 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { InvalidInputError } from '../core/errors.ts';
 import { Secret } from '../core/secret.ts';
 import type { IfExact } from '../core/type-options.ts';
 import { checkOptions } from '../http/request/check-options.ts';
 import { recordName } from '../http/request/record-name.ts';
-import { warnOnce } from '../http/response/warn-once.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
 import { checkOperationLimits } from './check-operation-limits.ts';
@@ -122,7 +122,7 @@ export function api<Name extends EngineName>(
           verb !== 'list' && /name$|^role$/.test(name) ? recordName(rest[name], name) : rest[name];
         delete rest[name];
       }
-      if (verb !== 'write' && verb !== 'patch') revealInQuery(rest, params);
+      if (verb !== 'write' && verb !== 'patch') rejectSecrets(rest);
       return await callOperation(client, {
         verb,
         path: path === '' ? mountPath : `${mountPath}/${path}`,
@@ -142,13 +142,13 @@ export function api<Name extends EngineName>(
   return verbs as unknown as EngineApi<Name>;
 }
 
-/** A few reads and deletes take a credential in the query. It is also added to `params`, which errors redact. */
-function revealInQuery(query: Record<string, unknown>, params: Record<string, unknown>): void {
+/** A few reads and deletes take a credential in the query, where proxies and tracers would log it. */
+function rejectSecrets(query: Record<string, unknown>): void {
   for (const [name, value] of Object.entries(query)) {
-    if (!(value instanceof Secret)) continue;
-    const message = `api: the Secret in "${name}" is sent in the URL, which proxies and tracers log; use write if the path has one`;
-    warnOnce(message, message, 'CREDENTIALS');
-    query[name] = value.reveal();
-    params[name] ??= value;
+    if (value instanceof Secret)
+      throw new InvalidInputError(
+        name,
+        'is a Secret, and would be sent in the URL; use write if the path has one, or pass its reveal()',
+      );
   }
 }

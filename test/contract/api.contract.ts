@@ -68,7 +68,7 @@ describe('the typed operations of api()', () => {
     await api(root, 'sys').delete('mounts/{+path}', { path: place });
   });
 
-  it('accept a Secret as a credential, in a body and in a query', async () => {
+  it('accept a Secret as a credential, but never send it in a URL', async () => {
     const path = unique('approle');
     await api(root, 'sys').write('auth/{+path}', { path, type: 'approle' });
     const approle = api(root, 'auth/approle', path);
@@ -76,7 +76,11 @@ describe('the typed operations of api()', () => {
     await approle.write('role/{role_name}', { role_name, role_id: new Secret('app') });
     await approle.write('role/{role_name}/custom-secret-id', { role_name, secret_id });
     const { auth } = await approle.write('login', { role_id: 'app', secret_id: secret_id.reveal() });
-    const { data } = await api(root, 'auth/token').read('lookup', { token: new Secret(auth.client_token) });
+    const token = new Secret(auth.client_token);
+    await expect(api(root, 'auth/token').read('lookup', { token })).rejects.toThrow(
+      'would be sent in the URL',
+    );
+    const { data } = await api(root, 'auth/token').write('lookup', { token });
     expect(data.accessor).toBe(auth.accessor);
   });
 
