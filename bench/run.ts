@@ -8,6 +8,7 @@ const quick = [
   'size',
   'import',
   'reads',
+  'system-cas',
   'http',
   'fake',
   'fake-adapters',

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
-import { systemClock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
+import { timeoutClock } from '../core/timeout-clock.ts';
 import type { SealStatus } from '../sys/routes.ts';
 import { queryNodes } from './query-nodes.ts';
 
@@ -28,12 +28,12 @@ export async function expectOneCluster(
   advice = 'nothing was done. Give it the nodes of one cluster',
 ): Promise<readonly NodeStatus[]> {
   const { signal, nodeTimeoutMs = 3000 } = options;
-  const sentMs = systemClock.monotonicMs();
+  const sentMs = timeoutClock.monotonicMs();
   const results = await queryNodes(
     vault,
     async (node, call) => ({
       status: await node.request('GET /sys/seal-status', call),
-      tookMs: systemClock.monotonicMs() - sentMs,
+      tookMs: timeoutClock.monotonicMs() - sentMs,
     }),
     { signal, nodeTimeoutMs },
   );

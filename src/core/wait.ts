@@ -1,7 +1,8 @@
 import { inForeground, isBackground, keepProcessAlive } from './background.ts';
-import { type Clock, systemClock } from './clock.ts';
+import type { Clock } from './clock.ts';
 import { abortedError, onAbort } from './on-abort.ts';
 import { watchOf, withWatch } from './request-watch.ts';
+import { timeoutClock } from './timeout-clock.ts';
 
 export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
@@ -69,7 +70,7 @@ export function waitForBackground<Value>(work: Promise<Value>, options: WaitOpti
 export function waitAtMost<Value>(
   limitMs: number,
   work: Promise<Value>,
-  { clock = systemClock, ...options }: WaitOptions & { readonly clock?: Clock | undefined } = {},
+  { clock = timeoutClock, ...options }: WaitOptions & { readonly clock?: Clock | undefined } = {},
 ): Promise<{ readonly value: Value } | undefined> {
   work.catch(() => {});
   return abortable(options, (resolve, reject) => {
@@ -100,7 +101,7 @@ export function runAtMost<Value>(
         reject(error);
       },
     );
-    const cancel = schedule(systemClock, limitMs, options, () => resolve(undefined));
+    const cancel = schedule(timeoutClock, limitMs, options, () => resolve(undefined));
     return () => {
       cancel();
       if (running) controller.abort(options.signal?.reason);

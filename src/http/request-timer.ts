@@ -1,6 +1,7 @@
 import { isBackground } from '../core/background.ts';
 import { maxTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
+import { timeoutClock } from '../core/timeout-clock.ts';
 import { type OnStall, stallMs, TransportTimeout } from './transport.ts';
 
 export interface RequestTimerOptions {
@@ -49,7 +50,7 @@ export class RequestTimer {
    */
   refresh(): boolean {
     if (!this.#stopped) {
-      this.#lastProgressMs = performance.now();
+      this.#lastProgressMs = timeoutClock.monotonicMs();
       if (this.#timer === undefined) this.#schedule(this.#lastProgressMs);
     }
     return !this.#stopped;
@@ -98,7 +99,7 @@ export class RequestTimer {
 
   #onTimer(): void {
     const { timeoutMs = Number.POSITIVE_INFINITY, totalTimeoutMs = 0, isUnsent, onStall } = this.#options;
-    const nowMs = performance.now();
+    const nowMs = timeoutClock.monotonicMs();
     // If both limits have passed, there was no progress at all.
     if (nowMs >= this.#lastProgressMs + timeoutMs) this.end(new TransportTimeout(timeoutMs, isUnsent?.()));
     else if (nowMs >= (this.#deadlineMs as number))

@@ -64,8 +64,12 @@ export interface TransportResponse {
 }
 
 /**
- * Sends one HTTP request and returns its response, whatever the status. It must not follow redirects or
- * retry.
+ * Sends one HTTP request and returns its response, whatever the status. It must not follow redirects, nor
+ * resend a request that a server may have applied, because only the client knows whether that is safe.
+ *
+ * The transports of `fromEnv` and `clientCertificateFiles` do resend with other certificates, even with
+ * `attempts: 1`: after a failed TLS handshake, and after the `cert` method has denied a login or a renewal with a
+ * changed certificate. Neither was applied. A stream that has been read is never resent.
  *
  * If there is no response, it rejects with an error whose `code` is from Node (`ECONNREFUSED`, `ECONNRESET`,
  * ...), `TRANSPORT_TIMEOUT` or `TRANSPORT_TOO_LARGE`. If that error has an `advice`, it is added to the
@@ -94,8 +98,10 @@ export interface TlsOptions<Pem = string> {
   readonly servername?: string | undefined;
   /** Disables all certificate checks. Only for temporary test servers. */
   readonly insecureSkipVerify?: boolean | undefined;
-  /** @internal True if `ca` has the system's CAs, and not those that the user has named. */
-  readonly isSystemCa?: boolean | undefined;
+  /** @internal Takes the place of `ca`. It returns Node's settings for the system's CAs, which clients share. */
+  readonly systemContext?:
+    | ((own: { readonly cert: string; readonly key: string } | undefined) => object)
+    | undefined;
 }
 
 /** The `tls` that clients and transports take. */

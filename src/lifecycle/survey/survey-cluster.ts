@@ -2,10 +2,10 @@ import type { VaultClient } from '../../client.ts';
 import { eachNode } from '../../cluster/query-nodes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { systemClock } from '../../core/clock.ts';
 import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { timeoutClock } from '../../core/timeout-clock.ts';
 import { matchMembers } from './match-members.ts';
 import { nodeSettings } from './node-settings.ts';
 import { unsurveyedMembers } from './scope.ts';
@@ -83,7 +83,7 @@ export async function surveyCluster(
     throw new InvalidInputError('depth', 'must be "status" or "full"');
   const at = new Date(vault.clock.nowMs()).toISOString();
   // Like all request timeouts, the deadline uses the system clock instead of the client's injected clock.
-  const deadlineMs = systemClock.monotonicMs() + timeoutMs;
+  const deadlineMs = timeoutClock.monotonicMs() + timeoutMs;
   const gaps: Gap[] = [];
   let done = 0;
 
@@ -135,7 +135,7 @@ export async function surveyCluster(
     return { ...node, ...position, ...(value && { settings: { value } }) };
   };
   const [cluster, nodes] = await readWithDeadline(
-    deadlineMs - systemClock.monotonicMs(),
+    deadlineMs - timeoutClock.monotonicMs(),
     { signal, gaps },
     reader => Promise.all([readCluster(reader), Promise.all(found.map(one => readNode(one, reader)))]),
   );

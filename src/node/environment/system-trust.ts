@@ -9,8 +9,8 @@ import {
 } from '../../http/transport.ts';
 import { defaultTransport } from '../platform.ts';
 import { type OpenTransport, tlsReloaders } from '../transport/tls-reloaders.ts';
+import { hasNeededSystemCas, recordNeed, type SharedCas, sharedCas } from './ca-cache.ts';
 import type { Environment } from './environment.ts';
-import { readSystemCas, type SystemCas } from './system-cas.ts';
 
 /**
  * Returns a field that makes a client trust the system's CAs. It must survive a copy of the options, and programs
@@ -31,38 +31,58 @@ export function systemTrustField(environment: Environment): object {
  * longer than a request, so it waits until the runtime's own CAs fail to verify a server.
  */
 export function withSystemTrust(open: OpenTransport, environment: Environment): OpenTransport {
-  let cas: SystemCas | undefined;
-  const load = (): SystemCas => {
-    cas ??= readSystemCas(environment);
-    return cas;
-  };
-  const openFixed: OpenTransport = tls => (tls?.ca === undefined ? eitherTrust(open, tls, load) : open(tls));
+  const openFixed: OpenTransport = tls =>
+    tls?.ca === undefined ? eitherTrust(open, tls, environment) : open(tls);
   return tls => (tls && tlsReloaders.get(tls)?.(openFixed)) ?? openFixed(tls);
 }
 
-function eitherTrust(open: OpenTransport, tls: AnyTlsOptions | undefined, load: () => SystemCas): Transport {
+/**
+ * These errors end the handshake, so nothing was sent. Node reports only the last problem of a chain, so an expired
+ * root hides that its issuer is unknown.
+ */
+const unverified = /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED|^CERT_HAS_EXPIRED$/;
+
+function eitherTrust(
+  open: OpenTransport,
+  tls: AnyTlsOptions | undefined,
+  environment: Environment,
+): Transport {
   const given = { ...tls };
   const runtime = open(tls);
+  let cas: SharedCas | undefined;
   let system: Transport | undefined;
   /** The transport to try first for each address. */
   const preferred = new Map<string, Transport>();
 
+  const openSystem = (): Transport | undefined => {
+    cas ??= sharedCas(environment);
+    system ??= cas.systemContext && open({ ...given, systemContext: cas.systemContext });
+    return system;
+  };
+
   const send = async (request: TransportRequest, canResend?: () => boolean): Promise<TransportResponse> => {
-    let transport = preferred.get(request.origin) ?? runtime;
+    const { origin } = request;
+    const known = preferred.get(origin);
+    let transport = known ?? (hasNeededSystemCas(origin) ? openSystem() : undefined) ?? runtime;
+    let expiry: unknown;
     for (let attempt = 1; ; attempt++) {
       try {
         const response = await transport(request);
-        preferred.set(request.origin, transport);
+        if (transport !== known) {
+          preferred.set(origin, transport);
+          recordNeed(origin, transport === system);
+        }
         return response;
       } catch (error) {
-        // These errors end the handshake, so nothing was sent.
-        if (!/UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(transportErrorCode(error) ?? '')) throw error;
-        const { certificates, problems } = load();
-        if (attempt === 2 || certificates.length === 0) throw explain(error as Error, problems);
-        system ??= open({ ...given, ca: certificates, isSystemCa: true });
-        transport = transport === runtime ? system : runtime;
+        const code = transportErrorCode(error) ?? '';
+        if (!unverified.test(code)) throw error;
+        if (code === 'CERT_HAS_EXPIRED') expiry ??= error;
+        const other = transport === runtime ? openSystem() : runtime;
+        if (attempt === 2 || other === undefined)
+          throw expiry ?? explain(error as Error, cas?.problems ?? []);
+        transport = other;
         if (canResend?.() === false) {
-          preferred.set(request.origin, transport);
+          preferred.set(origin, transport);
           throw error;
         }
       }

@@ -1,13 +1,11 @@
-import { isUtf8 } from 'node:buffer';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
 import type { TlsOptions } from '../../http/transport.ts';
-import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync, unreadable } from '../files/read-small-file.ts';
-import { pemBlocks, splitCertificates } from '../transport/pem.ts';
+import { decodePem, isDer, pemBlocks, splitCertificates } from '../transport/pem.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
 import { warn } from '../warn.ts';
 import { type Environment, readBoolean, readSetting, type Setting } from './environment.ts';
@@ -114,22 +112,12 @@ function readPem(path: string, variable: string): string {
   if (path.includes('-----BEGIN '))
     throw new InvalidInputError(variable, `must be a path, but is PEM text; set ${variable}_BYTES instead`);
   const bytes = readSmallFileSync(path, variable, maxBytes);
-  // The comments around PEM blocks may be in any code page.
-  if (!isUtf8(bytes) && bytes.includes('-----BEGIN ')) return bytes.toString('latin1');
-  if (bytes[0] !== 0x30 || (bytes[1] as number) < 0x80) {
-    const text = decodeText(bytes, variable);
-    if (text.includes('-----BEGIN ')) return text;
-    throw new InvalidInputError(variable, 'names a file that has no PEM text ("-----BEGIN ...")');
-  }
-  try {
-    return new (process.getBuiltinModule('node:crypto').X509Certificate)(bytes).toString();
-  } catch (cause) {
-    throw new InvalidInputError(
-      variable,
-      'names a binary file (.pfx, .p12 or a key in DER); convert it to PEM',
-      { cause },
-    );
-  }
+  const text = decodePem(bytes);
+  if (text.includes('-----BEGIN ')) return text;
+  const problem = isDer(bytes)
+    ? 'names a binary file (.pfx, .p12 or a key in DER); convert it to PEM'
+    : 'names a file that has no PEM text ("-----BEGIN ...")';
+  throw new InvalidInputError(variable, problem);
 }
 
 /** Returns all certificates in a file, or in a folder and its subfolders. Other content is ignored. */

@@ -1,23 +1,18 @@
-import { statSync } from 'node:fs';
-import { messageOf } from '../../core/is-error.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { requiredText } from '../../session/methods/login-options.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
 import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
+import { FollowedFiles } from '../transport/reload/followed-files.ts';
 import { reloadingTransport } from '../transport/reload/reloading-transport.ts';
 import type { TlsParts } from '../transport/reload/server-tls.ts';
 import type { OpenTransport } from '../transport/tls-reloaders.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
-import { warn } from '../warn.ts';
 
 export interface ClientCertificateFilesOptions<Pem = string> extends NodeTransportOptions<Pem> {
   readonly certFile: string;
   readonly keyFile: string;
 }
-
-/** A rotation replaces both files within this time. */
-const rotationMs = 60_000;
 
 /**
  * Returns a transport that presents a client certificate from a certificate file and a key file, for the
@@ -55,40 +50,14 @@ export function clientCertificateFiles(
     tlsSettings(pair, { ca: 'tls.ca', cert: 'certFile', key: 'keyFile' });
     return pair;
   };
-  let version = versionOf(paths.certFile);
-  let current: TlsParts = { trust: {}, identity: readPair() };
-  let failure: { readonly sinceMs: number; warning?: string } | undefined;
-
-  const readFiles = (): TlsParts => {
-    // Only the certificate file is checked, because a new key always comes with a new certificate.
-    const found = versionOf(paths.certFile);
-    try {
-      if (found !== version) current = { ...current, identity: readPair() };
-      version = found;
-      failure = undefined;
-    } catch (error) {
-      failure ??= { sinceMs: performance.now() };
-      const warning = `clientCertificateFiles keeps the previous certificate: ${messageOf(error)}`;
-      if (performance.now() - failure.sinceMs >= rotationMs && warning !== failure.warning) {
-        failure.warning = warning;
-        warn(warning, 'TLS');
-      }
-    }
-    return current;
-  };
+  // Only the certificate file is checked, because a new key always comes with a new certificate.
+  const files = new FollowedFiles({ certFile: paths.certFile });
+  const initial: TlsParts = { trust: {}, identity: readPair() };
+  const identity = files.follow(initial.identity, readPair);
   const open: OpenTransport = pair => nodeTransport({ ...options, tls: { ...options.tls, ...pair } });
-  return reloadingTransport(current, readFiles, open, {
+  return reloadingTransport(initial, () => ({ ...initial, identity: identity() }), open, {
     certName: 'certFile',
     fileNames: 'certFile',
     probeBeforeLogin: true,
   });
-}
-
-function versionOf(path: string): string | undefined {
-  try {
-    const { ino, size, ctimeMs } = statSync(path);
-    return `${ino} ${size} ${ctimeMs}`;
-  } catch {
-    return undefined;
-  }
 }

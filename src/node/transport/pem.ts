@@ -1,3 +1,6 @@
+import type { X509Certificate } from 'node:crypto';
+import { encodingOf } from '../../core/text-encoding.ts';
+
 /** One block of a PEM text, normalized so that OpenSSL accepts it. */
 export interface PemBlock {
   /** `CERTIFICATE`, `EC PRIVATE KEY`, ... */
@@ -35,8 +38,32 @@ export function describeOther(text: string, wanted: string): string {
   const [first] = pemBlocks(text);
   if (first !== undefined) return `has a ${first.label.toLowerCase()} in place of a ${wanted}`;
   if (text.includes('-----BEGIN ')) return `was cut off before the end of its ${wanted}`;
+  if (/\0|\ufffd/.test(text)) return 'is binary (.pfx, .p12 or a key in DER); convert it to PEM';
   // This is how "-----BEGIN" begins in base64, as in the data of a Kubernetes secret.
   if (text.trimStart().startsWith('LS0tLS1CRUdJT')) return 'is PEM text in base64; decode it first';
   if (/^\S.{0,1000}$/.test(text.trim())) return 'must be a PEM string, not a path';
   return `has no PEM text of a ${wanted} ("-----BEGIN ...")`;
+}
+
+/** Returns whether bytes begin like DER, in which Windows exports a certificate. */
+export function isDer(bytes: Uint8Array): boolean {
+  return bytes[0] === 0x30 && (bytes[1] as number) >= 0x80;
+}
+
+/**
+ * Returns the content of a file as text, and a certificate in DER as PEM. It rejects nothing, because the comments
+ * around PEM blocks may be in any code page.
+ */
+export function decodePem(bytes: Uint8Array): string {
+  const certificate = isDer(bytes) ? readCertificate(bytes) : undefined;
+  return certificate?.toString() ?? new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+export function readCertificate(pem: string | Uint8Array): X509Certificate | undefined {
+  const { X509Certificate } = process.getBuiltinModule('node:crypto');
+  try {
+    return new X509Certificate(pem);
+  } catch {
+    return undefined;
+  }
 }

@@ -29,7 +29,7 @@ export function socketTransport(options: SocketOptions): Transport {
 
 function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
   const shared = tlsSettings(tls);
-  const hasNamedCa = tls?.ca !== undefined && !tls.isSystemCa;
+  const hasNamedCa = tls?.ca !== undefined;
   const pools = new Map<string, Transport>();
   const watched = new WeakMap<ConnectionWatch, Transport>();
   const transportTo = (origin: string, observer?: ConnectionObserver): Transport => {

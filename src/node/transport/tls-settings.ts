@@ -4,12 +4,19 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { reveal } from '../../core/secret.ts';
 import type { AnyTlsOptions } from '../../http/transport.ts';
-import { describeOther, type PemBlock, pemBlocks, splitCertificates } from './pem.ts';
+import {
+  decodePem,
+  describeOther,
+  type PemBlock,
+  pemBlocks,
+  readCertificate,
+  splitCertificates,
+} from './pem.ts';
 
 /** The names to use in errors: those of the options, or of the environment variables that they came from. */
 export type TlsNames = Readonly<Record<'ca' | 'cert' | 'key', string>>;
 
-interface TrustedCertificate {
+export interface TrustedCertificate {
   readonly pem: string;
   readonly parsed: X509Certificate;
 }
@@ -49,7 +56,7 @@ export function tlsSettings(tls: AnyTlsOptions = {}, names: TlsNames = optionNam
   const own =
     cert === undefined ? undefined : clientCertificate(pemText(cert), reveal(pemText(key as string)), names);
   return {
-    ...((trusted ?? own) && contextSettings(trusted, own, names)),
+    ...(tls.systemContext?.(own) ?? ((trusted ?? own) && contextSettings(trusted, own, names))),
     ...(servername !== undefined && identitySettings(servername)),
     // This is always set, because Node would otherwise fall back to NODE_TLS_REJECT_UNAUTHORIZED.
     rejectUnauthorized: insecureSkipVerify !== true,
@@ -58,17 +65,19 @@ export function tlsSettings(tls: AnyTlsOptions = {}, names: TlsNames = optionNam
 
 /** Other values are returned as they are, for {@link checkText} to reject. */
 export function pemText(pem: string | Uint8Array): string {
-  return ArrayBuffer.isView(pem) ? new TextDecoder().decode(pem) : pem;
+  return ArrayBuffer.isView(pem)
+    ? decodePem(new Uint8Array(pem.buffer, pem.byteOffset, pem.byteLength))
+    : pem;
 }
 
 /**
  * Returns a context together with its inputs. global-agent passes on only the inputs, and VS Code adds the system's
  * CAs to a context that comes without `ca`.
  */
-function contextSettings(
+export function contextSettings(
   trusted: readonly TrustedCertificate[] | undefined,
   own: KeyPair | undefined,
-  names: TlsNames,
+  names: TlsNames = optionNames,
 ): ConnectionOptions {
   // The CLIs trust every certificate that they are given. By default, OpenSSL trusts only self-signed ones.
   const trust = trusted && { ca: withoutExpiredIntermediates(trusted), allowPartialTrustChain: true };
@@ -170,15 +179,6 @@ function checkText(text: unknown, where: string): void {
       where,
       'is empty; if the input is not set, pass undefined, as in "input || undefined"',
     );
-}
-
-export function readCertificate(pem: string): X509Certificate | undefined {
-  const { X509Certificate } = process.getBuiltinModule('node:crypto');
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
-  }
 }
 
 /** As in the CLIs, the key may be in PKCS #8, PKCS #1 or SEC 1, whatever its label says. */

@@ -19,6 +19,8 @@ const localState: Readonly<Record<string, string>> = {
   'http/request/route.ts: parsed': 'a cache',
   'http/response/list-keys.ts: supportByClient': 'a cache',
   'core/method-group.ts: groups': 'other copies reach it through the client',
+  'node/environment/ca-cache.ts: loaded': 'a cache',
+  'node/environment/ca-cache.ts: needing': 'a cache',
   'node/files/partial-file.ts: cachedMachineId': 'a cache',
   'node/platform.ts: channels': 'Node shares channels by name',
   'node/platform.ts: sharedTransport': 'each copy has its own connection pool',

@@ -167,7 +167,10 @@ test.for<[NodeJS.ProcessEnv, string]>([
     { VAULT_CACERT: file('x.pfx', Buffer.from([0x30, 0x82, 1, 2])) },
     'VAULT_CACERT: names a binary file (.pfx',
   ],
-  [{ VAULT_CACERT: file('ansi.pem', Buffer.from([0xfc])) }, 'VAULT_CACERT: is not UTF-8 (perhaps "ANSI")'],
+  [
+    { VAULT_CACERT: file('ansi.pem', Buffer.from([0xfc])) },
+    'VAULT_CACERT: names a file that has no PEM text',
+  ],
   [{ VAULT_CACERT: file('notes.txt', 'CANARY') }, 'VAULT_CACERT: names a file that has no PEM text'],
   [{ VAULT_CACERT: file('empty.pem', '') }, 'VAULT_CACERT: names a file that has no PEM text'],
   [{ BAO_CACERT_BYTES: 'CANARY' }, 'BAO_CACERT_BYTES: must be a PEM string, not a path'],

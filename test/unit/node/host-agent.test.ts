@@ -67,6 +67,14 @@ describe('under a host that replaces the agent', () => {
     expect(clients).toHaveLength(3);
   });
 
+  test('and disables verification, a client obeys that unless it has insecureSkipVerify: false', async () => {
+    replaceAgent(https, new https.Agent({ rejectUnauthorized: false }));
+    const { clients, read } = await serve();
+    await read();
+    await expect(read({ insecureSkipVerify: false })).rejects.toThrow('not trusted');
+    expect(clients).toHaveLength(1);
+  });
+
   // A tunnel has no host name, so Node would check the certificate against "localhost".
   test.each([
     [{ dnsNames: ['localhost'], ipAddresses: [] }, 'another name'],

@@ -1,16 +1,21 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import fs, { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { Readable } from 'node:stream';
 import tls from 'node:tls';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { globalState } from '../../../src/core/global-state.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { VaultClient, type VaultClientOptions } from '../../../src/index.ts';
+import { surveyCluster } from '../../../src/lifecycle/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
-import { readSystemCas } from '../../../src/node/environment/system-cas.ts';
+import { findSystemCas } from '../../../src/node/environment/system-cas.ts';
 import { withSystemTrust } from '../../../src/node/environment/system-trust.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
-import { bodyOf, loopback } from './loopback.ts';
+import { testFolder } from '../audit/logs.ts';
+import { bodyOf, loopback, whileTimePasses } from './loopback.ts';
 
 const company = createCertificateAuthority('company');
 const other = createCertificateAuthority('other');
@@ -151,18 +156,22 @@ test("a success or a broken connection does not load the system's CAs", async ()
 test('a server can change from a CA of the system to one of the runtime', async () => {
   const runtime = vi.fn().mockRejectedValueOnce(untrusted).mockResolvedValue('runtime');
   const system = vi.fn().mockResolvedValueOnce('system').mockRejectedValue(untrusted);
-  const transport = withSystemTrust(options => (options?.ca ? system : runtime), store)(undefined);
+  const transport = withSystemTrust(options => (options?.systemContext ? system : runtime), store)(undefined);
   expect([await transport(request), await transport(request)]).toEqual(['system', 'runtime']);
 });
 
 test.each([
   ['linux', 2],
   ['win32', 1],
-])("on %s, readSystemCas takes %i of the runtime's root and intermediate CA", (platform, count) => {
+])("on %s, findSystemCas takes %i of the runtime's root and intermediate CA", (platform, count) => {
   const listed = [company.caPem, other.intermediate('cached').caPem];
   replace(process, 'platform', platform);
   replace(tls, 'getCACertificates', () => listed);
-  expect(readSystemCas({})).toEqual({ certificates: listed.slice(0, count), problems: [] });
+  const { certificates, problems } = findSystemCas([undefined, undefined]).read();
+  expect(certificates.map(({ pem }) => pem).filter(pem => listed.includes(pem))).toEqual(
+    listed.slice(0, count),
+  );
+  expect(problems).toEqual([]);
 });
 
 test("the error gives the remedy if the runtime cannot read the system's store", async () => {
@@ -170,4 +179,161 @@ test("the error gives the remedy if the runtime cannot read the system's store",
   replace(process, 'platform', 'darwin');
   replace(tls, 'getCACertificates', undefined);
   await expect(vault.read('a')).rejects.toThrow(/VAULT_CACERT.*Node 22.15/);
+});
+
+const read = (environment: Record<string, string>, options = {}) =>
+  new VaultClient(fromEnv(environment, options)).read('a');
+
+/** Passes the path of each file that the package opens through `map`. */
+function onFiles(map: (path: unknown) => unknown, names: ('statSync' | 'openSync')[]): () => void {
+  const spies = names.map(name => {
+    const real = fs[name] as (...args: unknown[]) => never;
+    return vi
+      .spyOn(fs, name)
+      .mockImplementation((path: unknown, ...rest: unknown[]) => real(map(path), ...rest));
+  });
+  syncBuiltinESMExports();
+  const restore = (): void => {
+    for (const spy of spies) spy.mockRestore();
+    syncBuiltinESMExports();
+  };
+  onTestFinished(restore);
+  return restore;
+}
+
+test('an empty store is not blamed on the version of Node', async () => {
+  const { origin } = await serve();
+  replace(process, 'platform', 'darwin');
+  replace(tls, 'getCACertificates', () => []);
+  await expect(read({ VAULT_ADDR: origin })).rejects.toThrow(/^(?!.*22\.15).*lists no root CA/);
+});
+
+test("on Linux, the system's bundle counts beside the runtime's list, and SSL_CERT_FILE replaces both", async () => {
+  const servers = [await serve(), await serve(other.issue())];
+  replace(process, 'platform', 'linux');
+  replace(tls, 'getCACertificates', () => [other.caPem]);
+  onFiles(path => (path === '/etc/ssl/cert.pem' ? bundle : path), ['statSync', 'openSync']);
+  for (const { origin: VAULT_ADDR } of servers) {
+    await read({ VAULT_ADDR });
+    await expect(read({ VAULT_ADDR, SSL_CERT_FILE: missing })).rejects.toThrow('not trusted');
+  }
+});
+
+test("an expired root in the server's chain is replaced by the system's renewed one", async () => {
+  const withOldRoot = (leaf = company.issue()) =>
+    serve({ ...leaf, certificatePem: leaf.certificatePem + company.expiredPem() });
+  const { environment, bodies } = await withOldRoot();
+  await new VaultClient(fromEnv(environment, { retry: { attempts: 1 } })).write('a', { n: 1 });
+  expect(bodies).toEqual(['{"n":1}']);
+  await expect(read({ ...environment, SSL_CERT_FILE: missing })).rejects.toThrow('has expired');
+  const expired = await withOldRoot(company.issue({ notBefore: new Date(0), notAfter: new Date(1000) }));
+  await expect(read(expired.environment)).rejects.toThrow('has expired');
+});
+
+test('a second client reads no file, creates no context and needs one handshake', async () => {
+  const { environment, sockets } = await serve();
+  await read(environment);
+  const [opened, created] = [vi.fn(path => path), vi.spyOn(tls, 'createSecureContext')];
+  onTestFinished(() => created.mockRestore());
+  onFiles(opened, ['openSync']);
+  const before = sockets.length;
+  await read(environment);
+  expect([opened.mock.calls.length, created.mock.calls.length, sockets.length - before]).toEqual([0, 0, 1]);
+});
+
+test.each(['SSL_CERT_FILE', 'SSL_CERT_DIR'])(
+  'a new client sees a CA that is added to %s, or removed',
+  async name => {
+    const own = testFolder();
+    const file = join(own, 'ca.pem');
+    const options = fromEnv({
+      ...(await serve()).environment,
+      SSL_CERT_FILE: missing,
+      [name]: name === 'SSL_CERT_DIR' ? own : file,
+    });
+    await expect(new VaultClient(options).read('a')).rejects.toThrow('not trusted');
+    writeFileSync(file, other.caPem + company.caPem);
+    await new VaultClient(options).read('a');
+    writeFileSync(file, other.caPem);
+    await expect(new VaultClient(options).read('a')).rejects.toThrow('not trusted');
+  },
+);
+
+test('a file that could not be opened is read again for the next client', async () => {
+  const environment = { ...(await serve()).environment, SSL_CERT_DIR: testFolder() };
+  const restore = onFiles(() => {
+    throw Object.assign(new Error('too many open files'), { code: 'EMFILE' });
+  }, ['openSync']);
+  await expect(read(environment)).rejects.toThrow('not trusted');
+  restore();
+  await read(environment);
+});
+
+test("clients that share the system's CAs keep their own client certificates", async () => {
+  const pair = (commonName: string) => {
+    const { certificatePem: cert, keyPem: key } = company.issue({ commonName });
+    return { cert, key };
+  };
+  const { origin } = await loopback(
+    ({ socket }, response) =>
+      response.end(JSON.stringify({ data: { ...(socket as tls.TLSSocket).getPeerCertificate().subject } })),
+    { tls: { ...pair('server'), requestCert: true, rejectUnauthorized: false } },
+  );
+  for (const CN of ['ada', undefined, 'bob'])
+    expect((await read({ ...store, VAULT_ADDR: origin }, { tls: CN && pair(CN) })).data).toEqual({ CN });
+});
+
+test.each([
+  ['UTF-16 LE', Buffer.from(`\ufeff${company.caPem.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['UTF-16 BE', Buffer.from(`\ufeff${company.caPem}`, 'utf16le').swap16()],
+  ['Latin-1', Buffer.from(`München\n${company.caPem}`, 'latin1')],
+  ['DER', new X509Certificate(company.caPem).raw],
+])('a CA in %s works as VAULT_CACERT, as SSL_CERT_FILE and as a Buffer', async (_, ca) => {
+  const [{ environment, origin: address }, file] = [await serve(), join(testFolder(), 'ca')];
+  writeFileSync(file, ca);
+  for (const options of [
+    fromEnv({ ...environment, VAULT_CACERT: file }),
+    fromEnv({ ...environment, SSL_CERT_FILE: file }),
+    fromEnv({}, { address, tls: { ca } }),
+    { address, tls: { ca } },
+  ])
+    expect((await new VaultClient(options).read('a')).data).toEqual({});
+});
+
+test('the time that a keychain takes counts against no node, and a node that hangs is still unreachable', async () => {
+  const { certificatePem: cert, keyPem: key } = company.issue();
+  const status = { initialized: true, sealed: false, type: 'shamir', version: '2.7.2', t: 1, n: 1 };
+  const hung = await loopback(() => {}, { tls: { cert, key } });
+  const healthy = await loopback((_, response) => response.end(JSON.stringify(status)), {
+    tls: { cert, key },
+  });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  // A blocked process sees the time pass at once, and runs its timers only afterwards.
+  const now = performance.now.bind(performance);
+  let aheadMs = 0;
+  onTestFinished(() => void Object.assign(globalState('blocked-time', {}), { ms: 0 }));
+  replace(performance, 'now', () => now() + aheadMs);
+  replace(process, 'platform', 'darwin');
+  replace(tls, 'getCACertificates', () => {
+    aheadMs = 3_600_000;
+    queueMicrotask(() => {
+      aheadMs = 0;
+      vi.advanceTimersByTime(3_600_000);
+    });
+    return [company.caPem];
+  });
+  const responses: string[] = [];
+  const vault = new VaultClient(
+    fromEnv(
+      {},
+      { address: healthy.origin, nodes: [hung.origin], onEvent: ({ type }) => responses.push(type) },
+    ),
+  );
+  const surveying = surveyCluster(vault, { depth: 'status' });
+  while (responses.length < 2) await new Promise(resolve => setImmediate(resolve));
+  expect((await whileTimePasses(surveying)).nodes.map(({ state }) => state)).toEqual([
+    'active',
+    'unreachable',
+  ]);
 });

@@ -1,0 +1,31 @@
+import { type Clock, systemClock } from './clock.ts';
+import { globalState } from './global-state.ts';
+
+const blocked: { ms: number } = /* @__PURE__ */ globalState('blocked-time', { ms: 0 });
+
+/** Runs work that blocks the event loop. No response can be seen meanwhile, so it counts towards no timeout. */
+export function outsideTimeouts<Result>(work: () => Result): Result {
+  const startMs = performance.now();
+  try {
+    return work();
+  } finally {
+    blocked.ms += Math.floor(performance.now() - startMs);
+  }
+}
+
+/** The real clock for the timeouts of requests. It stands still during {@link outsideTimeouts}. */
+export const timeoutClock: Clock = {
+  monotonicMs: () => performance.now() - blocked.ms,
+  nowMs: () => Date.now(),
+  schedule(delayMs, callback) {
+    let cancel: () => void;
+    const arm = (leftMs: number): void => {
+      const [dueMs, blockedMs] = [timeoutClock.monotonicMs() + leftMs, blocked.ms];
+      cancel = systemClock.schedule(leftMs, () =>
+        blocked.ms === blockedMs ? callback() : arm(dueMs - timeoutClock.monotonicMs()),
+      );
+    };
+    arm(delayMs);
+    return () => cancel();
+  },
+};
