@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { basename, delimiter, extname, resolve } from 'node:path';
 import { openSession, VaultClient } from '@org/vault-lifecycle';
 import { jwt } from '@org/vault-lifecycle/auth/methods';
 import { envCredential, fromEnv, githubActionsIdToken } from '@org/vault-lifecycle/node';
@@ -23,6 +25,20 @@ async function readDeployKey(): Promise<string> {
   return data.key;
 }
 
+/** On Windows, commands such as `npm` are batch files, which need a shell. Returns the line for it. */
+function batchLine(name: string): string | undefined {
+  if (process.platform !== 'win32') return undefined;
+  const folders = name === basename(name) ? [...(process.env.PATH ?? '').split(delimiter), '.'] : ['.'];
+  const endings = extname(name) ? [''] : ['.com', '.exe', '.bat', '.cmd'];
+  const file = folders.flatMap(folder => endings.map(end => resolve(folder, name + end))).find(existsSync);
+  if (file === undefined || !/\.(bat|cmd)$/i.test(file)) return undefined;
+  // The shell interprets these characters even between quotes.
+  if (args.some(arg => /["%\r\n]/.test(arg)))
+    throw new Error(`${name} is a batch file; pass a value with ", % or a line break in a variable`);
+  return [file, ...args].map(word => `"${word.replace(/\\+$/, '$&$&')}"`).join(' ');
+}
+
+const shellLine = batchLine(command);
 const DEPLOY_KEY = await readDeployKey();
 if (env.GITHUB_ACTIONS) {
   // Tells the runner to mask each line of the key in the log.
@@ -30,7 +46,8 @@ if (env.GITHUB_ACTIONS) {
     console.log(`::add-mask::${line.replaceAll('%', '%25')}`);
 }
 
-const child = spawn(command, args, { stdio: 'inherit', env: { ...env, DEPLOY_KEY } });
+const options = { stdio: 'inherit', env: { ...env, DEPLOY_KEY } } as const;
+const child = shellLine ? spawn(shellLine, { ...options, shell: true }) : spawn(command, args, options);
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
 const [code] = await once(child, 'exit');
 process.exitCode = code ?? 1;
