@@ -2,8 +2,10 @@
  * Work that a session, a cache or a watch starts by itself must not keep a finished process alive for long.
  * Its signal says so, because the signal reaches every timer and socket of that work.
  */
+
 import { maxTimerMs } from './clock.ts';
 import { globalState } from './global-state.ts';
+import { startInterval, startTimer, stopInterval, stopTimer } from './timers.ts';
 
 const backgroundSignals = /* @__PURE__ */ globalState('background-signals', new WeakSet<AbortSignal>());
 
@@ -23,8 +25,8 @@ export function isBackground(signal: AbortSignal | undefined): boolean {
 
 /** Keeps the process alive until the returned function is called. */
 export function keepProcessAlive(): () => void {
-  const timer = setInterval(() => {}, maxTimerMs);
-  return () => clearInterval(timer);
+  const timer = startInterval(() => {}, maxTimerMs);
+  return () => stopInterval(timer);
 }
 
 /** This is enough for a healthy server to respond, and delays the exit only briefly during an outage. */
@@ -35,8 +37,8 @@ const graceMs = 2000;
  * called. A program may be waiting for its result through a listener or an event.
  */
 export function keepProcessAliveBriefly(): () => void {
-  const timer = setTimeout(() => {}, graceMs);
-  return () => clearTimeout(timer);
+  const timer = startTimer(() => {}, graceMs);
+  return () => stopTimer(timer);
 }
 
 /** Keeps the process alive until `work` has ended, because a caller is waiting for it. */

@@ -1,3 +1,5 @@
+import { startTimer, stopTimer, type Timer, unrefTimer } from './timers.ts';
+
 /** The source of time and timers. Tests can pass their own. */
 export interface Clock {
   /** Returns a monotonic time in milliseconds, for measuring durations. */
@@ -24,14 +26,14 @@ export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
   nowMs: () => Date.now(),
   schedule(delayMs, callback) {
-    let timer: ReturnType<typeof setTimeout>;
+    let timer: Timer;
     const arm = (left: number): void => {
       const timerMs = Math.min(Math.max(left, 0), maxTimerMs);
-      timer = setTimeout(() => (left > timerMs ? arm(left - timerMs) : callback()), timerMs);
-      if (typeof timer === 'object' && 'unref' in timer) timer.unref();
+      timer = startTimer(() => (left > timerMs ? arm(left - timerMs) : callback()), timerMs);
+      unrefTimer(timer);
     };
     arm(delayMs);
-    return () => clearTimeout(timer);
+    return () => stopTimer(timer);
   },
 };
 

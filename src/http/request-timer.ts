@@ -2,6 +2,7 @@ import { isBackground } from '../core/background.ts';
 import { maxTimerMs } from '../core/clock.ts';
 import { onAbort } from '../core/on-abort.ts';
 import { timeoutClock } from '../core/timeout-clock.ts';
+import { startTimer, stopTimer, type Timer, unrefTimer } from '../core/timers.ts';
 import { type OnStall, stallMs, TransportTimeout } from './transport.ts';
 
 export interface RequestTimerOptions {
@@ -27,7 +28,7 @@ export class RequestTimer {
   reason: unknown;
   readonly #options: RequestTimerOptions;
   readonly #unsubscribe: (() => void) | undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #timer: Timer | undefined;
   #lastProgressMs = 0;
   #deadlineMs: number | undefined;
   #stallMs: number;
@@ -60,8 +61,8 @@ export class RequestTimer {
   pause(): void {
     // After `unref`, Node keeps its internal list of timers with this duration, instead of rebuilding it for
     // the next request.
-    this.#timer?.unref?.();
-    clearTimeout(this.#timer);
+    unrefTimer(this.#timer);
+    stopTimer(this.#timer);
     this.#timer = undefined;
   }
 
@@ -93,8 +94,8 @@ export class RequestTimer {
     // The timer runs even without a limit. It keeps the process alive while the request waits for a connection
     // that background work is using.
     const leftMs = Math.ceil(atMs - nowMs);
-    this.#timer = setTimeout(() => this.#onTimer(), Math.min(leftMs, maxTimerMs));
-    if (isBackground(this.#options.signal)) this.#timer.unref?.();
+    this.#timer = startTimer(() => this.#onTimer(), Math.min(leftMs, maxTimerMs));
+    if (isBackground(this.#options.signal)) unrefTimer(this.#timer);
   }
 
   #onTimer(): void {

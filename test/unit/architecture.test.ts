@@ -213,6 +213,30 @@ describe('source files', () => {
     expect(wrong).toEqual([]);
   });
 
+  test('start timers only through core/timers.ts, because a global timer may be a number', () => {
+    const namesTimer = (node: ts.Node): boolean => {
+      if (!ts.isIdentifier(node)) return ts.forEachChild(node, namesTimer) === true;
+      if (node.text !== 'setTimeout') return node.text === 'setInterval';
+      // Sockets and requests have a method of that name.
+      return (
+        !ts.isMethodDeclaration(node.parent) &&
+        !/(?:socket|request)\??\.setTimeout$/i.test(node.parent.getText())
+      );
+    };
+    const found = [...sources].filter(([, source]) => namesTimer(source)).map(([file]) => file);
+    // The second one hides from fake timers, so it takes its timer from `node:timers`.
+    expect(found.sort()).toEqual(['core/timers.ts', 'testing/controls/weak-timer.ts']);
+  });
+
+  test.each([
+    ['rename', ['node/files/locked-file.ts']],
+    ['mkdir', ['node/files/disk-file.ts', 'testing/launcher/create-folder.ts']],
+  ])('import %s only where its failures on Windows are handled', (name, allowed) => {
+    const pattern = new RegExp(`\\b${name}(?:Sync)?\\b[^;]*\\} from 'node:fs`);
+    const found = [...sources].filter(([, { text }]) => pattern.test(text)).map(([file]) => file);
+    expect(found.sort()).toEqual(allowed);
+  });
+
   test('have no default export', () => {
     const wrong = [...sources].filter(([, source]) =>
       source.statements.some(

@@ -4,6 +4,7 @@ import { type FileHandle, readdir, stat, unlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { startInterval, stopInterval, unrefTimer } from '../../core/timers.ts';
 
 /**
  * How often the modification time of a partial file is updated as a heartbeat, even while no data arrives.
@@ -33,12 +34,13 @@ export function partialPath(path: string): string {
  * that stops it.
  */
 export function startHeartbeat(file: FileHandle): () => void {
-  const timer = setInterval(() => {
+  const timer = startInterval(() => {
     const now = new Date();
     // `file.utimes` throws under Yarn's Plug'n'Play.
     promisify(futimes)(file.fd, now, now).catch(() => {});
-  }, heartbeatIntervalMs).unref();
-  return () => clearInterval(timer);
+  }, heartbeatIntervalMs);
+  unrefTimer(timer);
+  return () => stopInterval(timer);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { startTimer } from '../../core/timers.ts';
 import { decodeText } from './decode-text.ts';
 import { readSmallFile, unreadable } from './read-small-file.ts';
 import { redactPath } from './redact-path.ts';
@@ -29,6 +30,6 @@ export async function readSettledFile(path: string, maxBytes: number): Promise<s
     const settled = after.mtimeMs === before.mtimeMs && (ageMs >= settledMs || ageMs < 0);
     // A pipe can be read only once, so it is never retried.
     if (settled || retries >= maxRetries || !after.isFile()) return decodeText(bytes, where);
-    await new Promise(resolve => setTimeout(resolve, settledMs / 2));
+    await new Promise<void>(resolve => startTimer(resolve, settledMs / 2));
   }
 }

@@ -1,5 +1,6 @@
 import type { Agent, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import { startInterval, stopInterval, type Timer, unrefTimer } from '../../core/timers.ts';
 import { keepAliveTimeoutMs, sweepEveryMs } from './keep-alive.ts';
 
 /**
@@ -7,7 +8,7 @@ import { keepAliveTimeoutMs, sweepEveryMs } from './keep-alive.ts';
  * same, but it sets a timer for every request, which adds about 5% to the cost of a request.
  */
 export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
-  let sweeper: ReturnType<typeof setInterval> | undefined;
+  let sweeper: Timer | undefined;
   /** The number of bytes that each idle connection had written at the last sweep. */
   let written = new Map<Socket, number>();
 
@@ -19,7 +20,7 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
       else written.set(socket, socket.bytesWritten);
     }
     if (written.size > 0) return;
-    clearInterval(sweeper);
+    stopInterval(sweeper);
     sweeper = undefined;
   };
   // This replaces the agent's own method, which recognizes only one spelling of the Keep-Alive header.
@@ -32,7 +33,7 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
     // The agent closes the socket if it is still idle when this timeout fires.
     if (socket.timeout !== timeoutMs) socket.setTimeout(timeoutMs);
     socket.unref();
-    sweeper ??= setInterval(sweep, sweepEveryMs).unref();
+    sweeper ??= unrefTimer(startInterval(sweep, sweepEveryMs));
     return true;
   };
   return agent;

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
+import { startTimer, stopTimer, unrefTimer } from '../../core/timers.ts';
 import type { Connect } from './connect.ts';
 import { nodeHeaderLimit } from './header-limit.ts';
 import { SocksHandshake } from './socks-handshake.ts';
@@ -62,9 +63,9 @@ export function socksTunnel(proxy: ProxyEndpoint, node: string, userinfo: Userin
       .getBuiltinModule('node:net')
       .connect({ host, port, noDelay: true, signal })
       .unref();
-    const timer = setTimeout(() => onError(timedOut()), connectTimeoutMs).unref();
+    const timer = unrefTimer(startTimer(() => onError(timedOut()), connectTimeoutMs));
     const finish = (error?: Error): void => {
-      clearTimeout(timer);
+      stopTimer(timer);
       socket.off('data', onData).off('end', onEnd).off('error', onError);
       socket.on('error', () => {});
       if (error === undefined) created(null, socket.ref());

@@ -1,5 +1,6 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { InvalidInputError } from '../../core/errors.ts';
+import { startTimer, stopTimer } from '../../core/timers.ts';
 import type { RequestTimer } from '../../http/request-timer.ts';
 import type { TransportRequest } from '../../http/transport.ts';
 
@@ -34,24 +35,24 @@ export class Upload {
   /** Sends the head of a request with `Expect: 100-continue`, then the body. */
   writeTo(outgoing: ClientRequest, timer: RequestTimer): void {
     const start = (): void => {
-      clearTimeout(fallback);
+      stopTimer(fallback);
       if (this.#started || outgoing.destroyed) return;
       this.#started = true;
       void this.#pump(outgoing, timer);
     };
-    const fallback = setTimeout(start, continueTimeoutMs);
+    const fallback = startTimer(start, continueTimeoutMs);
     outgoing.once('continue', start);
     // A Node stream is opened before it is read. It can therefore fail, and must be closed, even if the body
     // is never sent.
     const { Readable } = process.getBuiltinModule('node:stream');
     const open = this.#body instanceof Readable ? this.#body.once('error', start) : undefined;
     outgoing.once('close', () => {
-      clearTimeout(fallback);
+      stopTimer(fallback);
       // This also ends a stalled stream, on which the read loop would otherwise wait forever.
       open?.destroy();
     });
     outgoing.once('response', (incoming: IncomingMessage) => {
-      clearTimeout(fallback);
+      stopTimer(fallback);
       // If the server responds early, the rest of the body is not needed.
       incoming.once('end', () => void (outgoing.writableEnded || outgoing.destroy()));
     });

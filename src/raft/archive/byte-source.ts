@@ -1,4 +1,5 @@
 import { abortedError, InvalidInputError, waitFor } from '../../core/index.ts';
+import { startTimer } from '../../core/timers.ts';
 
 /** A source of bytes: a Web stream, a Node stream, a generator, an array of chunks, or a single chunk. */
 export type ByteSource =
@@ -43,7 +44,7 @@ export async function* chunksOf(
       sincePause += result.value.length;
       if (sincePause >= bytesBetweenPauses) {
         sincePause = 0;
-        await new Promise(resolve => setTimeout(resolve));
+        await new Promise<void>(resolve => startTimer(resolve, 0));
       }
     }
   } finally {

@@ -1,3 +1,4 @@
+import { startInterval, stopInterval } from '../../core/timers.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { WireRequest, WireResponse } from '../wire/message.ts';
@@ -76,11 +77,11 @@ async function send(
  */
 async function keepAliveUntil<T>(outcome: T | Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined || !(outcome instanceof Promise)) return outcome;
-  const connection = setInterval(() => {}, 60_000);
+  const connection = startInterval(() => {}, 60_000);
   try {
     return await outcome;
   } finally {
-    clearInterval(connection);
+    stopInterval(connection);
   }
 }
 

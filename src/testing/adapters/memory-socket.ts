@@ -1,4 +1,5 @@
 import { Duplex } from 'node:stream';
+import { refTimer, startTimer, stopTimer, type Timer, unrefTimer } from '../../core/timers.ts';
 
 /** One end of a connection inside this process. It does not keep the process alive. */
 export class MemorySocket extends Duplex {
@@ -6,7 +7,7 @@ export class MemorySocket extends Duplex {
   /** Completes the peer's pending write when this end is read. */
   #read: (() => void) | undefined;
   #idleMs = 0;
-  #idleTimer: ReturnType<typeof setTimeout> | undefined;
+  #idleTimer: Timer | undefined;
   /** Whether its timer keeps the process alive. An agent turns this off for idle sockets. */
   #holds = true;
   readonly remoteAddress = '127.0.0.1';
@@ -52,7 +53,7 @@ export class MemorySocket extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-    clearTimeout(this.#idleTimer);
+    stopTimer(this.#idleTimer);
     const peer = this.#peer;
     this.#peer = undefined;
     this._read();
@@ -83,11 +84,11 @@ export class MemorySocket extends Duplex {
   }
 
   #active(): void {
-    if (this.#idleTimer !== undefined) clearTimeout(this.#idleTimer);
+    stopTimer(this.#idleTimer);
     this.#idleTimer = undefined;
     if (this.#idleMs === 0 || this.destroyed) return;
-    this.#idleTimer = setTimeout(() => this.emit('timeout'), this.#idleMs);
-    if (!this.#holds) this.#idleTimer.unref();
+    this.#idleTimer = startTimer(() => this.emit('timeout'), this.#idleMs);
+    if (!this.#holds) unrefTimer(this.#idleTimer);
   }
 
   setKeepAlive(): this {
@@ -100,13 +101,13 @@ export class MemorySocket extends Duplex {
 
   ref(): this {
     this.#holds = true;
-    this.#idleTimer?.ref();
+    refTimer(this.#idleTimer);
     return this;
   }
 
   unref(): this {
     this.#holds = false;
-    this.#idleTimer?.unref();
+    unrefTimer(this.#idleTimer);
     return this;
   }
 }

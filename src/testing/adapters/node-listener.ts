@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { type TlsOptions, Server as TlsServer } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
+import { startInterval, stopInterval, type Timer, unrefTimer } from '../../core/timers.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { Connection } from '../http1/index.ts';
@@ -30,7 +31,7 @@ export class NodeListener {
   #server: Server | undefined;
   #tlsServer: TlsServer | undefined;
   #port: number;
-  #watch: ReturnType<typeof setInterval> | undefined;
+  #watch: Timer | undefined;
   readonly #unlisten: readonly (() => void)[];
   #closed = false;
 
@@ -78,7 +79,7 @@ export class NodeListener {
   #stopListening(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
-    clearInterval(this.#watch);
+    stopInterval(this.#watch);
     this.#watch = undefined;
     for (const socket of this.#sockets.keys()) socket.destroy();
     this.#sockets.clear();
@@ -118,12 +119,12 @@ export class NodeListener {
 
   #accept(socket: Socket): void {
     this.#sockets.set(socket, { openedMs: Date.now(), connection: undefined });
-    this.#watch ??= setInterval(() => this.#closeTimedOut(), pollIntervalMs).unref();
+    this.#watch ??= unrefTimer(startInterval(() => this.#closeTimedOut(), pollIntervalMs));
     socket.on('error', () => {});
     socket.once('close', () => {
       this.#sockets.delete(socket);
       if (this.#sockets.size === 0) {
-        clearInterval(this.#watch);
+        stopInterval(this.#watch);
         this.#watch = undefined;
       }
     });

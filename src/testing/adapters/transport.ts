@@ -1,4 +1,5 @@
 import { onAbort } from '../../core/on-abort.ts';
+import { startTimer, stopTimer, type Timer } from '../../core/timers.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { WireResponse } from '../wire/message.ts';
@@ -112,19 +113,19 @@ class FakeResponse implements TransportResponse {
 /** Combines the caller's signal, a timeout, and the abort of a stalled request into one signal. */
 class Limit {
   readonly #controller = new AbortController();
-  readonly #timer: ReturnType<typeof setTimeout>;
-  #stalls: ReturnType<typeof setTimeout> | undefined;
+  readonly #timer: Timer;
+  #stalls: Timer | undefined;
   readonly #unlisten: (() => void) | undefined;
 
   constructor(timeoutMs: number, { signal, onStall, firstStallMs = stallMs }: TransportRequest) {
     const stalled = (): void => {
-      this.#stalls = setTimeout(stalled, stallMs);
+      this.#stalls = startTimer(stalled, stallMs);
       onStall?.(reason => this.#controller.abort(reason));
     };
-    this.#stalls = onStall && setTimeout(stalled, firstStallMs);
+    this.#stalls = onStall && startTimer(stalled, firstStallMs);
     if (signal?.aborted) this.#controller.abort(signal.reason);
     this.#unlisten = signal && onAbort(signal, () => this.#controller.abort(signal.reason));
-    this.#timer = setTimeout(() => {
+    this.#timer = startTimer(() => {
       const error = Object.assign(new Error(`no response within ${timeoutMs} ms`), {
         code: 'TRANSPORT_TIMEOUT',
       });
@@ -137,8 +138,8 @@ class Limit {
   }
 
   stop(): void {
-    clearTimeout(this.#timer);
-    clearTimeout(this.#stalls);
+    stopTimer(this.#timer);
+    stopTimer(this.#stalls);
     this.#unlisten?.();
   }
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import { durationMs } from '../../core/duration.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { startTimer, stopTimer, type Timer, unrefTimer } from '../../core/timers.ts';
 import { aFunction, aStep, checkArgument } from './check-argument.ts';
 import { Life } from './disposal.ts';
 
@@ -134,17 +135,17 @@ export class FakeClock {
 
   /** Sets one timer for each waiter. */
   #schedule(untilMs: number, callback: () => void, holds: 'process' | 'nothing' = 'process'): () => void {
-    let timer: ReturnType<typeof setTimeout> | undefined;
+    let timer: Timer | undefined;
     const arm = (delayMs: number): void => {
-      timer = setTimeout(check, delayMs);
-      if (holds === 'nothing') timer.unref();
+      timer = startTimer(check, delayMs);
+      if (holds === 'nothing') unrefTimer(timer);
     };
     const cancel = (): void => {
-      clearTimeout(timer);
+      stopTimer(timer);
       this.#sleepers.delete(check);
     };
     const check = (): void => {
-      clearTimeout(timer);
+      stopTimer(timer);
       const left = untilMs - this.now();
       if (left <= 0) {
         cancel();

@@ -1,4 +1,5 @@
 import timers from 'node:timers';
+import { unrefTimer } from '../../core/timers.ts';
 
 // Fake timers also replace the members of this module, so they are read before any test runs.
 const { setTimeout, clearTimeout } = timers;
@@ -14,6 +15,6 @@ export function setWeakTimer(callback: () => void, delayMs: number): () => void 
   // Deno's test sanitizer reports even an unref'd timer, which would fail a test that does not dispose its fake.
   if ('Deno' in globalThis) return () => {};
   const weak = new WeakRef(callback);
-  const timer = setTimeout(() => weak.deref()?.(), Math.min(delayMs, maxDelayMs)).unref();
+  const timer = unrefTimer(setTimeout(() => weak.deref()?.(), Math.min(delayMs, maxDelayMs)));
   return () => clearTimeout(timer);
 }

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { startTimer, stopTimer, unrefTimer } from '../../core/timers.ts';
 import type { WireResponse } from '../wire/message.ts';
 import type { HttpError } from './http-error.ts';
 import type { RequestHead } from './parse-head.ts';
@@ -274,9 +275,9 @@ class ServedConnection implements Connection {
     // Unread bytes would reset the connection and the client would lose the last response, so reading continues.
     socket.resume();
     if (this.#options.lingerMs > 0) {
-      const timer = setTimeout(() => socket.destroy(), this.#options.lingerMs);
-      timer.unref();
-      socket.once('close', () => clearTimeout(timer));
+      const timer = startTimer(() => socket.destroy(), this.#options.lingerMs);
+      unrefTimer(timer);
+      socket.once('close', () => stopTimer(timer));
     }
   }
 }

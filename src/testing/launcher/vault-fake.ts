@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { text as readText } from 'node:stream/consumers';
+import { startInterval, stopInterval } from '../../core/timers.ts';
 import { endWithRunner } from './exit-with-runner.ts';
 import { launch } from './launch.ts';
 import type { LauncherSignal } from './launcher-io.ts';
@@ -30,10 +31,10 @@ process.exitCode = await launch(path, args, {
     const [first] = came.splice(0, 1);
     if (first !== undefined) return Promise.resolve(first);
     // This timer keeps a server without listeners running.
-    const alive = setInterval(() => {}, 2 ** 30);
+    const alive = startInterval(() => {}, 2 ** 30);
     return new Promise(resolve => {
       waiting = signal => {
-        clearInterval(alive);
+        stopInterval(alive);
         resolve(signal);
       };
     });

@@ -1,3 +1,4 @@
+import { startInterval, stopInterval, type Timer, unrefTimer } from '../../../core/timers.ts';
 import { ConnectionExpiry } from '../connection-expiry.ts';
 import { sweepEveryMs } from '../keep-alive.ts';
 import { Connection, type ConnectionOwner, smallRequestBytes } from './connection.ts';
@@ -36,7 +37,7 @@ export class Pool implements ConnectionOwner {
   readonly #spare = new Set<Connection>();
   readonly #unwritten: Connection[] = [];
   #count = 0;
-  #sweeper: ReturnType<typeof setInterval> | undefined;
+  #sweeper: Timer | undefined;
 
   constructor(dial: Dial, maxSockets: number, expiry: ConnectionExpiry = new ConnectionExpiry()) {
     this.expiry = expiry;
@@ -93,7 +94,7 @@ export class Pool implements ConnectionOwner {
     if (next === undefined) {
       this.#idle.push(connection);
       connection.unref();
-      this.#sweeper ??= setInterval(() => this.#sweep(), sweepEveryMs).unref();
+      this.#sweeper ??= unrefTimer(startInterval(() => this.#sweep(), sweepEveryMs));
       return;
     }
     // A connection that is still being opened for this request may end up unused, so it must not keep the
@@ -165,7 +166,7 @@ export class Pool implements ConnectionOwner {
     const sinceMs = performance.now() - sweepEveryMs;
     for (const connection of [...this.#idle]) if (connection.lastUsedMs <= sinceMs) connection.close();
     if (this.#idle.length > 0) return;
-    clearInterval(this.#sweeper);
+    stopInterval(this.#sweeper);
     this.#sweeper = undefined;
   }
 }
