@@ -50,7 +50,10 @@ export function watchedCredential(
         const same = now.mtimeMs === before.mtimeMs && now.ino === before.ino && now.size === before.size;
         if (!same && now.mtimeMs > 0) changed();
       };
-      watchFile(path, { persistent: false, interval: pollMs }, onPoll);
+      const watcher = watchFile(path, { persistent: false, interval: pollMs }, onPoll);
+      // Deno ignores `persistent`. A path has one watcher for the whole process, so one that the program started is
+      // left as it is. A mock of `node:fs` may lack these methods.
+      if (watcher?.listenerCount?.('change') === 1) watcher.unref?.();
       return () => unwatchFile(path, onPoll);
     },
     async accepted() {

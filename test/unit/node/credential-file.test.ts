@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
 import { mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { reveal, type Secret } from '../../../src/core/secret.ts';
 import { secretIdFile, tokenFile } from '../../../src/node/logins/credential-file.ts';
 import { failure } from '../../support/failure.ts';
@@ -151,5 +153,35 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
 
   it('with an empty path is rejected', () => {
     expect(() => secretIdFile('')).toThrow('path: must name the file with the secret_id');
+  });
+});
+
+describe('watching a credential file', () => {
+  const activeWatchers = (): number =>
+    process.getActiveResourcesInfo().filter(name => name === 'StatWatcher').length;
+
+  it('does not keep the process alive where watchFile ignores `persistent`, as on Deno', () => {
+    const { watchFile } = fs;
+    const persistent = (file: string, _: object, listener: () => void) => watchFile(file, listener);
+    const spy = vi.spyOn(fs, 'watchFile').mockImplementation(persistent as never);
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+      fs.unwatchFile(path);
+    });
+    const before = activeWatchers();
+    for (const source of [secretIdFile(path), secretIdFile(path)]) source.watch?.(() => {});
+    expect(spy).toHaveBeenCalledTimes(2);
+    expect(activeWatchers()).toBe(before);
+  });
+
+  it("lets the program's own watcher of that file keep the process alive", () => {
+    const before = activeWatchers();
+    fs.watchFile(path, () => {});
+    onTestFinished(() => fs.unwatchFile(path));
+    const stop = secretIdFile(path).watch?.(() => {});
+    stop?.();
+    expect(activeWatchers()).toBe(before + 1);
   });
 });
