@@ -1,7 +1,9 @@
 import type { Secret } from '../core/secret.ts';
 
 /** The names of the request fields that can hold a credential, key material or plaintext. */
-type CredentialName =
+type CredentialName<Path> =
+  // The `id` of a new token is the token itself.
+  | (Path extends `create${string}` ? 'id' : never)
   | `${string}${'password' | 'secret' | 'token' | 'key' | 'jwt' | 'otp' | 'nonce' | 'request_headers'}`
   | 'backup'
   | 'bindpass'
@@ -24,18 +26,19 @@ type CredentialName =
   | 'url';
 
 /** A path parameter is never a `Secret`, because errors show the path. */
-type OrSecret<Value, Name, Path> = Name extends CredentialName
-  ? Path extends `${string}{${'' | '+'}${Name}}${string}`
-    ? Value
-    : string extends Value
-      ? Value | Secret
-      : Value
-  : Value;
+type OrSecret<Value, Name, Path> =
+  Name extends CredentialName<Path>
+    ? Path extends `${string}{${'' | '+'}${Name}}${string}`
+      ? Value
+      : string extends Value
+        ? Value | Secret
+        : Value
+    : Value;
 
 /**
  * The fields of a request in which each credential may be a `Secret`, or `never` if it has none. The table of
  * operations keeps `string`, because programs read its types.
  */
-export type WithSecrets<Fields, Path> = [keyof Fields & CredentialName] extends [never]
+export type WithSecrets<Fields, Path> = [keyof Fields & CredentialName<Path>] extends [never]
   ? never
   : { [Name in keyof Fields]: OrSecret<Fields[Name], Name, Path> };

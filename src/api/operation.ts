@@ -1,6 +1,6 @@
 import type { AuthEnvelope, AuthInfo, Envelope, WrapInfo } from '../core/envelope.ts';
 import type { IfExact } from '../core/type-options.ts';
-import type { CallOptions, RequestOptions } from '../http/request/route.ts';
+import type { CallOptions } from '../http/request/route.ts';
 
 export type { Duration } from '../core/duration.ts';
 
@@ -56,30 +56,37 @@ type OrUndefined<Fields> = {
   [Name in keyof Fields]: None extends Pick<Fields, Name> ? Fields[Name] | undefined : Fields[Name];
 };
 
-type WrapOptions = CallOptions & Pick<RequestOptions, 'wrapTtl'>;
+type WrapOptions<Ttl> = CallOptions & {
+  /** Wraps the response in a token with this TTL, such as `5m`. The token is in `wrap_info`, and `data` is `null`. */
+  readonly wrapTtl?: Ttl | undefined;
+};
 
 /**
  * Options of an operation that only some servers support. `Servers` names them for information; you do not
  * need to pass anything.
  */
-export interface OnlyOn<Servers> extends WrapOptions {
+export interface OnlyOn<Servers, Ttl = string> extends WrapOptions<Ttl> {
   readonly servers?: Servers;
 }
 
-type Options<Called extends Operation> = [Called['on']] extends [never] ? WrapOptions : OnlyOn<Called['on']>;
+type Options<Called extends Operation, Ttl> = [Called['on']] extends [never]
+  ? WrapOptions<Ttl>
+  : OnlyOn<Called['on'], Ttl>;
 
 /** The arguments after the path: the fields, which are optional if none is required, and the options. */
-export type OperationArguments<Called extends Operation> = ArgumentsWith<Called, never, unknown>;
+export type OperationArguments<Called extends Operation> = ArgumentsWith<Called, never, unknown, string>;
 
 /** The arguments after the path. The fields may also be `Fields`, and the options must also be `Given`. */
-export type ArgumentsWith<Called extends Operation, Fields, Given> = [Called['gives']] extends ['bytes']
+export type ArgumentsWith<Called extends Operation, Fields, Given, Ttl = string | number> = [
+  Called['gives'],
+] extends ['bytes']
   ? [
       fields: OrUndefined<Called['takes']> | OrUndefined<Fields>,
-      options: Options<Called> & Given & { readonly expect: 'stream' },
+      options: Options<Called, Ttl> & Given & { readonly expect: 'stream' },
     ]
   : None extends Called['takes']
-    ? [fields?: OrUndefined<Called['takes']> | OrUndefined<Fields>, options?: Options<Called> & Given]
-    : [fields: OrUndefined<Called['takes']> | OrUndefined<Fields>, options?: Options<Called> & Given];
+    ? [fields?: OrUndefined<Called['takes']> | OrUndefined<Fields>, options?: Options<Called, Ttl> & Given]
+    : [fields: OrUndefined<Called['takes']> | OrUndefined<Fields>, options?: Options<Called, Ttl> & Given];
 
 /** A login that still needs MFA has no token, so it has neither policies nor a token type. */
 type LoginAnswer = Omit<Envelope<Values | null>, 'auth'> & {

@@ -1,6 +1,7 @@
 import type { Duration } from '../core/duration.ts';
 import type { AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
+import { isSame } from '../core/json.ts';
 import { credentialText, revealIfSecret, type Secret, type WithSecrets } from '../core/secret.ts';
 import { withoutFields } from '../core/without-fields.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
@@ -166,7 +167,8 @@ export class AppRoleApi {
       const unchanged = (['local_secret_ids', 'secret_id_bound_cidrs'] as const).filter(
         name => current[name] === request[name],
       );
-      await this.#requester.request(route, { ...call, body: withoutFields(call.body, unchanged) });
+      const body = withoutFields(call.body, [...unchanged, ...shadowingFields(request, current)]);
+      await this.#requester.request(route, { ...call, body });
     }
     const ignoredBy = { openbao: { alias_metadata }, vault: { token_strictly_bind_ip } };
     await warnOfUnsupportedFields(this.#requester, 'approle.writeRole', ignoredBy, options);
@@ -368,4 +370,13 @@ export function underEitherName<Value>(
     throw new InvalidInputError(name, `differs from "${otherName}", which means the same; pass one of them`);
   }
   return [name, value];
+}
+
+/** A read has some settings under two names, and servers prefer the newer one even if only the older was edited. */
+function shadowingFields(request: object, current: AppRole): string[] {
+  const isEdited = (name: keyof AppRole): boolean =>
+    !isSame(Reflect.get(request, name) ?? current[name], current[name]);
+  return (['policies', 'period'] as const)
+    .filter(name => isEdited(name) && !isEdited(`token_${name}`))
+    .map(name => `token_${name}`);
 }

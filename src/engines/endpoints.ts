@@ -1,10 +1,9 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
-import { isVaultError } from '../core/errors.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
-import { addedCheck } from '../http/request/added-check.ts';
 import type { Call } from '../http/request/call.ts';
 import { checkOptions } from '../http/request/check-options.ts';
+import { readBeforeWrite } from '../http/request/read-before-write.ts';
 import { type ListOptions, listKeys, listPages } from '../http/response/list-keys.ts';
 import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -68,13 +67,11 @@ export class Endpoints {
     params: NonNullable<Call['params']>,
     options: CallOptions | undefined,
   ): Promise<Data | 'missing' | 'unknown'> {
-    try {
-      const call = addedCheck({ ...options, params, repeat: 'unsent', fromLeader: true });
-      return (await unlessMissing(this.data<Data>(route, call))) ?? 'missing';
-    } catch (error) {
-      if (isVaultError(error, 'ABORTED') || isVaultError(error, 'TIMEOUT')) throw error;
-      return 'unknown';
-    }
+    const found = await readBeforeWrite(
+      { ...options, params },
+      async call => (await unlessMissing(this.data<Data>(route, call))) ?? ('missing' as const),
+    );
+    return found ?? 'unknown';
   }
 
   /**

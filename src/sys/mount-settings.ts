@@ -1,7 +1,6 @@
 import { isSame } from '../core/json.ts';
 import { withoutFields } from '../core/without-fields.ts';
-import { unlessBlocked } from '../http/errors/intermediary.ts';
-import { addedCheck } from '../http/request/added-check.ts';
+import { readBeforeWrite } from '../http/request/read-before-write.ts';
 import { isRequested, warnOfNoEffect, warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { MountRequest, MountTune, UserLockoutConfig, UserLockoutSettings } from './routes.ts';
@@ -10,21 +9,26 @@ import type { MountRequest, MountTune, UserLockoutConfig, UserLockoutSettings } 
 type Table = 'mounts' | 'auth';
 
 /** Settings to change, which may have the lockout under the names that reads use. */
-export type TuneInput = Omit<MountTune, 'user_lockout_config'> &
-  UserLockoutSettings & {
-    readonly user_lockout_config?: (UserLockoutConfig & UserLockoutSettings) | undefined;
-  };
+// The tuple hides the alias, so that a library's declarations spell the type out instead of failing to import it.
+export type TuneInput = [
+  Omit<MountTune, 'user_lockout_config'> &
+    UserLockoutSettings & {
+      readonly user_lockout_config?: (UserLockoutConfig & UserLockoutSettings) | undefined;
+    },
+][0];
 
 /** A new mount, which may be an edited entry of a list. */
-export type MountInput = Omit<MountRequest, 'config' | 'options'> & {
-  readonly options?: MountTune['options'];
-  readonly config?:
-    | (Omit<NonNullable<MountRequest['config']>, 'user_lockout_config'> & {
-        /** @deprecated It has no effect here. Pass it to `sys.auth.tune`. */
-        readonly user_lockout_config?: TuneInput['user_lockout_config'];
-      })
-    | undefined;
-};
+export type MountInput = [
+  Omit<MountRequest, 'config' | 'options'> & {
+    readonly options?: MountTune['options'];
+    readonly config?:
+      | (Omit<NonNullable<MountRequest['config']>, 'user_lockout_config'> & {
+          /** @deprecated It has no effect here. Pass it to `sys.auth.tune`. */
+          readonly user_lockout_config?: TuneInput['user_lockout_config'];
+        })
+      | undefined;
+  },
+][0];
 
 /** Enables a mount, and warns of each field that the server has ignored. */
 export async function enableMount(
@@ -71,8 +75,9 @@ export async function tuneMount(
   // Every read has this field, and no tune does. A read shows inherited TTLs as if they were the mount's own, and
   // built-in mounts reject some of their own settings, so only what differs is sent.
   if ('force_no_cache' in Object(given)) {
-    const read = addedCheck({ ...call, fromLeader: true });
-    const current = (await vault.request(`GET /sys/${table}/{+path}/tune`, read).catch(unlessBlocked))?.data;
+    const current = (
+      await readBeforeWrite(call, read => vault.request(`GET /sys/${table}/{+path}/tune`, read))
+    )?.data;
     const unchanged = Object.entries(current ?? {}).filter(([name, value]) =>
       isSame(value, Reflect.get(given, name)),
     );

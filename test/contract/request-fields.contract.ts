@@ -222,3 +222,13 @@ it('patchMetadata with null removes all custom metadata', async () => {
   await patchMetadata(root, 'kv', 'labelled', { custom_metadata: null });
   expect((await kv.readMetadata('labelled')).custom_metadata).toBeNull();
 });
+
+it.each(['policies', 'token_policies'])(
+  'an edit of %s applies to an AppRole that has both names',
+  async name => {
+    const approle = root.auth.approle();
+    await root.write(`auth/approle/role/${name}`, { policies: ['a'] });
+    await approle.writeRole(name, { ...(await approle.readRole(name)), [name]: ['b'] });
+    expect((await approle.readRole(name)).token_policies).toEqual(['b']);
+  },
+);

@@ -16,7 +16,7 @@ export async function main(vault: VaultClient, maybe: { wrapTtl?: string }): Pro
   entity.data.id;
   const { write, list } = api(vault, 'auth/approle');
   const [path, role] = ['role/{role_name}/secret-id', { role_name: 'app' }] as const;
-  const wrapped = await write(path, role, { wrapTtl: '5m' });
+  const wrapped = await write(path, role, { wrapTtl: 300 });
   // @ts-expect-error: the data is in the wrapping token
   wrapped.data.secret_id;
   // @ts-expect-error: it may be wrapped

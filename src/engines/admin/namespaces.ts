@@ -89,7 +89,7 @@ export class Namespaces {
    */
   patch(
     name: string,
-    change: { readonly custom_metadata: Readonly<Record<string, string | null>> },
+    change: { readonly custom_metadata: Readonly<Record<string, string | null>> | null },
     options?: CallOptions,
   ): Promise<Namespace> {
     return supported(

@@ -1,8 +1,7 @@
-import { placeholder } from '../../core/secret.ts';
 import { describeRequest } from '../errors/describe-request.ts';
 import { warnOnce } from '../response/warn-once.ts';
 import type { Call } from './call.ts';
-import { placeholderProblem } from './placeholder-warning.ts';
+import { placeholderPattern, placeholderProblem } from './placeholder-warning.ts';
 
 const credentialNames =
   /pass|secret|token|key|jwt|otp|credential|signature|pkcs7|pem|ur[il]|mfa_|verifier|_json$|^(?:(?:role_)?id|code|pin|input)$/;
@@ -27,7 +26,7 @@ export function warnOfPlaceholder(call: Call, what: string): void {
 }
 
 function hasPlaceholder(value: unknown, isCredential: boolean): boolean {
-  if (typeof value === 'string') return isCredential && value.includes(placeholder);
+  if (typeof value === 'string') return isCredential && placeholderPattern.test(value);
   return Object.entries(value ?? {}).some(
     ([name, item]) =>
       !freeFormNames.test(name) && hasPlaceholder(item, isCredential || credentialNames.test(name)),

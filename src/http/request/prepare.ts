@@ -11,6 +11,7 @@ import { checkOptions, type OptionRules } from './check-options.ts';
 import { checkCallHeaders, checkNamespace, checkToken, mergeHeaders, requestsWrapping } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
 import { warnOfPlaceholder, warnOfPlaceholderFields } from './placeholder-credentials.ts';
+import { placeholderPattern } from './placeholder-warning.ts';
 import { isWriteMethod, parseRoute, type Repeat } from './route.ts';
 
 /** Paths of secrets engines, at any mount, where a read creates a user or a key, or changes a password. */
@@ -90,7 +91,8 @@ export function prepare(
   const reads = namedOrigins !== undefined || isNodeLocal ? 'any' : clientReads;
   const hasEffect = writes || readCreates(call.route, path);
   const body = call.rawBody !== undefined || call.body === undefined ? undefined : encodeBody(call.body);
-  if (body?.includes(placeholder) && !storesBody(call)) warnOfPlaceholderFields(call, path, body);
+  if (body !== undefined && placeholderPattern.test(body) && !storesBody(call))
+    warnOfPlaceholderFields(call, path, body);
   return {
     call,
     route: parsed.route,

@@ -4,17 +4,17 @@ import type { CallOptions, Requester } from '../../routes.ts';
 import type { Kv2Metadata, Kv2MetadataRequest } from '../routes.ts';
 
 /** A request that may be edited metadata, in which `custom_metadata` is `null` if there is none. */
-export type MetadataInput<Request extends { readonly custom_metadata?: unknown }> = Omit<
-  Request,
-  'custom_metadata'
-> & {
-  readonly custom_metadata?: Request['custom_metadata'] | null;
-};
+// The tuple hides the alias, so that a library's declarations spell the type out instead of failing to import it.
+export type MetadataInput<Request> = [
+  { readonly [Key in keyof Request]: Key extends 'custom_metadata' ? Request[Key] | null : Request[Key] },
+][0];
 
-export type MetadataOptions = CallOptions & {
-  /** @internal True if a procedure has added `metadata_cas` for the servers that support it. */
-  readonly isCasOptional?: boolean;
-};
+export type MetadataOptions = [
+  CallOptions & {
+    /** @internal True if a procedure has added `metadata_cas` for the servers that support it. */
+    readonly isCasOptional?: boolean;
+  },
+][0];
 
 const readOnlyFields: readonly (keyof Kv2Metadata)[] = [
   'created_time',

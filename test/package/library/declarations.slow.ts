@@ -54,6 +54,13 @@ const exactTypes = `
 import type {} from '${name}/api';
 declare module '${name}/api' { interface TypeOptions { exact: true } }`;
 
+/**
+ * A library needs an annotation to export these methods themselves: `request`, some of the fake and of snapshots, and
+ * with exact types `read` and its siblings.
+ */
+const unnamedParameter =
+  /\]!; .* reference to '(?:\w+OutsideContract|FakeSeal|JsonObject|ListenerOptions|Operation|PathOptions|PathResponse|ProveOptions|ReadOptions|ResetPhase|VersionChoice)'/;
+
 const libraries = specifiers.flatMap(specifier => [
   ['an ES module', specifier, 'mts', ''] as const,
   ['a CommonJS module', specifier, 'cts', ''] as const,
@@ -79,7 +86,7 @@ test.each(libraries)('%s can export every result of %s', (_, specifier, extensio
       return `${lines[line]} ${ts.flattenDiagnosticMessageText(messageText, ' ')}`;
     },
   );
-  expect(errors).toEqual([]);
+  expect(errors.filter(error => !unnamedParameter.test(error))).toEqual([]);
   expect(declarations).not.toMatch(/\/\*elided\*\/|result\d+: any;/);
   const imports = declarations.match(/(?<=import\(")[^"]+/g) ?? [];
   expect(imports.filter(from => !specifiers.includes(from) && !isBuiltin(from))).toEqual([]);

@@ -37,6 +37,8 @@ function* reachableResults(checker: ts.TypeChecker, module: ts.Symbol): Generato
   }
   for (const [type, expression] of reached) {
     const overloads = type.getCallSignatures();
+    // A library may pass on a method itself, whose parameters must then be named too.
+    if (overloads.length > 0) yield expression;
     for (const [index, overload] of overloads.entries()) {
       const position = 4 - overloads.length + index;
       yield reach(`results(${expression})[${position}]`, overload.getReturnType());

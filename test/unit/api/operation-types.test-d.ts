@@ -46,6 +46,7 @@ declare const secret: Secret;
 test('a credential may be a Secret in a call, but not in the path or in the table of operations', () => {
   void api(vault, 'auth/userpass').write('login/{username}', { username: 'ada', password: secret });
   void api(vault, 'sys').write('unseal', { key: secret });
+  void api(vault, 'auth/token').write('create', { id: secret }, { wrapTtl: 60 });
   void api(vault, 'ldap').write('config', { bindpass: secret });
   void api(vault, 'database').write('config/{name}', { name: 'db', password: secret });
   // @ts-expect-error: this key is a name in the path

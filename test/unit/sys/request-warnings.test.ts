@@ -68,6 +68,13 @@ it.each<Row>([
     (vault, value) =>
       database(vault).writeConnection('a', { plugin_name: 'p', connection_url: `postgres://a:${value}@db` }),
   ],
+  [
+    'an encoded URL',
+    (vault, value) =>
+      database(vault).writeConnection('a', {
+        connection_url: `postgres://a:${encodeURIComponent(`${value}`)}@db`,
+      }),
+  ],
   ['a call of api', (vault, value) => api(vault, 'ldap').write('config', { bindpass: `${value}` })],
   [
     'a call of api with a mount',
@@ -109,4 +116,13 @@ it("a write with one product's field succeeds without a warning if the product c
   const warnings = captureWarnings();
   await sentBy(vault => vault.auth.approle().writeRole('a', { token_strictly_bind_ip: true }), '');
   expect(warnings).toEqual([]);
+});
+
+it('a tune that was read is written to a mock that handles only the write', async () => {
+  const transport = scriptedTransport(async ({ method }) =>
+    method === 'POST' ? { status: 204 } : new Error('no handler'),
+  );
+  const read = { force_no_cache: false, max_lease_ttl: 60 };
+  await new VaultClient({ address: 'https://vault.example', transport }).sys.mounts.tune('a', read);
+  expect(transport.sent.at(-1)?.body).toBe('{"max_lease_ttl":60}');
 });
