@@ -1,4 +1,5 @@
 import type { Cases } from '../project.ts';
+import { runReadmePrograms, writePortablePrograms } from '../readme-programs.ts';
 
 function onNode(major: 20 | 22 | 24 | 26): Cases[string] {
   return async project => {
@@ -6,6 +7,7 @@ function onNode(major: 20 | 22 | 24 | 26): Cases[string] {
     await project.use(`node-${major}`);
     await project.expect('node --version && node main.js', new RegExp(`^v${major}\\..*\nit works\n$`));
     await project.expect('node one-copy.cjs');
+    await runReadmePrograms(project, 'node');
   };
 }
 
@@ -19,12 +21,14 @@ export const runtimes: Cases = {
     await project.install('bun');
     await project.expect('bun --no-install main.js');
     await project.expect('bun --no-install one-copy.cjs');
+    await runReadmePrograms(project, 'bun --no-install');
   },
 
   async deno(project) {
     await project.install('deno');
     await project.expect('deno run -A main.js');
     await project.expect('deno run -A one-copy.cjs');
+    await runReadmePrograms(project, 'deno run -A');
     project.write({
       'net.js':
         "import { useClient } from './client.js'; console.log(await useClient(JSON.parse(Deno.args[0])));",
@@ -35,9 +39,16 @@ export const runtimes: Cases = {
   async worker(project) {
     await project.install('miniflare');
     await project.use('esbuild', 'node-24');
+    writePortablePrograms(project);
+    project.write({
+      'entry.js': `
+        import { runReadme } from './readme.js';
+        import worker from './worker.js';
+        export default { fetch: (...given) => runReadme().then(() => worker.fetch(...given)) };`,
+    });
     // The conditions that Wrangler bundles with.
     await project.run(
-      'esbuild worker.js --bundle --format=esm --conditions=workerd,worker,browser --outdir=out',
+      'esbuild worker=entry.js --bundle --format=esm --conditions=workerd,worker,browser --outdir=out',
     );
     await project.expect('node in-miniflare.js');
   },
@@ -45,7 +56,11 @@ export const runtimes: Cases = {
   async chromium(project) {
     await project.install('playwright');
     await project.use('esbuild');
-    await project.run('esbuild page.js --bundle --minify --format=esm --outdir=out');
+    writePortablePrograms(project);
+    project.write({
+      'entry.js': "import { runReadme } from './readme.js'; await runReadme(); await import('./page.js');",
+    });
+    await project.run('esbuild page=entry.js --bundle --minify --format=esm --outdir=out');
     const browser = await project.run('command -v chromium || command -v google-chrome');
     await project.expect(`node in-chromium.js '${browser.trim()}' out/page.js`);
   },
