@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
@@ -9,18 +9,19 @@ import { type CredentialFileOptions, watchedCredential } from '../files/watched-
  * that sets it, and otherwise into the user's profile.
  */
 export function homeTokenFile(options: CredentialFileOptions): CredentialSource {
-  const homePath = join(process.env['HOME'] || homedir(), '.vault-token');
+  // Elsewhere `homedir` already follows `HOME`, and Deno would need another permission to read it.
+  const homePath = join((process.platform === 'win32' && process.env['HOME']) || homedir(), '.vault-token');
   const profilePath = join(homedir(), '.vault-token');
   const home = watchedCredential('token', homePath, options);
   if (homePath === profilePath) return home;
   const profile = watchedCredential('token', profilePath, options);
   let found: CredentialSource | undefined;
   return {
-    read(context) {
+    async read(context) {
       // Deleting the token under `HOME` must not switch a running program to another login.
-      if (existsSync(homePath)) found = home;
-      else if (existsSync(profilePath)) found ??= profile;
-      return (found ?? home).read(context);
+      if (await exists(homePath)) found = home;
+      else if (await exists(profilePath)) found ??= profile;
+      return await (found ?? home).read(context);
     },
     watch(changed) {
       const stops = [home, profile].map(source => source.watch?.(changed));
@@ -30,4 +31,8 @@ export function homeTokenFile(options: CredentialFileOptions): CredentialSource 
     },
     accepted: async () => await found?.accepted?.(),
   };
+}
+
+function exists(path: string): Promise<boolean> {
+  return stat(path).then(Boolean, () => false);
 }
