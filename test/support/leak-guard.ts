@@ -54,7 +54,7 @@ function isBusy(): boolean {
 
 function leftOpen(): OpenHandle[] {
   return openHandles().filter(handle => {
-    const opener = callers(handle).find(caller => !caller.includes('node:child_process'));
+    const opener = callers(handle).find(caller => !/node:child_process|\/src\/core\/timers\.ts/.test(caller));
     return !shared.some(pattern => pattern.test(`${handle.kind} ${opener}`));
   });
 }
