@@ -38,10 +38,12 @@ retry_once() {
 install_programs() {
   local packages=(age chromium fonts-liberation gnupg haproxy jq libwrap0 logrotate nginx-light openssh-client openssl
     mariadb-client-core mariadb-server-core pgbouncer poppler-utils postgresql tinyproxy-bin zbar-tools)
-  if ! dpkg -s "${packages[@]}" >/dev/null 2>&1; then
-    apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null || return
-  fi
-  unpack prometheus promtool && unpack openssh-server sshd
+  install_packages "${packages[@]}" && unpack prometheus promtool && unpack openssh-server sshd
+}
+
+install_packages() {
+  dpkg -s "$@" >/dev/null 2>&1 && return
+  apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
 # `unpack PACKAGE PROGRAM` puts a program on the PATH without installing its package, which would start a server.
