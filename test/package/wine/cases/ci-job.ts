@@ -9,7 +9,9 @@ export const ciJob: Cases = {
   'the CI example passes the secret, arguments and exit code of an .exe': (project, server) =>
     checkJob(project, server, ['node', 'print.js'], ['two words', 'a&b', '"quoted"', '%PATH%', '']),
   'the CI example passes the secret, arguments and exit code of a .cmd': (project, server) =>
-    checkJob(project, server, ['deploy'], ['run', 'two words', 'a&b']),
+    checkJob(project, server, ['deploy'], ['two words', 'a&b', 'C:\\out\\', '']),
+  'the CI example passes the secret, arguments and exit code of npm run': (project, server) =>
+    checkJob(project, server, ['npm', 'run', '--silent', 'deploy', '--'], ['production']),
 };
 
 async function checkJob(
@@ -19,7 +21,8 @@ async function checkJob(
   args: readonly string[],
 ): Promise<void> {
   project.write({
-    // Wine's cmd.exe cannot run npm.cmd. Like that file, this one is on the PATH and passes its arguments to Node.
+    'package.json': { type: 'module', scripts: { deploy: 'node print.js' } },
+    '.npmrc': 'offline=true\nupdate-notifier=false\n',
     'bin/deploy.cmd': '@node print.js %*\r\n',
     'print.js': `
       const { DEPLOY_KEY, VAULT_ID_TOKEN } = process.env;
@@ -43,7 +46,9 @@ async function checkJob(
       },
       code: 7,
     });
-    deepEqual(JSON.parse(output), { DEPLOY_KEY: 'example', canLogIn: false, args });
+    // Wine's cmd.exe echoes the comment at the top of npm.cmd.
+    const lastLine = output.trim().split('\n').at(-1)!;
+    deepEqual(JSON.parse(lastLine), { DEPLOY_KEY: 'example', canLogIn: false, args });
   } finally {
     await vault.sys.auth.disable('jwt');
   }
