@@ -7,7 +7,7 @@ import { root } from './pack.ts';
 import type { Project } from './project.ts';
 
 /** The programs of the README, each with its heading. */
-const readmePrograms: readonly (readonly [heading: string, source: string])[] = readFileSync(
+export const readmePrograms: readonly (readonly [heading: string, source: string])[] = readFileSync(
   join(root, 'README.md'),
   'utf8',
 )
