@@ -2,7 +2,7 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { plainRequest, startCluster } from '../../../servers/index.ts';
-import { root } from '../../install/pack.ts';
+import { readmePrograms } from '../../install/readme-programs.ts';
 import type { Server } from '../server.ts';
 import type { Cases, WineProject } from '../wine-project.ts';
 
@@ -59,18 +59,10 @@ const checks: Readonly<Record<string, Check>> = {
   },
 };
 
-const programs = readFileSync(join(root, 'README.md'), 'utf8')
-  .split('\n## ')
-  .flatMap(section =>
-    [...section.matchAll(/^```ts\n(.*?)^```$/gms)].map(
-      ([, source]) => [section.split('\n', 1)[0]!, source!] as const,
-    ),
-  );
-
 export const readme: Cases = {
   async 'each program of the README has a test'() {
     deepEqual(
-      programs.map(([heading]) => heading),
+      readmePrograms.map(([heading]) => heading),
       Object.keys(checks),
     );
   },
@@ -78,7 +70,7 @@ export const readme: Cases = {
     Object.entries(checks).map(([heading, check]) => [
       `the README's "${heading}" works and exits`,
       (project: WineProject, server: Server) => {
-        const source = new Map(programs).get(heading);
+        const source = new Map(readmePrograms).get(heading);
         ok(source, 'the README has no such program');
         return check(source, project, server);
       },
