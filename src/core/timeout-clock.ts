@@ -29,3 +29,13 @@ export const timeoutClock: Clock = {
     return () => cancel();
   },
 };
+
+/** Returns the clock for timeouts, given a client's. An injected clock does not see the blocked time. */
+export function timeoutClockOf(clock: Clock): Clock {
+  return clock === systemClock ? timeoutClock : clock;
+}
+
+/** Returns how much of a clock's time so far counts towards no timeout. */
+export function blockedMsOf(clock: Clock): number {
+  return clock === systemClock ? blocked.ms : 0;
+}

@@ -2,7 +2,7 @@ import { inForeground, isBackground, keepProcessAlive } from './background.ts';
 import type { Clock } from './clock.ts';
 import { abortedError, onAbort } from './on-abort.ts';
 import { watchOf, withWatch } from './request-watch.ts';
-import { timeoutClock } from './timeout-clock.ts';
+import { timeoutClock, timeoutClockOf } from './timeout-clock.ts';
 
 export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
@@ -75,7 +75,7 @@ export function waitAtMost<Value>(
   work.catch(() => {});
   return abortable(options, (resolve, reject) => {
     work.then(value => resolve({ value }), reject);
-    return schedule(clock, limitMs, options, () => resolve(undefined));
+    return schedule(timeoutClockOf(clock), limitMs, options, () => resolve(undefined));
   });
 }
 

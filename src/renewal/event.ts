@@ -38,6 +38,8 @@ interface EventBase {
   readonly jitter: number;
   /** Whether requests are waiting for a token. */
   readonly waiting: boolean;
+  /** How much of `atMs` counts towards no timeout. Default 0. */
+  readonly blockedMs?: number;
 }
 
 export type EventOf<Type extends keyof EventParts> = EventBase & { readonly type: Type } & EventParts[Type];

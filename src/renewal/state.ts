@@ -164,6 +164,8 @@ export interface RenewalState {
       }
     | undefined;
   readonly probe: { readonly serial: number; readonly untilMs: number; readonly jumped: boolean } | undefined;
+  /** The `blockedMs` of the last event. */
+  readonly blockedMs: number;
   readonly plan: { readonly atMs: number; readonly action: 'login' | 'renew'; readonly reason: LoginReason };
   /** When the next interim renewal is due. These keep the current token valid while logins fail. */
   readonly renewAtMs: number;
@@ -203,6 +205,7 @@ export const initialRenewal: RenewalState = {
   presumedExpired: undefined,
   work: undefined,
   probe: undefined,
+  blockedMs: 0,
   plan: noPlan,
   renewAtMs: never,
   notBeforeMs: 0,

@@ -50,6 +50,7 @@ export function step(state: RenewalState, event: RenewalEvent, config: RenewalCo
     if (event.type === 'loginDone') context.effects.push({ type: 'discard' });
     return { state, effects: context.effects };
   }
+  postponeTimeouts(context);
   handlers[event.type](context, event as never);
   if (!draft.closed) decide(context);
   updateCondition(context);
@@ -81,6 +82,15 @@ const handlers: {
   },
   jumped,
 };
+
+/** A login that is abandoned early may already have consumed its credential. Tokens expire as planned. */
+function postponeTimeouts({ draft, event: { blockedMs = 0 } }: Context): void {
+  const byMs = blockedMs - draft.blockedMs;
+  if (byMs === 0) return;
+  draft.blockedMs = blockedMs;
+  draft.work &&= { ...draft.work, untilMs: draft.work.untilMs + byMs };
+  draft.probe &&= { ...draft.probe, untilMs: draft.probe.untilMs + byMs };
+}
 
 function close(context: Context): void {
   const { draft, effects } = context;

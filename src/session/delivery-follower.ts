@@ -2,6 +2,7 @@ import { awaitedNode, whileWaitingFor } from '../core/awaited-node.ts';
 import { backgroundController } from '../core/background.ts';
 import type { Clock, Random } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
+import { timeoutClockOf } from '../core/timeout-clock.ts';
 import { waitFor } from '../core/wait.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import { backoffMs } from '../renewal/plan.ts';
@@ -86,7 +87,7 @@ export class DeliveryFollower {
     const { signal } = controller;
     const cancel = (): void => controller.abort();
     this.#cancel[step] = cancel;
-    const cancelTimeout = clock.schedule(config.operationMs, cancel);
+    const cancelTimeout = timeoutClockOf(clock).schedule(config.operationMs, cancel);
     try {
       await waitFor(this.#source[step]({ vault, signal, refused: false }, clock), {
         signal,

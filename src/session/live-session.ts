@@ -7,6 +7,7 @@ import { explainAbort } from '../core/poll.ts';
 import { Secret } from '../core/secret.ts';
 import { acceptCleanups, type OnLeft, type SessionCleanup } from '../core/session-cleanup.ts';
 import { linkSession } from '../core/session-link.ts';
+import { timeoutClockOf } from '../core/timeout-clock.ts';
 import { waitAtMost, waitForBackground } from '../core/wait.ts';
 import { PermissionDeniedError, type ResponseError } from '../http/errors/error-from-response.ts';
 import type { TokenAuthority } from '../http/request/call.ts';
@@ -246,7 +247,8 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   #wait(signal: AbortSignal | undefined, waitMs: number, takes = true): Promise<string> {
-    const waiting = this.#renewal.waiting.add(signal, this.#clock.monotonicMs() + waitMs, takes);
+    const untilMs = timeoutClockOf(this.#clock).monotonicMs() + waitMs;
+    const waiting = this.#renewal.waiting.add(signal, untilMs, takes);
     this.#renewal.step({ type: 'wanted' });
     return waiting.catch((error: unknown) => {
       throw explainAbort(error, this.#renewal.report.lastError);

@@ -3,6 +3,7 @@ import { clockJumps } from '../core/clock.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { priorityController } from '../core/priority.ts';
 import type { Secret } from '../core/secret.ts';
+import { blockedMsOf } from '../core/timeout-clock.ts';
 import { isUnrouted } from '../http/errors/intermediary.ts';
 import { classifyLogin, classifyTokenRenewal, isInvalidTokenError } from '../renewal/classify-failure.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
@@ -118,7 +119,13 @@ export class RenewalRunner {
       for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
         const atMs = clock.monotonicMs();
         const waiting = this.waiting.all.size > 0;
-        const full = { ...next.event, atMs, jitter: random(), waiting } as RenewalEvent;
+        const full = {
+          ...next.event,
+          atMs,
+          blockedMs: blockedMsOf(clock),
+          jitter: random(),
+          waiting,
+        } as RenewalEvent;
         const { state, effects } = step(this.state, full, this.#config);
         this.state = state;
         if (full.type === 'jumped') this.report.emit({ type: 'clock-jumped', byMs: Math.round(full.byMs) });
@@ -227,11 +234,11 @@ export class RenewalRunner {
 
   #setTimer(): void {
     if (this.state.closed) return;
-    const dueMs = Math.min(this.state.wakeMs, this.waiting.firstUntilMs);
+    const { clock } = this.#vault;
+    const dueMs = Math.min(this.state.wakeMs, this.waiting.firstUntilMs + blockedMsOf(clock));
     if (dueMs === this.#timerMs) return;
     this.#cancelTimer?.();
     this.#timerMs = dueMs;
-    const { clock } = this.#vault;
     this.#cancelTimer =
       dueMs === never
         ? undefined
@@ -242,7 +249,7 @@ export class RenewalRunner {
     this.#cancelTimer = undefined;
     this.#timerMs = never;
     if (this.state.closed) return;
-    this.waiting.reject(() => this.report.noTokenError(), this.now());
+    this.waiting.reject(() => this.report.noTokenError(), this.now() - blockedMsOf(this.#vault.clock));
     this.step({ type: 'tick' });
   }
 

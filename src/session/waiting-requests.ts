@@ -12,7 +12,7 @@ interface WaitingRequest {
 
 /**
  * The requests that wait for a token, in order of arrival. They keep the process alive, unless they run in the
- * background.
+ * background. Their times are those of the clock for timeouts.
  */
 export class WaitingRequests {
   readonly all: Set<WaitingRequest> = new Set();

@@ -11,6 +11,7 @@ import { onAbort } from '../../core/on-abort.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
+import { blockedMsOf } from '../../core/timeout-clock.ts';
 import { abortable, waitAtMost } from '../../core/wait.ts';
 import { printWarning } from '../../core/warn.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
@@ -229,9 +230,9 @@ export class LiveCertificate implements CertificateHandle {
   }
 
   #step(event: PlainRenewalEvent): void {
-    const atMs = this.#time.nowMs();
+    const [atMs, blockedMs] = [this.#time.nowMs(), blockedMsOf(this.#vault.clock)];
     // The shorter backoff for waiting requests applies, because peers always need a valid certificate.
-    const full = { ...event, atMs, jitter: this.#vault.random(), waiting: true };
+    const full = { ...event, atMs, blockedMs, jitter: this.#vault.random(), waiting: true };
     const { state, effects } = step(this.#state, full, this.#config);
     this.#state = state;
     this.#cancelTimer?.();

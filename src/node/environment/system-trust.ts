@@ -31,9 +31,17 @@ export function systemTrustField(environment: Environment): object {
  * longer than a request, so it waits until the runtime's own CAs fail to verify a server.
  */
 export function withSystemTrust(open: OpenTransport, environment: Environment): OpenTransport {
-  const openFixed: OpenTransport = tls =>
-    tls?.ca === undefined ? eitherTrust(open, tls, environment) : open(tls);
-  return tls => (tls && tlsReloaders.get(tls)?.(openFixed)) ?? openFixed(tls);
+  return options => {
+    // A client opens a new transport for each renewed certificate, and keeps its CAs.
+    let cas: SharedCas | undefined;
+    const load = (): SharedCas => {
+      cas ??= sharedCas(environment);
+      return cas;
+    };
+    const openFixed: OpenTransport = tls =>
+      tls?.ca === undefined && !tls?.insecureSkipVerify ? eitherTrust(open, tls, load) : open(tls);
+    return (options && tlsReloaders.get(options)?.(openFixed)) ?? openFixed(options);
+  };
 }
 
 /**
@@ -42,21 +50,16 @@ export function withSystemTrust(open: OpenTransport, environment: Environment): 
  */
 const unverified = /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED|^CERT_HAS_EXPIRED$/;
 
-function eitherTrust(
-  open: OpenTransport,
-  tls: AnyTlsOptions | undefined,
-  environment: Environment,
-): Transport {
+function eitherTrust(open: OpenTransport, tls: AnyTlsOptions | undefined, load: () => SharedCas): Transport {
   const given = { ...tls };
   const runtime = open(tls);
-  let cas: SharedCas | undefined;
   let system: Transport | undefined;
   /** The transport to try first for each address. */
   const preferred = new Map<string, Transport>();
 
   const openSystem = (): Transport | undefined => {
-    cas ??= sharedCas(environment);
-    system ??= cas.systemContext && open({ ...given, systemContext: cas.systemContext });
+    const { systemContext } = load();
+    system ??= systemContext && open({ ...given, systemContext });
     return system;
   };
 
@@ -78,8 +81,7 @@ function eitherTrust(
         if (!unverified.test(code)) throw error;
         if (code === 'CERT_HAS_EXPIRED') expiry ??= error;
         const other = transport === runtime ? openSystem() : runtime;
-        if (attempt === 2 || other === undefined)
-          throw expiry ?? explain(error as Error, cas?.problems ?? []);
+        if (attempt === 2 || other === undefined) throw expiry ?? explain(error as Error, load().problems);
         transport = other;
         if (canResend?.() === false) {
           preferred.set(origin, transport);

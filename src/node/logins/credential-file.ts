@@ -23,8 +23,8 @@ export function secretIdFile(path: string, options: CredentialFileOptions = {}):
  * Returns a credential source that reads a token from a file, such as one that an agent rewrites. When the
  * file changes, the session uses the new token immediately. The default path is where `bao login` and
  * `vault login` store their token: `BAO_TOKEN_PATH`, `VAULT_TOKEN_PATH` or `~/.vault-token`. To also honour
- * `VAULT_TOKEN` and token helpers as they do, use `cliToken`. On Windows, `~` is `HOME` if that has a token
- * file, and otherwise the user's profile.
+ * `VAULT_TOKEN` and token helpers as they do, use `cliToken`. On Windows, `~` is the user's profile, or
+ * `HOME` if only that has a token file.
  *
  * @example
  * ```ts

@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { type CredentialFileOptions, watchedCredential } from '../files/watched-credential.ts';
+import { warn } from '../warn.ts';
 
 /**
  * Returns a source for `~/.vault-token`. On Windows that can be two files: the CLIs write under `HOME` in a shell
@@ -15,12 +16,21 @@ export function homeTokenFile(options: CredentialFileOptions): CredentialSource 
   const home = watchedCredential('token', homePath, options);
   if (homePath === profilePath) return home;
   const profile = watchedCredential('token', profilePath, options);
+  const find = async (): Promise<CredentialSource | undefined> => {
+    if (!(await exists(profilePath))) return (await exists(homePath)) ? home : undefined;
+    const [used, other] = await Promise.all([profile, home].map(source => source.read().catch(() => {})));
+    if (other !== undefined && other !== used)
+      warn(
+        `tokenFile() reads ${profilePath}, but the CLIs of this shell use another token in ${homePath}; pass the path that you mean`,
+        'CREDENTIALS',
+      );
+    return profile;
+  };
   let found: CredentialSource | undefined;
   return {
     async read(context) {
-      // Deleting the token under `HOME` must not switch a running program to another login.
-      if (await exists(homePath)) found = home;
-      else if (await exists(profilePath)) found ??= profile;
+      // A running program must not switch to another login.
+      found ??= await find();
       return await (found ?? home).read(context);
     },
     watch(changed) {

@@ -56,7 +56,9 @@ export function isDer(bytes: Uint8Array): boolean {
  */
 export function decodePem(bytes: Uint8Array): string {
   const certificate = isDer(bytes) ? readCertificate(bytes) : undefined;
-  return certificate?.toString() ?? new TextDecoder(encodingOf(bytes)).decode(bytes);
+  const text = certificate?.toString() ?? new TextDecoder().decode(bytes);
+  // A block in ASCII may have been appended to a file that begins in UTF-16.
+  return text.includes('-----BEGIN ') ? text : new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 
 export function readCertificate(pem: string | Uint8Array): X509Certificate | undefined {

@@ -4,6 +4,7 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
 import { sessionOf } from '../../core/session-link.ts';
+import { blockedMsOf } from '../../core/timeout-clock.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
 import type { PlainRenewalEvent, RenewalEffect, RenewalEvent } from '../../renewal/event.ts';
 import { Operation } from '../../renewal/operation.ts';
@@ -244,7 +245,8 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     if (this.#stopped) return;
     const host = this.#host;
     const waiting = this.#waiting.size > 0;
-    const full = { ...event, atMs: host.nowMs(), jitter: host.vault.random(), waiting } as RenewalEvent;
+    const [atMs, blockedMs] = [host.nowMs(), blockedMsOf(host.vault.clock)];
+    const full = { ...event, atMs, blockedMs, jitter: host.vault.random(), waiting } as RenewalEvent;
     const { state, effects } = step(this.#state, full, host.config);
     const newest = state.lastSerial === this.#state.lastSerial ? this.#issued?.newest : arrived;
     if (newest !== undefined) newest.expiresMs = state.token?.expiresMs ?? -never;

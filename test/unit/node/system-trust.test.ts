@@ -8,11 +8,12 @@ import tls from 'node:tls';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { globalState } from '../../../src/core/global-state.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { VaultClient, type VaultClientOptions } from '../../../src/index.ts';
+import { appRole, openSession, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
 import { surveyCluster } from '../../../src/lifecycle/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import { findSystemCas } from '../../../src/node/environment/system-cas.ts';
 import { withSystemTrust } from '../../../src/node/environment/system-trust.ts';
+import { type OpenTransport, tlsReloaders } from '../../../src/node/transport/tls-reloaders.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { testFolder } from '../audit/logs.ts';
 import { bodyOf, loopback, whileTimePasses } from './loopback.ts';
@@ -287,6 +288,10 @@ test.each([
   ['UTF-16 LE', Buffer.from(`\ufeff${company.caPem.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['UTF-16 BE', Buffer.from(`\ufeff${company.caPem}`, 'utf16le').swap16()],
   ['Latin-1', Buffer.from(`München\n${company.caPem}`, 'latin1')],
+  [
+    'ASCII after UTF-16',
+    Buffer.concat([Buffer.from(`\ufeff${other.caPem}`, 'utf16le'), Buffer.from(company.caPem)]),
+  ],
   ['DER', new X509Certificate(company.caPem).raw],
 ])('a CA in %s works as VAULT_CACERT, as SSL_CERT_FILE and as a Buffer', async (_, ca) => {
   const [{ environment, origin: address }, file] = [await serve(), join(testFolder(), 'ca')];
@@ -300,13 +305,8 @@ test.each([
     expect((await new VaultClient(options).read('a')).data).toEqual({});
 });
 
-test('the time that a keychain takes counts against no node, and a node that hangs is still unreachable', async () => {
-  const { certificatePem: cert, keyPem: key } = company.issue();
-  const status = { initialized: true, sealed: false, type: 'shamir', version: '2.7.2', t: 1, n: 1 };
-  const hung = await loopback(() => {}, { tls: { cert, key } });
-  const healthy = await loopback((_, response) => response.end(JSON.stringify(status)), {
-    tls: { cert, key },
-  });
+/** Simulates a Mac whose keychain takes an hour to list the company's CA. */
+function slowKeychain(): void {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
   // A blocked process sees the time pass at once, and runs its timers only afterwards.
@@ -323,6 +323,16 @@ test('the time that a keychain takes counts against no node, and a node that han
     });
     return [company.caPem];
   });
+}
+
+test('the time that a keychain takes counts against no node, and a node that hangs is still unreachable', async () => {
+  const { certificatePem: cert, keyPem: key } = company.issue();
+  const status = { initialized: true, sealed: false, type: 'shamir', version: '2.7.2', t: 1, n: 1 };
+  const hung = await loopback(() => {}, { tls: { cert, key } });
+  const healthy = await loopback((_, response) => response.end(JSON.stringify(status)), {
+    tls: { cert, key },
+  });
+  slowKeychain();
   const responses: string[] = [];
   const vault = new VaultClient(
     fromEnv(
@@ -336,4 +346,56 @@ test('the time that a keychain takes counts against no node, and a node that han
     'active',
     'unreachable',
   ]);
+});
+
+test.each([
+  ['that gets a response succeeds', true, 'login'],
+  ['that hangs still times out', false, 'login-failed'],
+])('after a slow keychain, a login %s', async (_, responds, expected) => {
+  const { certificatePem: cert, keyPem: key } = company.issue();
+  const auth = { client_token: 't', accessor: 'a', lease_duration: 0, policies: [] };
+  let logins = 0;
+  const { origin: address } = await loopback(
+    ({ url }, response) => {
+      if (url?.endsWith('/login')) logins++;
+      if (responds || logins === 0) response.end(JSON.stringify({ auth }));
+    },
+    { tls: { cert, key } },
+  );
+  slowKeychain();
+  const events: string[] = [];
+  const opening = openSession(
+    new VaultClient(fromEnv({}, { address })),
+    appRole({ roleId: 'r', secretId: 's' }),
+    { openWithinMs: 15_000, onEvent: ({ type }) => events.push(type) },
+  ).then(
+    session => session.close({ revoke: false }),
+    () => events.push('rejected'),
+  );
+  while (logins + events.length === 0) await new Promise(resolve => setImmediate(resolve));
+  expect(events.filter(type => type !== 'login')).toEqual([]);
+  await (responds ? opening : whileTimePasses(opening));
+  expect(events[0]).toBe(expected);
+});
+
+test('a client that skips verification loads no CA, although another one needed them', async () => {
+  const { environment, origin } = await serve();
+  await read(environment);
+  const list = vi.fn(() => []);
+  replace(tls, 'getCACertificates', list);
+  await read({ VAULT_ADDR: origin, VAULT_SKIP_VERIFY: 'true' });
+  expect(list).not.toHaveBeenCalled();
+});
+
+test("a client keeps the system's CAs when its certificate is renewed", async () => {
+  const [options, SSL_CERT_FILE] = [{}, join(testFolder(), 'ca.pem')];
+  writeFileSync(SSL_CERT_FILE, company.caPem);
+  tlsReloaders.set(options, reopen => request => reopen({})(request));
+  const open: OpenTransport = given =>
+    given?.systemContext ? vi.fn().mockResolvedValue('system') : vi.fn().mockRejectedValue(untrusted);
+  const transport = withSystemTrust(open, { ...store, SSL_CERT_FILE })(options);
+  const renewing = { ...request, origin: 'https://renewing.test' };
+  await transport(renewing);
+  rmSync(SSL_CERT_FILE);
+  expect(await transport(renewing)).toBe('system');
 });

@@ -204,14 +204,31 @@ describe('tokenFile() with a HOME outside the profile', () => {
     syncBuiltinESMExports();
   });
 
-  test('reads the profile until HOME has a token, and does not return to it after a logout', async () => {
+  test.each([
+    ['home', 'profile'],
+    ['profile', 'home'],
+  ])('does not switch from %s to %s, even after a logout', async (first, second) => {
+    vi.spyOn(process, 'emitWarning').mockReturnValue();
     const source = tokenFile();
-    for (const place of ['profile', 'home']) {
+    for (const place of [first, second]) {
       logIn(place);
-      expect(await read(source)).toBe(place);
+      expect(await read(source)).toBe(first);
     }
-    fs.rmSync(join(folder, 'home', '.vault-token'));
+    fs.rmSync(join(folder, first, '.vault-token'));
     await expect(read(source)).rejects.toThrow('there is no such file');
+  });
+
+  test.each([
+    ['another token', 'other', 1],
+    ['the same token', 'profile\r\n', 0],
+    ['an empty file', '', 0],
+  ])('reads the profile if HOME has %s, and warns of a difference', async (_, text, warnings) => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    logIn('profile');
+    fs.writeFileSync(join(folder, 'home', '.vault-token'), text);
+    const source = tokenFile();
+    expect([await read(source), await read(source)]).toEqual(['profile', 'profile']);
+    expect(warn).toHaveBeenCalledTimes(warnings);
   });
 
   test.each(['home', 'profile'])('notices a later login in the %s folder', async place => {
