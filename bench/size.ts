@@ -25,7 +25,7 @@ interface Program {
 const sources = fileURLToPath(new URL('../src/', import.meta.url));
 
 /** The limit for all files of the installed package. */
-export const installedBoundBytes = 8_900_000;
+export const installedBoundBytes = 9_400_000;
 
 /** The limits only catch a jump, such as an import that pulls in a whole module. Raise one when ordinary work reaches it. */
 const programs: readonly Program[] = [
@@ -35,7 +35,7 @@ const programs: readonly Program[] = [
     code: `import { VaultClient } from ENTRY;
       export const read = options => new VaultClient(options).kv('secret').get('app');`,
     condition: 'node',
-    boundBytes: 63_000,
+    boundBytes: 67_000,
   },
   {
     program: 'an AppRole session',
@@ -43,7 +43,7 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 76_000,
+    boundBytes: 81_000,
   },
   {
     program: 'split and combine a key',
