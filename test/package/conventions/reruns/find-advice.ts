@@ -25,6 +25,9 @@ const exempt: Readonly<Record<string, string>> = {
 /** Strings in other files that need no row, with the reason. */
 export const exemptWords: Readonly<Record<string, string>> = {
   'Repeat those revocations': 'It is about certificates, not about another run.',
+  'pass "env" again': 'It says what every registration needs.',
+  'pass "retry: true" too': 'It names a field of a join.',
+  'and without "retry"': 'It names a field of a join.',
   'has sealed itself again': 'It describes a node.',
   'kill it and start it again': 'It restarts a node that is already out of service.',
   'if a node reports that it was removed': 'The row for a removed node follows the same advice.',
