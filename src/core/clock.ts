@@ -18,11 +18,22 @@ export interface Clock {
  */
 export const maxTimerMs = 0x7fff_ffff;
 
+const realKey = Symbol.for('@org/vault-lifecycle/real-clock');
+
+function markAsReal(clock: Clock): Clock {
+  return Object.defineProperty(clock, realKey, { value: true });
+}
+
+/** Returns whether this is the `systemClock` of any copy of the package. */
+export function isSystemClock(clock: Clock): boolean {
+  return Object.hasOwn(clock, realKey);
+}
+
 /**
  * The real clock. A delay of more than 24.8 days, which `setTimeout` would treat as 1 ms, is split into
  * several timers.
  */
-export const systemClock: Clock = {
+export const systemClock: Clock = /* @__PURE__ */ markAsReal({
   monotonicMs: () => performance.now(),
   nowMs: () => Date.now(),
   schedule(delayMs, callback) {
@@ -35,7 +46,7 @@ export const systemClock: Clock = {
     arm(delayMs);
     return () => stopTimer(timer);
   },
-};
+});
 
 /** Converts a monotonic time to a date. Returns `undefined` for an infinite time, which means never. */
 export function dateOf(clock: Clock, atMs: number): Date | undefined {

@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from './clock.ts';
+import { type Clock, isSystemClock, systemClock } from './clock.ts';
 import { globalState } from './global-state.ts';
 
 const blocked: { ms: number } = /* @__PURE__ */ globalState('blocked-time', { ms: 0 });
@@ -32,10 +32,10 @@ export const timeoutClock: Clock = {
 
 /** Returns the clock for timeouts, given a client's. An injected clock does not see the blocked time. */
 export function timeoutClockOf(clock: Clock): Clock {
-  return clock === systemClock ? timeoutClock : clock;
+  return isSystemClock(clock) ? timeoutClock : clock;
 }
 
 /** Returns how much of a clock's time so far counts towards no timeout. */
 export function blockedMsOf(clock: Clock): number {
-  return clock === systemClock ? blocked.ms : 0;
+  return isSystemClock(clock) ? blocked.ms : 0;
 }

@@ -30,7 +30,8 @@ export function homeTokenFile(options: CredentialFileOptions): CredentialSource 
   return {
     async read(context) {
       // A running program must not switch to another login.
-      found ??= await find();
+      const candidate = found ?? (await find());
+      found ??= candidate;
       return await (found ?? home).read(context);
     },
     watch(changed) {

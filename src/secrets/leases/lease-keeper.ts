@@ -8,6 +8,7 @@ import { onAbort } from '../../core/on-abort.ts';
 import { priorityController } from '../../core/priority.ts';
 import { addCleanup } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
+import { timeoutClockOf } from '../../core/timeout-clock.ts';
 import { approvalOf } from '../../http/errors/approval-pending.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
 import type { RenewalConfig } from '../../renewal/config.ts';
@@ -135,7 +136,8 @@ export class LeaseKeeper implements LeaseHost {
    */
   async #revokeAll(queue: HostedLease[]): Promise<void> {
     const giveUp = this.#giveUp;
-    const wait = (): (() => void) => this.#clock.schedule(revokeStallMs, () => giveUp.abort());
+    const wait = (): (() => void) =>
+      timeoutClockOf(this.#clock).schedule(revokeStallMs, () => giveUp.abort());
     let cancel = wait();
     this.#onRevoked = () => {
       cancel();

@@ -1,6 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { explainAbort } from '../../core/poll.ts';
+import { timeoutClockOf } from '../../core/timeout-clock.ts';
 import { waitAtMost } from '../../core/wait.ts';
 
 /** The callers of `ready` that are waiting for credentials. */
@@ -27,7 +28,7 @@ export class ReadyWaiters {
 
   /** Waits for `wake`, but for no more than a second. Returns the time that counts toward a timeout. */
   async wait(limitMs: number, signal: AbortSignal | undefined): Promise<number> {
-    const clock = this.#clock;
+    const clock = timeoutClockOf(this.#clock);
     // The wait is split into short slices, so that a process freeze does not use up the timeout.
     const sliceMs = Math.min(limitMs, 1000);
     const fromMs = clock.monotonicMs();
