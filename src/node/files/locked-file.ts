@@ -1,4 +1,4 @@
-import { rename } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { systemClock } from '../../core/clock.ts';
 import { sleepInRealTime } from '../../core/real-time.ts';
 
@@ -14,13 +14,16 @@ export function mayBeLocked(error: unknown): boolean {
 }
 
 /** Runs a file operation, and on Windows retries it for some seconds while the file may be locked. */
-export async function retryWhileLocked(attempt: (isRetry: boolean) => Promise<void>): Promise<void> {
+export async function retryWhileLocked(
+  attempt: (isRetry: boolean) => Promise<void>,
+  isLocked: (error: unknown) => boolean = mayBeLocked,
+): Promise<void> {
   // The pauses are added up, because the clock stands still under fake timers.
   for (let waitedMs = 0; ; ) {
     try {
       return await attempt(waitedMs > 0);
     } catch (error) {
-      if (!mayBeLocked(error) || waitedMs >= maxWaitMs) throw error;
+      if (!isLocked(error) || waitedMs >= maxWaitMs) throw error;
     }
     const pauseMs = Math.min(waitedMs + 10, 100);
     await sleepInRealTime(systemClock, pauseMs);
@@ -43,4 +46,14 @@ export function renameWithRetry(
     await checkTarget?.(isRetry);
     await rename(from, to);
   });
+}
+
+/** Deletes a folder with its files. On Windows, a deleted file can stay in it until its last reader closes it. */
+export function removeFolder(path: string): Promise<void> {
+  return retryWhileLocked(
+    () => rm(path, { recursive: true, force: true }),
+    error =>
+      mayBeLocked(error) ||
+      (process.platform === 'win32' && (error as { code?: string }).code === 'ENOTEMPTY'),
+  );
 }

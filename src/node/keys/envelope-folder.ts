@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { lstat, open, readdir, readFile, rm, rmdir } from 'node:fs/promises';
+import { lstat, open, readdir, readFile, rmdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
 import { createFolder, ignoreMissing, syncFile, syncFolder } from '../files/disk-file.ts';
-import { renameWithRetry, retryWhileLocked } from '../files/locked-file.ts';
+import { removeFolder, renameWithRetry, retryWhileLocked } from '../files/locked-file.ts';
 import { describeDenial } from '../files/permission-model.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { isPartialOf } from './partial-name.ts';
@@ -48,12 +48,14 @@ export class EnvelopeFolder {
     for (const partial of await this.#leftovers()) await this.#recoverOrThrow(partial, names);
     // The test folder's name has the same length as that of a real attempt, but is never mistaken for one.
     const trial = `${this.path}.${randomUUID()}.testing`;
+    // Test files must never reach the real name, where they would be taken for shares.
+    const empty = `${this.path}.${randomUUID()}.testing`;
     const files = new Map([...names, ...optional].map(name => [name, name.padEnd(trialBytes)]));
     try {
       await createFolder(dirname(this.path));
       await writeFiles(trial, files);
-      for (const name of files.keys()) await retryWhileLocked(() => rm(join(trial, name)));
-      await renameFolder(trial, this.path);
+      await createFolder(empty, 0o700);
+      await renameFolder(empty, this.path);
       await retryWhileLocked(() => rmdir(this.path));
     } catch (cause) {
       const { code = (cause as Error).message } = cause as { code?: string };
@@ -63,7 +65,7 @@ export class EnvelopeFolder {
         { cause },
       );
     } finally {
-      await rm(trial, { recursive: true, force: true }).catch(() => {});
+      for (const folder of [trial, empty]) await removeFolder(folder).catch(() => {});
     }
   }
 

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import { revealAll } from '../../core/json.ts';
@@ -16,11 +15,13 @@ import { readFields } from '../../seal/stores/parse-cluster-keys.ts';
 import { reservesSpace } from '../../seal/stores/reserve-space.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { findExisting } from '../files/disk-file.ts';
+import { retryWhileLocked } from '../files/locked-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { warn } from '../warn.ts';
 import { publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
+import { newPartialName } from './partial-name.ts';
 
 /** Enough for 255 PGP-encrypted shares, each in both hex and base64. */
 const maxBytes = 4 << 20;
@@ -57,14 +58,14 @@ export interface KeyFile extends KeyStore {
  */
 export async function keyFile(path: string): Promise<KeyFile> {
   rejectKeyAsPath('keyFile', path);
-  const partial = `${path}.${process.pid}-${randomBytes(6).toString('hex')}.partial`;
+  const partial = newPartialName(path);
   const prepare = async (): Promise<void> => {
     if (await keyFileExists(path))
       throw new KeysExistError(
         'keyFile',
         `${path} already exists; keys are never written over other keys. For another cluster use another file`,
       );
-    await reservePartial(partial);
+    await reservePartial(partial, path);
   };
   const load = async (): Promise<ClusterKeys | undefined> =>
     (await keyFileExists(path)) ? await readKeys(path) : undefined;
@@ -98,10 +99,11 @@ export async function keyFile(path: string): Promise<KeyFile> {
 
   await recoverLeftover(path, readKeys);
   if (!(await keyFileExists(path))) {
-    await prepare();
+    const trial = newPartialName(path);
+    await reservePartial(trial, path);
     // A dry run also opens the store, and must leave nothing behind. A run that generates keys calls
     // `prepare` itself.
-    await rm(partial, { force: true });
+    await retryWhileLocked(() => rm(trial, { force: true }));
   }
   const file = Object.assign((keys: ClusterKeys): Promise<void> => save(keys), {
     prepare,

@@ -6,7 +6,7 @@ import { messageOf } from '../../core/is-error.ts';
 import { findExisting, ignoreMissing, renameNoReplace, syncFile, syncFolder } from '../files/disk-file.ts';
 import { retryWhileLocked } from '../files/locked-file.ts';
 import { describeDenial } from '../files/permission-model.ts';
-import { isPartialOf } from './partial-name.ts';
+import { isPartialOf, newPartialName } from './partial-name.ts';
 
 /** Filler that reserves disk space until the keys are written. */
 const reservation = ' '.repeat(1 << 16);
@@ -17,9 +17,9 @@ const reservation = ' '.repeat(1 << 16);
  *
  * @throws {@link InvalidInputError} if any of these steps fails.
  */
-export async function reservePartial(partial: string): Promise<void> {
+export async function reservePartial(partial: string, path: string): Promise<void> {
   try {
-    await testRename(partial);
+    await testRename(path);
     await writeAndVerify(partial, reservation);
   } catch (cause) {
     await unlink(partial).catch(() => {});
@@ -30,8 +30,8 @@ export async function reservePartial(partial: string): Promise<void> {
 }
 
 /** Tests the rename that {@link publishKeys} will perform, using a blank file. */
-async function testRename(partial: string): Promise<void> {
-  const [from, to] = ['x', 'y'].map(letter => partial.replace(/.(?=\.partial$)/, letter)) as [string, string];
+async function testRename(path: string): Promise<void> {
+  const [from, to] = [newPartialName(path), newPartialName(path)];
   try {
     await writeAndVerify(from, ' ');
     // A concurrent run may have deleted the blank file as a leftover.

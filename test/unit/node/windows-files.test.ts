@@ -8,6 +8,7 @@ import { writePosition } from '../../../src/node/audit/position-file.ts';
 import { backupFolder } from '../../../src/node/files/backup-folder.ts';
 import { replaceFile } from '../../../src/node/files/replace-file.ts';
 import { EnvelopeFolder } from '../../../src/node/keys/envelope-folder.ts';
+import { keyFile } from '../../../src/node/keys/key-file.ts';
 import { publishKeys } from '../../../src/node/keys/partial-key-file.ts';
 import { cliToken } from '../../../src/node/logins/cli-token.ts';
 import { tokenFile } from '../../../src/node/logins/credential-file.ts';
@@ -164,6 +165,36 @@ test('the test of an envelope folder does not delete envelopes that another run 
   syncBuiltinESMExports();
   await expect(prepareEnvelopes()).rejects.toThrow('ENOTEMPTY');
   expect(textOf(path, 'Alice')).toBe('share');
+});
+
+describe('if a deleted file keeps its name until a scanner closes it,', () => {
+  test('no test envelope reaches the real folder', async () => {
+    let attempts = 0;
+    vi.spyOn(fs.promises, 'rm').mockImplementation(async (name, options) => {
+      if (!options?.recursive) return;
+      if (++attempts < 3) throw failure('ENOTEMPTY');
+      fs.rmSync(name, options);
+    });
+    syncBuiltinESMExports();
+    await prepareEnvelopes();
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  test('a key file uses no deleted name again', async () => {
+    const deleted = new Set<unknown>();
+    const { open } = fs.promises;
+    for (const call of ['rm', 'unlink'] as const)
+      vi.spyOn(fs.promises, call).mockImplementation(async name => void deleted.add(name));
+    vi.spyOn(fs.promises, 'open').mockImplementation((name, ...rest) =>
+      deleted.has(name) ? Promise.reject(failure('EPERM')) : open(name, ...rest),
+    );
+    syncBuiltinESMExports();
+    const store = await keyFile(path);
+    await store.prepare!();
+    await store.prepare!();
+    await store.save({ keys: ['ab'.repeat(33)] });
+    expect(textOf(path)).toContain('abab');
+  });
 });
 
 describe("a drive's root, for which mkdir fails,", () => {
