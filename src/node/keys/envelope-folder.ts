@@ -54,6 +54,7 @@ export class EnvelopeFolder {
     try {
       await createFolder(dirname(this.path));
       await writeFiles(trial, files);
+      await removeFolder(trial);
       await createFolder(empty, 0o700);
       await renameFolder(empty, this.path);
       await retryWhileLocked(() => rmdir(this.path));

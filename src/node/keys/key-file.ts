@@ -20,7 +20,7 @@ import { readSmallFile } from '../files/read-small-file.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { warn } from '../warn.ts';
-import { publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
+import { mayHaveKeys, publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
 import { newPartialName } from './partial-name.ts';
 
 /** Enough for 255 PGP-encrypted shares, each in both hex and base64. */
@@ -58,13 +58,14 @@ export interface KeyFile extends KeyStore {
  */
 export async function keyFile(path: string): Promise<KeyFile> {
   rejectKeyAsPath('keyFile', path);
-  const partial = newPartialName(path);
+  let partial = newPartialName(path);
   const prepare = async (): Promise<void> => {
     if (await keyFileExists(path))
       throw new KeysExistError(
         'keyFile',
         `${path} already exists; keys are never written over other keys. For another cluster use another file`,
       );
+    if (await mayHaveKeys(partial)) partial = newPartialName(path);
     await reservePartial(partial, path);
   };
   const load = async (): Promise<ClusterKeys | undefined> =>

@@ -29,6 +29,14 @@ export async function reservePartial(partial: string, path: string): Promise<voi
   }
 }
 
+/** Returns whether a temporary file may have the keys of a save that failed, which a reservation would overwrite. */
+export function mayHaveKeys(partial: string): Promise<boolean> {
+  return readFile(partial, 'latin1').then(
+    text => text.trim() !== '',
+    (error: { code?: string }) => error.code !== 'ENOENT',
+  );
+}
+
 /** Tests the rename that {@link publishKeys} will perform, using a blank file. */
 async function testRename(path: string): Promise<void> {
   const [from, to] = [newPartialName(path), newPartialName(path)];

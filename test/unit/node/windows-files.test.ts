@@ -197,6 +197,21 @@ describe('if a deleted file keeps its name until a scanner closes it,', () => {
   });
 });
 
+test('the test of an envelope folder fails if its files cannot be deleted', async () => {
+  setPlatform('linux');
+  deny('rm');
+  await expect(prepareEnvelopes()).rejects.toThrow('cannot be created: EPERM');
+});
+
+test('preparing a key file again keeps the keys of a save that failed', async () => {
+  const store = await keyFile(path);
+  deny('link', { code: 'EIO' });
+  await expect(store.save({ keys: ['ab'.repeat(33)] })).rejects.toThrow('the keys are in');
+  await store.prepare!();
+  await keyFile(path);
+  expect([fs.readdirSync(folder), textOf(path)]).toEqual([['target'], expect.stringContaining('abab')]);
+});
+
 describe("a drive's root, for which mkdir fails,", () => {
   test.each([
     ['backups', saveBackup],
