@@ -184,7 +184,7 @@ describe('if a deleted file keeps its name until a scanner closes it,', () => {
     const deleted = new Set<unknown>();
     const { open } = fs.promises;
     for (const call of ['rm', 'unlink'] as const)
-      vi.spyOn(fs.promises, call).mockImplementation(async name => void deleted.add(name));
+      vi.spyOn(fs.promises, call).mockImplementation(async (name: unknown) => void deleted.add(name));
     vi.spyOn(fs.promises, 'open').mockImplementation((name, ...rest) =>
       deleted.has(name) ? Promise.reject(failure('EPERM')) : open(name, ...rest),
     );
