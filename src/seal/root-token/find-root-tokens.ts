@@ -48,7 +48,7 @@ const concurrency = 8;
  * See `docs/reference/inspections.md`.
  *
  * Request: `LIST /auth/token/accessors`, `POST /auth/token/lookup-accessor` for each.
- * Permissions: list and sudo, update.
+ * Permissions: list and sudo on the first path, and update on the second.
  * Retries: yes.
  *
  * @example

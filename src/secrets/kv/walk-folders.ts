@@ -11,7 +11,7 @@ export interface WalkOptions extends CallOptions {
   readonly concurrency?: number | undefined;
   /**
    * Called for a path that is denied or has an unusable name, which is then skipped. Without it, the error is
-   * thrown.
+   * thrown. An error of the mount or the starting folder is always thrown.
    */
   readonly onError?: ((error: VaultError, path: string) => void) | undefined;
   /**
