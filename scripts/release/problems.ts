@@ -7,16 +7,27 @@ export interface Release {
   readonly changelog: string;
   /** The names in `test/compat/`. */
   readonly promised: readonly string[];
+  /** The text of each file in the package, by its path. */
+  readonly shipped: Readonly<Record<string, string>>;
 }
 
 /** Every reason not to publish this release, each with what to do. */
-export function problemsOf({ tag, repository, manifest, changelog, promised }: Release): readonly string[] {
+export function problemsOf({
+  tag,
+  repository,
+  manifest,
+  changelog,
+  promised,
+  shipped,
+}: Release): readonly string[] {
   const {
     version,
     repository: { url },
   } = manifest;
   const problems: string[] = [];
-  if (url !== `git+https://github.com/${repository}.git`) {
+  if (url.includes('github.com/org/')) {
+    problems.push(`package.json: the repository ${url} is a placeholder; set "repository" to the real one`);
+  } else if (url !== `git+https://github.com/${repository}.git`) {
     problems.push(`package.json: the repository is ${url}, but this is ${repository}; correct "repository"`);
   }
   if (!/^\d+\.\d+\.\d+$/.test(version)) {
@@ -32,6 +43,12 @@ export function problemsOf({ tag, repository, manifest, changelog, promised }: R
   }
   if (!promised.includes(version)) {
     problems.push(`test/compat/${version}: is missing; see "What releases promise" in CONTRIBUTING.md`);
+  }
+  for (const [path, text] of Object.entries(shipped)) {
+    if (/\bnot\s+(?:yet\s+)?on\s+npm\b/i.test(text))
+      problems.push(
+        `${path}: says "not on npm"; remove that, and show "npm install" where it installs a clone`,
+      );
   }
   return problems;
 }

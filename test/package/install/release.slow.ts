@@ -83,6 +83,7 @@ describe('the release check', () => {
     manifest: { version: '1.2.3', repository: { url: 'git+https://github.com/acme/vault.git' } },
     changelog: '# Changelog\n\n## 1.2.3 (2030-01-01)\n\n## 1.2.2\n',
     promised: ['1.2.2', '1.2.3'],
+    shipped: { 'README.md': 'It is on npm. The name vault-fake on npm is not ours.' },
   };
 
   it('accepts a release whose tag, manifest, changelog and compatibility files agree', () => {
@@ -90,6 +91,19 @@ describe('the release check', () => {
   });
 
   it.each<[string, Partial<Release>, string]>([
+    [
+      'whose manual says that it is unpublished',
+      { shipped: { 'docs/a.md': 'It is not\non npm yet.' } },
+      'docs/a.md: says',
+    ],
+    [
+      'with the placeholder as its repository',
+      {
+        repository: 'org/vault-lifecycle',
+        manifest: { version: '1.2.3', repository: { url: 'git+https://github.com/org/vault-lifecycle.git' } },
+      },
+      'is a placeholder',
+    ],
     ['from a fork', { repository: 'fork/vault' }, 'but this is fork/vault'],
     ['whose tag differs from the package version', { tag: 'v1.2.30' }, 'needs the tag v1.2.3, not v1.2.30'],
     ['with unreleased changes', { changelog: '## Unreleased\n\n## 1.2.3\n' }, 'first section is not 1.2.3'],
