@@ -1,5 +1,6 @@
 import type { Duration } from '../core/duration.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
+import type { IfExact } from '../core/type-options.ts';
 import type { PageQuery } from '../http/response/paginate.ts';
 
 export type { ListOptions } from '../http/response/list-keys.ts';
@@ -52,7 +53,8 @@ export interface Kv2Author {
   /** How the client logged in, for example `token`. */
   readonly actor: string;
   readonly operation: string;
-  readonly client_id: string;
+  /** Missing if the server made the change, as in the upgrade of a mount from version 1. */
+  readonly client_id: IfExact<string | undefined, string>;
 }
 
 export interface Kv2Metadata {
