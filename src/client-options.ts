@@ -2,6 +2,7 @@ import { defaultTransport, observed, publish } from '#platform';
 import { checkInteger, checkTimeLimit } from './core/check-number.ts';
 import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
+import { propertiesOf } from './core/properties-of.ts';
 import { Secret } from './core/secret.ts';
 import type { PipelineOptions } from './http/context.ts';
 import { defaultTransportOf } from './http/default-transports.ts';
@@ -149,12 +150,12 @@ export function createScope(options: AnyClientOptions): Scope {
   if (typeof options !== 'object' || options === null)
     throw new InvalidInputError('options', 'must be an object with an address');
   checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
-  if (Object(options).auth)
+  if (propertiesOf(options).auth)
     warnOnce(
       'auth',
       'VaultClient: "auth" has no effect; log in with openSession(vault, method), and use session.vault',
     );
-  warnOfClientOptions(Object(options));
+  warnOfClientOptions(propertiesOf(options));
   const { address, nodes = [], token, namespace, headers, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),

@@ -1,6 +1,7 @@
 import { warn } from '#platform';
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import type { Exchange } from '../http/errors/describe-request.ts';
 import { protocolError } from '../http/errors/failures.ts';
 import { checkOptions } from '../http/request/check-options.ts';
@@ -53,7 +54,8 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
       : inEnvelope(body);
   };
   if (fieldsIn === 'body') rejectMisplacedCas(call);
-  if (typeof Object(fields).signal?.aborted === 'boolean') {
+  const { signal: misplaced } = propertiesOf(fields);
+  if (typeof propertiesOf(misplaced).aborted === 'boolean') {
     const problem = `is an option, not a field; pass it in the third argument, as in ${verb}(path, {}, { signal })`;
     if (fieldsIn === 'query') throw new InvalidInputError('signal', problem);
     // Servers ignore an unknown field in a body, so the write still succeeds.
@@ -72,7 +74,7 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
 
 /** OpenBao leaves `keys` out of an empty scan. Vault treats a scan as a plain read, and returns other fields. */
 function scanResult(envelope: Envelope, exchange: Exchange): Envelope {
-  const data = Object(envelope.data);
+  const data = propertiesOf(envelope.data);
   if (Array.isArray(data.keys)) return envelope;
   if (Object.keys(data).length === 0) return { ...envelope, data: { keys: [] } };
   throw protocolError('responded without "data.keys"; only OpenBao supports scan, so use list', exchange);
@@ -80,21 +82,21 @@ function scanResult(envelope: Envelope, exchange: Exchange): Envelope {
 
 /** Servers also treat a read with `list=true` as a list, and a `limit` of 0 as no limit. */
 function wantsAllNames({ verb, fields }: OperationCall): boolean {
-  const { list, scan, limit } = Object(fields) as Readonly<Record<string, unknown>>;
+  const { list, scan, limit } = propertiesOf(fields);
   const byQuery = verb === 'read' && [list, scan].some(flag => /^(?:true|1)$/i.test(String(flag)));
   return (verb === 'list' || verb === 'scan' || byQuery) && Number(limit ?? 0) <= 0;
 }
 
 /** Returns the caller's own `after` and `limit`, which the pipeline cannot tell from those of `paginate`. */
 function pageOfCaller(call: OperationCall): object {
-  const { after, limit } = Object(call.fields) as Readonly<Record<string, unknown>>;
+  const { after, limit } = propertiesOf(call.fields);
   return wantsAllNames(call) ? { after } : { after, limit };
 }
 
 /** KV version 2 ignores a `cas` beside `data`, and overwrites the secret. */
 function rejectMisplacedCas({ path, params, fields }: OperationCall): void {
-  const { data, cas, options } = Object(fields) as Readonly<Record<string, unknown>>;
-  if (cas === undefined || typeof data !== 'object' || Object(options).cas !== undefined) return;
+  const { data, cas, options } = propertiesOf(fields);
+  if (cas === undefined || typeof data !== 'object' || propertiesOf(options).cas !== undefined) return;
   if (String(path === '/{+path}' ? params['path'] : path).includes('/data/'))
     throw new InvalidInputError('cas', 'has no effect beside "data"; pass { data, options: { cas } }');
 }
@@ -117,7 +119,7 @@ function inEnvelope(body: unknown): Envelope {
   const names = Object.keys(body);
   const isEnvelope =
     names.length > 0 &&
-    typeof (Object(body).data ?? null) === 'object' &&
+    typeof (propertiesOf(body).data ?? null) === 'object' &&
     names.every(name => Object.hasOwn(emptyEnvelope, name) || name === 'mount_type');
   return { ...emptyEnvelope, ...(isEnvelope ? body : { data: body }) };
 }

@@ -2,6 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, Envelope, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import { reveal, type Secret, type WithSecrets } from '../core/secret.ts';
 import { withoutFields } from '../core/without-fields.ts';
 import { checkLimits, rejectBoundCidrs, tokenLimits, withRoleLimits } from '../http/request/check-limits.ts';
@@ -284,7 +285,7 @@ function tokenInfo({ data }: Envelope<TokenInfo>): TokenInfo {
 /** Rejects fields that only a token role can apply, for a call without one. */
 function rejectRoleFields(request: CreateRequest): void {
   checkOptions(request, { argument: 'request', misplaced: ['role'] });
-  if (Object(request).role_name && !request.policies?.length)
+  if (propertiesOf(request).role_name && !request.policies?.length)
     throw new InvalidInputError('request.role_name', 'has no effect here; pass it as the option "role"');
   rejectBoundCidrs(request);
 }

@@ -1,4 +1,5 @@
 import { InvalidInputError } from './errors.ts';
+import { propertiesOf } from './properties-of.ts';
 
 /**
  * Throws unless an argument has these methods. It never prints the value, which may be a credential.
@@ -11,7 +12,7 @@ export function checkMethods(
   methods: readonly string[],
   expected: string,
 ): void {
-  const has = (name: string): boolean => typeof Object(value)[name] === 'function';
+  const has = (name: string): boolean => typeof propertiesOf(value)[name] === 'function';
   if (methods.every(has)) return;
   throw new InvalidInputError(where, has('then') ? 'is a promise; await it first' : `must be ${expected}`);
 }

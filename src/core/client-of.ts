@@ -1,4 +1,5 @@
 import { InvalidInputError } from './errors.ts';
+import { propertiesOf } from './properties-of.ts';
 
 /** The first argument of every function that sends requests: a client, or a session that has one. */
 export type ClientOrSession<Client> = Client | { readonly vault: Client };
@@ -11,7 +12,7 @@ export type ClientOrSession<Client> = Client | { readonly vault: Client };
  */
 export function clientOf<Client extends object>(source: ClientOrSession<Client>, where = 'vault'): Client {
   if (sendsRequests(source)) return source as Client;
-  const { vault, then } = Object(source) as { readonly vault?: unknown; readonly then?: unknown };
+  const { vault, then } = propertiesOf(source);
   if (sendsRequests(vault)) return vault as Client;
   const hint = typeof then === 'function' ? ', but is a promise; await it first' : '';
   throw new InvalidInputError(where, `must be a VaultClient or a session${hint}`);
@@ -19,6 +20,6 @@ export function clientOf<Client extends object>(source: ClientOrSession<Client>,
 
 /** Uses duck typing, because programs pass their own stubs, and clients from a second copy of the package. */
 function sendsRequests(value: unknown): boolean {
-  const { send, request } = Object(value) as { readonly send?: unknown; readonly request?: unknown };
+  const { send, request } = propertiesOf(value);
   return typeof send === 'function' || typeof request === 'function';
 }

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../core/properties-of.ts';
 import { withoutFields } from '../core/without-fields.ts';
 
 /** A request whose named fields also accept `null`, which reads return for an empty list or map. */
@@ -14,7 +15,7 @@ export type WithNulls<Request, Name> = [
  * @param readOnly - Fields that only servers set.
  */
 export function wasRead(request: unknown, readOnly: readonly string[]): boolean {
-  return readOnly.some(name => name in Object(request));
+  return readOnly.some(name => name in propertiesOf(request));
 }
 
 /**

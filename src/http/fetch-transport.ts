@@ -97,10 +97,10 @@ interface BodyReader {
 /** The body is a Node stream in node-fetch, and is missing in polyfills that use XMLHttpRequest. */
 function readerOf(response: Response, controller: AbortController): BodyReader {
   if (response.body?.getReader) return response.body.getReader();
-  const body = Object(response.body);
+  const body = nodeBodyOf(response);
   const chunks: AsyncIterator<Uint8Array> = body[Symbol.asyncIterator]?.() ?? bufferedBody(response);
   // node-fetch 2 emits an error without ending the stream, so a later read would never settle.
-  body.on?.('error', (error: Error) => body.destroy(error));
+  body.on?.('error', (error: Error) => body.destroy?.(error));
   return { read: () => chunks.next(), cancel: reason => controller.abort(reason) };
 }
 
@@ -159,11 +159,22 @@ async function upload(
     try {
       const response = await send({ body: nodeStream as unknown as BodyInit, duplex: 'half' });
       // node-fetch 2 leaves the source open if the server responds before it has read the body.
-      Object(response.body).once?.('close', () => nodeStream.destroy());
+      nodeBodyOf(response).once?.('close', () => nodeStream.destroy());
       return response;
     } catch (failure) {
       nodeStream.destroy();
       throw failure;
     }
   }
+}
+
+/** The body of a node-fetch response is a Node stream. That of other implementations has none of these methods. */
+interface NodeBody extends Partial<AsyncIterable<Uint8Array>> {
+  on?(event: 'error', listener: (error: Error) => void): unknown;
+  once?(event: 'close', listener: () => void): unknown;
+  destroy?(error: Error): unknown;
+}
+
+function nodeBodyOf({ body }: Response): NodeBody {
+  return body ?? {};
 }

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../core/properties-of.ts';
 import { warnOnce } from './response/warn-once.ts';
 
 /** Warns of the options of other HTTP clients, whose absence changes the route of a request or whom it trusts. */
@@ -11,7 +12,7 @@ export function warnOfClientOptions(
     if (options[name] && typeof options[name] === 'object')
       warnOf(name, '"tls", or a "fetch" that passes it on');
   if (options['proxy']) warnOf('proxy', proxyAdvice);
-  const tls = Object(options['tls']);
+  const tls = propertiesOf(options['tls']);
   warnOfTlsOptions(tls);
   for (const name of ['ca', 'cert']) if (options[name] && !tls[name]) warnOf(name, `"tls.${name}"`);
   for (const name of ['rejectUnauthorized', 'strictSSL'])
@@ -20,7 +21,7 @@ export function warnOfClientOptions(
 
 /** Warns of the options of `node:tls` that `tls` has under another name. */
 export function warnOfTlsOptions(options: object | undefined): void {
-  const tls = Object(options);
+  const tls = propertiesOf(options);
   if (tls.rejectUnauthorized === false && !tls.insecureSkipVerify)
     warnOf('tls.rejectUnauthorized', trustAdvice);
   if (tls.checkServerIdentity) warnOf('tls.checkServerIdentity', '"tls.servername"');

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../core/properties-of.ts';
 import type { Context, PipelineOptions } from './context.ts';
 import { errorFromResponse } from './errors/error-from-response.ts';
 import { execute } from './execute.ts';
@@ -61,7 +62,7 @@ export class Pipeline implements Context {
     const accept = route === 'GET /sys/health' ? isNodeStateStatus : undefined;
     const call = { route, origins: [origin], headers, repeat: 'never', timeoutMs, accept, signal } as const;
     const { status, body } = await new Pipeline(options).send(call);
-    if (status < 300 || 'version' in Object(body)) return body;
+    if (status < 300 || 'version' in propertiesOf(body)) return body;
     // The body is not a health status, so the status code came from a rate limit or a gateway, which use the
     // same codes.
     const fields = {

@@ -3,6 +3,8 @@
  * default. The portable entry point cannot import them from `#platform`, because a browser that loads it
  * without a bundler cannot resolve that import.
  */
+
+import { propertiesOf } from '../core/properties-of.ts';
 import * as portable from '../raft/archive/index.ts';
 import { writeArchive } from '../raft/archive/write-snapshot.ts';
 import { nativeChecksums } from './platform.ts';
@@ -32,6 +34,6 @@ function withNativeChecksums<Options extends portable.SnapshotReadOptions>(optio
   const { hasher = nativeChecksums.hasher, crc32 = nativeChecksums.crc32 } = options;
   // A spread would drop inherited options, such as an `expectedSha256` that is a getter of a class.
   return new Proxy({} as Options, {
-    get: (_, name) => (name === 'hasher' ? hasher : name === 'crc32' ? crc32 : Object(options)[name]),
+    get: (_, name) => (name === 'hasher' ? hasher : name === 'crc32' ? crc32 : propertiesOf(options)[name]),
   });
 }

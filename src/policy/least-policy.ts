@@ -2,6 +2,7 @@ import { printable } from '../audit/caller.ts';
 import { isIncomplete } from '../audit/data-loss.ts';
 import { type AuditLogEntry, isEntry } from '../audit/entry.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import { hclString } from '../hcl/index.ts';
 import { type Need, type Needs, readNeeds } from './needs.ts';
 import { type CallerFilter, UsedAccess } from './used-access.ts';
@@ -55,7 +56,8 @@ export function leastPolicy(
   input: Needs | readonly AuditLogEntry[] | AsyncIterable<AuditLogEntry>,
   options?: CallerFilter,
 ): string | Promise<string> {
-  if (Symbol.asyncIterator in Object(input)) return policyOfLog(input as AsyncIterable<unknown>, options);
+  if (Symbol.asyncIterator in propertiesOf(input))
+    return policyOfLog(input as AsyncIterable<unknown>, options);
   const choosesCallers = (options?.role ?? options?.policy) !== undefined;
   if (!Array.isArray(input) || !(isEntry(input[0]) || choosesCallers)) return writePolicy(input as Needs);
   const used = new UsedAccess(options);

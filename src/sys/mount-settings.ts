@@ -1,4 +1,5 @@
 import { isSame } from '../core/json.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import { withoutFields } from '../core/without-fields.ts';
 import { readBeforeWrite } from '../http/request/read-before-write.ts';
 import { isRequested, warnOfNoEffect, warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
@@ -74,7 +75,7 @@ export async function tuneMount(
   let tune = given;
   // Every read has this field, and no tune does. A read shows inherited TTLs as if they were the mount's own, and
   // built-in mounts reject some of their own settings, so only what differs is sent.
-  if ('force_no_cache' in Object(given)) {
+  if ('force_no_cache' in propertiesOf(given)) {
     const current = (
       await readBeforeWrite(call, read => vault.request(`GET /sys/${table}/{+path}/tune`, read))
     )?.data;

@@ -1,5 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { isRecord, isSame } from '../../core/json.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { revealIfSecret } from '../../core/secret.ts';
 import { withoutFields } from '../../core/without-fields.ts';
 import { warnOnce } from '../../http/response/warn-once.ts';
@@ -28,7 +29,7 @@ export async function connectionBody(request: Fields, readStored: () => Promise<
   const old = typeof stored === 'string' ? {} : movedFields(stored);
   const edits = Object.entries(movedFields(request)).filter(([name, value]) => !isSame(value, old[name]));
   // Vault's community edition returns an empty `rotation_policy`, but would store it as a setting of the plugin.
-  const hasPolicy = request['rotation_policy'] || Object(stored).rotation_policy;
+  const hasPolicy = request['rotation_policy'] || propertiesOf(stored).rotation_policy;
   const own = withoutFields(request, hasPolicy ? readNames : [...readNames, 'rotation_policy']);
   const body = Object.fromEntries(
     [...edits, ...Object.entries(own)].filter(([, value]) => value !== undefined),

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { PoolLogin, PoolLogins } from './pool-logins.ts';
 
 type Release = (destroy?: unknown) => void;
@@ -115,7 +116,7 @@ export function clientWithLogin(
         if (isRejectedLogin(error)) logins.failed(login);
         release();
         // A database that was created again may have the user, but not its CONNECT privilege.
-        if (isRejectedLogin(error) || Object(error).code === '42501') logins.rejected(login);
+        if (isRejectedLogin(error) || propertiesOf(error).code === '42501') logins.rejected(login);
         throw error;
       } finally {
         this.#set({ password: null }); // `pg` attaches the client to errors, which would expose the password.
@@ -136,7 +137,7 @@ export function clientWithLogin(
 
 /** PostgreSQL's class 28 is "invalid authorization". PgBouncer has one code for all its errors. */
 export function isRejectedLogin(error: unknown): boolean {
-  const { code, message } = Object(error) as { readonly code?: unknown; readonly message?: unknown };
+  const { code, message } = propertiesOf(error);
   if (code === '08P01') return /authentication failed|no such user/.test(String(message));
   return code === '28P01' || code === '28000';
 }

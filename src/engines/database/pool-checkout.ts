@@ -1,4 +1,5 @@
 import type { Clock } from '../../core/clock.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import {
   isRejectedLogin,
@@ -240,7 +241,7 @@ export class PoolCheckout {
       await client.connect()?.finally(() => client.end(ignore));
     } catch (error) {
       // After "too many connections", the new user can connect only if the old user's connections are closed.
-      if (Object(error).code === '53300') this.#logins.accepted(login);
+      if (propertiesOf(error).code === '53300') this.#logins.accepted(login);
       // The client has already counted a rejected login. Any other failure needs the backoff too.
       else if (!isRejectedLogin(error)) this.#logins.failed(login);
     }
@@ -249,7 +250,7 @@ export class PoolCheckout {
 
 /** Whether the database failed one statement. After errors of class 08 or 57P, it closes the connection. */
 function isStatementError(error: unknown): boolean {
-  const { severity, code } = Object(error) as { readonly severity?: unknown; readonly code?: unknown };
+  const { severity, code } = propertiesOf(error);
   return severity !== undefined && severity !== 'FATAL' && !/^(08|57P)/.test(String(code));
 }
 

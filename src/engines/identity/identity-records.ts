@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/properties-of.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { recordName } from '../../http/request/record-name.ts';
 import type { CallOptions } from '../../routes.ts';
@@ -41,7 +42,7 @@ export class IdentityRecords<Stored, Request> {
       body: recordBody(ref, request ?? {}),
     });
     const stored = await this.read(ref, options);
-    warnOfExternalMembers(request ?? {}, Object(stored));
+    warnOfExternalMembers(request ?? {}, propertiesOf(stored));
     return stored;
   }
 

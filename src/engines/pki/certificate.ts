@@ -6,6 +6,7 @@ import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/e
 import { loginFailure } from '../../core/login-failure.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { explainAbort } from '../../core/poll.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
@@ -86,7 +87,7 @@ function checkCertificateOptions(options: CertificateOptions): void {
     throw new InvalidInputError('role', 'must be the name of a PKI role');
   checkLimits(certificateLimits, options.request, options);
   for (const name of ['format', 'not_after']) {
-    if (Object(options.request)[name] === undefined) continue;
+    if (propertiesOf(options.request)[name] === undefined) continue;
     throw new InvalidInputError(
       `request.${name}`,
       'cannot be set for a certificate that renews itself; leave it out',

@@ -1,6 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope, KeyList } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { IfExact } from '../../core/type-options.ts';
 import type { Call } from '../../http/request/call.ts';
 import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
@@ -185,7 +186,9 @@ export class Pki {
   async writeRole(name: string, role: PkiRoleInput, options?: CallOptions): Promise<void> {
     // Servers return this field with every role, and report it as ignored when the role is written back.
     const body =
-      'allow_token_displayname' in Object(role) ? { ...role, allow_token_displayname: undefined } : role;
+      'allow_token_displayname' in propertiesOf(role)
+        ? { ...role, allow_token_displayname: undefined }
+        : role;
     await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body });
     if (role?.no_store === true && role.generate_lease === true)
       warnOfNoEffect('pki.writeRole', 'generate_lease', 'a role with "no_store" creates no leases');

@@ -1,4 +1,5 @@
 import { isKeyShare } from '../../core/key-material.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 
 /** The parts of a request that an error may name. */
 export interface RequestName {
@@ -69,7 +70,7 @@ export function credentialParameters({ params = {} }: RequestName): readonly unk
  * because it can hold a one-time code.
  */
 export function describeRequest({ route, params, query }: RequestName): string {
-  const isList = /^(?:true|1)$/i.test(String(Object(query).list));
+  const isList = /^(?:true|1)$/i.test(String(propertiesOf(query).list));
   const filled = (isList ? route.replace(/^GET/, 'LIST') : route)
     .replace(' /v1/', ' /')
     .replace(/\{\+?(\w+)\}/g, (placeholder, name: string) => {

@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import { whileWaitingFor } from '../../core/awaited-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { adviceOfTransport, isTlsFailure, provablyUnsent, transportErrorCode } from '../transport.ts';
@@ -129,7 +130,7 @@ function safeCause(error: unknown, depth = 0): Error {
   const text = typeof message === 'string' && message !== '' ? message : 'unknown failure';
   const safe = new Error(text.replace(/\/v1\/[^\s"'()]*/g, '/v1/...'));
   if (typeof name === 'string') safe.name = name;
-  if (typeof code === 'string') Object.assign(safe, { code });
+  if (typeof code === 'string') annotateError(safe, { code });
   if (cause !== undefined && depth < 4) safe.cause = safeCause(cause, depth + 1);
   return safe;
 }

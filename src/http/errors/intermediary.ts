@@ -1,5 +1,6 @@
 /** Distinguishes the responses of proxies, gateways and load balancers from those of Vault. */
 import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { type TransportResponse, transportErrorCode } from '../transport.ts';
 
 type Head = Pick<TransportResponse, 'status' | 'header'>;
@@ -165,7 +166,7 @@ export function isUnmocked(
   error: VaultError & { readonly status?: number; readonly errors?: readonly string[] },
 ): boolean {
   if (error.code !== 'NETWORK') return error.status === 501 && error.errors?.length === 0; // nock 15
-  const reason = transportErrorCode(error.cause) ?? String(Object(error.cause).message);
+  const reason = transportErrorCode(error.cause) ?? String(propertiesOf(error.cause).message);
   return /^ERR_NOCK_NO_MATCH$|^UND_MOCK_ERR_MOCK_NOT_MATCHED$|\[MSW\]/.test(reason);
 }
 

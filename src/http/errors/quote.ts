@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { TransportResponse } from '../transport.ts';
 import { hideCredentials } from './describe-request.ts';
 
@@ -54,7 +55,7 @@ function textOfPage(page: string): string {
 
 /** Other fields are left out, because a gateway may wrap Vault's response in JSON of its own. */
 function messageOf(body: unknown): string {
-  const { message, error, error_msg, detail, title, status } = Object(body);
-  const fields: unknown[] = [message, error, error?.message, error_msg, detail, title, status];
+  const { message, error, error_msg, detail, title, status } = propertiesOf(body);
+  const fields: unknown[] = [message, error, propertiesOf(error).message, error_msg, detail, title, status];
   return fields.find(field => typeof field === 'string') ?? '';
 }

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/properties-of.ts';
 import { Secret } from '../../core/secret.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
 import type { Call } from '../request/call.ts';
@@ -26,7 +27,7 @@ export function suspectInput({ request, call, headers, status, errors }: Rejecti
     return hintOn('token', headers['X-Vault-Token']) ?? 'check that the token was issued by this cluster';
   if (status === 404 && /^namespace not found/.test(message))
     return hintOn('namespace', headers['X-Vault-Namespace']);
-  const body = Object(call.body) as Readonly<Record<string, unknown>>;
+  const body = propertiesOf(call.body);
   if (message.includes('wrapping token'))
     return hintOn('wrapping token', textOf(body['token']) ?? headers['X-Vault-Token']);
   if (!isLoginRequest(request)) return status === 403 ? hintOn('token', headers['X-Vault-Token']) : undefined;

@@ -1,5 +1,6 @@
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 
 /** A field that restricts a new credential. */
 interface Limit {
@@ -75,7 +76,7 @@ export const sshLimits: Limits = [
  * Other unknown fields pass, because a newer server may support them.
  */
 export function checkLimits(limits: Limits, request: unknown, options?: unknown): void {
-  const fields: Fields = Object(request);
+  const fields: Fields = propertiesOf(request);
   for (const { field, mistakenAs = [], alternatives = [], isImplied } of limits) {
     if ([field, ...alternatives].some(name => isSet(fields[name]))) continue;
     const names = [field, ...mistakenAs];
@@ -97,7 +98,7 @@ export function checkLimits(limits: Limits, request: unknown, options?: unknown)
  * They may be that role's own limits, which only the server knows.
  */
 export function withRoleLimits<Request>(limits: Limits, request: Request, options?: unknown): Request {
-  const rest: Record<string, unknown> = { ...Object(request) };
+  const rest: Record<string, unknown> = { ...propertiesOf(request) };
   const renamed: Record<string, unknown> = {};
   for (const { field, inRole = [] } of limits) {
     for (const name of inRole.filter(each => restricts(each, rest[each]) && !isSet(rest[field]))) {
@@ -125,7 +126,7 @@ export function findLimit(
   isKept?: (key: string, value: unknown) => boolean,
 ): string | undefined {
   const wanted = names.map(normalize);
-  const entries = Object.entries(Object(given) as Fields);
+  const entries = Object.entries(propertiesOf(given));
   return entries.find(
     ([key, value]) => wanted.includes(normalize(key)) && restricts(key, value) && !isKept?.(key, value),
   )?.[0];

@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 
 /** Options that are dangerous to ignore, each with the advice for a call that does not support it. */
 const advice = {
@@ -80,7 +81,8 @@ function checkKvShape(given: unknown): void {
       'must be an object, such as { version: 2 }, { cas: 2 } or { versions: [2] }',
     );
   // The HTTP API takes `cas` inside `options`, and callers copy that shape.
-  if (Object(given).options?.cas !== undefined && Object(given).cas === undefined)
+  const { options: nested, cas } = propertiesOf(given);
+  if (propertiesOf(nested).cas !== undefined && cas === undefined)
     throw new InvalidInputError(
       'options.cas',
       'has no effect here; pass { cas } without "options" around it',

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/properties-of.ts';
 import { describeRequest } from '../errors/describe-request.ts';
 import { redact } from '../errors/redact.ts';
 import type { Call } from '../request/call.ts';
@@ -18,7 +19,7 @@ export function warnOfIgnoredParameters(
   response: unknown,
   parameters: object = callerParameters(call),
 ): void {
-  const { warnings } = Object(response) as { readonly warnings?: unknown };
+  const { warnings } = propertiesOf(response);
   if (!Array.isArray(warnings) || isDatabaseConnection(call, parameters)) return;
   const texts = warnings.filter(text => typeof text === 'string');
   const ignored = new Set(texts.flatMap(text => ignoredWarning.exec(text)?.[1]?.split(' ') ?? []));
@@ -45,7 +46,7 @@ function isDatabaseConnection(call: Call, parameters: object): boolean {
 
 /** The client adds `limit` and `after` to lists, and applies them itself if the server does not. */
 function callerParameters({ query, body }: Call): object {
-  return { ...query, limit: undefined, after: undefined, ...Object(body) };
+  return { ...query, limit: undefined, after: undefined, ...propertiesOf(body) };
 }
 
 /** All raw paths share one route, so their mount and the next segment tell them apart, as in `pki/issue`. */

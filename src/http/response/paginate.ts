@@ -1,6 +1,7 @@
 import { amendError } from '../../core/amend-error.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
 import { isBlocked, isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
 import { transportErrorCode } from '../transport.ts';
@@ -159,7 +160,8 @@ function mayRejectPaging(error: unknown): error is VaultError {
  */
 function isDeclinedByTransport(error: unknown): error is VaultError {
   if (!isVaultError(error)) return false;
-  const isPlainError = transportErrorCode(error.cause) === undefined && Object(error.cause).name === 'Error';
+  const isPlainError =
+    transportErrorCode(error.cause) === undefined && propertiesOf(error.cause).name === 'Error';
   return isUnmocked(error) || (error.code === 'NETWORK' && isPlainError);
 }
 

@@ -1,4 +1,5 @@
 import { productOf } from '../../core/product.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { addedCheck } from '../request/added-check.ts';
 import type { Call, Reply } from '../request/call.ts';
 import type { CallOptions } from '../request/route.ts';
@@ -53,6 +54,6 @@ async function identify(vault: Requester, options: CallOptions | undefined): Pro
     repeat: 'never',
     authority: { current: () => undefined },
   });
-  const health = Object((await vault.send(call).catch(() => undefined))?.body);
+  const health = propertiesOf((await vault.send(call).catch(() => undefined))?.body);
   return typeof health.initialized === 'boolean' ? productOf(health) : undefined;
 }

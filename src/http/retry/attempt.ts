@@ -1,4 +1,5 @@
 import type { VaultError, VaultErrorCode } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
 import type { Target } from '../routing/target.ts';
 
@@ -125,7 +126,7 @@ function causeOf(error: AttemptError): Cause {
   if (!error.retryable) return 'final';
   if (code === 'STALE_INDEX') return 'stale';
   if (code === 'NO_ACTIVE_NODE' || code === 'REDIRECT_REFUSED') return 'election';
-  if (code === 'TIMEOUT' && Object(error.cause).name === 'TransportAbandoned') return 'abandoned';
+  if (code === 'TIMEOUT' && propertiesOf(error.cause).name === 'TransportAbandoned') return 'abandoned';
   if (error.unsent !== true) return 'interrupted';
   return code === 'NETWORK' || code === 'TIMEOUT' ? 'unreachable' : 'busy';
 }

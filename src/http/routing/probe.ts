@@ -1,6 +1,7 @@
 import { backgroundController } from '../../core/background.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { isBlocked } from '../errors/intermediary.ts';
 import { stallMs } from '../transport.ts';
 
@@ -68,7 +69,7 @@ export class Probe<Body = unknown> {
 
   /** True if it is blocked, or has the status of an unsealed node. A sealed one does not report its cluster. */
   get hasResult(): boolean {
-    return this.isBlocked || (this.body !== undefined && !Object(this.body).sealed);
+    return this.isBlocked || (this.body !== undefined && !propertiesOf(this.body).sealed);
   }
 
   /** Resolves when the probe has ended or is this old, or at once if it is expected to take longer. */

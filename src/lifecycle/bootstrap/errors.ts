@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import { VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { redactKeys } from '../../seal/stores/redact-keys.ts';
 import type { InitResult } from '../../sys/routes.ts';
@@ -66,6 +67,6 @@ function withoutKeys(cause: unknown, keys: InitResult): Error {
   const shown = new Error(redactKeys(cause, keys));
   const { code } = (cause ?? {}) as { code?: unknown };
   return typeof code === 'string' && !Object.values(keys).flat().includes(code)
-    ? Object.assign(shown, { code })
+    ? annotateError(shown, { code })
     : shown;
 }

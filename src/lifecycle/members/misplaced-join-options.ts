@@ -2,6 +2,8 @@
  * Finds the settings of a join that have no effect where the caller has put them. They are not rejected, because a node
  * can join without them, as through `retry_join`.
  */
+
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
 import type { JoinPlan } from './join-plan.ts';
@@ -49,9 +51,9 @@ export function hasMisplacedCa(join: Join): boolean {
 }
 
 function tlsOf(argument: unknown): unknown {
-  return Object(argument).tls;
+  return propertiesOf(argument).tls;
 }
 
 function has(argument: unknown, name: string): boolean {
-  return Boolean(Object(argument)[name]);
+  return Boolean(propertiesOf(argument)[name]);
 }

@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { VaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { forceWarning } from './key-change.ts';
 
 /**
@@ -21,12 +22,11 @@ export async function expectSealedNamespaces(
     (node, call) => node.read('sys/namespaces', { scan: true }, call),
     signal,
   );
-  const namespaces = Object.values<{ readonly uuid?: string; readonly path?: string }>(
-    Object(Object(listed?.data).key_info),
-  );
+  const { key_info } = propertiesOf(listed?.data);
+  const namespaces = Object.values(propertiesOf(key_info)).map(propertiesOf);
   for (const uuid of uuids) {
     const path = namespaces.find(namespace => namespace.uuid === uuid)?.path;
-    const sealed = path === undefined ? undefined : await isSealed(leader, path, signal);
+    const sealed = typeof path === 'string' ? await isSealed(leader, path, signal) : undefined;
     if (sealed ?? force) continue;
     throw new VaultError(
       'RESTORE_NOT_APPLIED',
@@ -47,7 +47,7 @@ function isSealed(
   return optionalRequest(
     leader,
     async (node, call) => {
-      const { sealed } = Object(
+      const { sealed } = propertiesOf(
         (await node.read(`${parent}sys/namespaces/${name}/seal-status`, {}, call))?.data,
       );
       return typeof sealed === 'boolean' ? sealed : undefined;

@@ -1,6 +1,7 @@
 /** Some secrets engines keep state in other systems, which a restore does not roll back. */
 import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { MountTable } from '../../sys/routes.ts';
 import { readIfAllowed } from './read-if-allowed.ts';
 import { type Engine, foldersOf } from './stored-tables.ts';
@@ -52,7 +53,7 @@ async function requestEngines(leader: VaultClient, signal: AbortSignal | undefin
   );
   return Object.entries(mounts ?? {}).map(([path, mount]) => ({
     path,
-    type: Object(mount).type,
-    folders: foldersOf('', path, Object(mount).uuid),
+    type: String(propertiesOf(mount).type),
+    folders: foldersOf('', path, String(propertiesOf(mount).uuid)),
   }));
 }

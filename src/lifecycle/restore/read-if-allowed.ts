@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../client.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
 import type { CallOptions } from '../../routes.ts';
 
@@ -13,5 +14,5 @@ export async function readIfAllowed<Data>(
 ): Promise<Data | undefined> {
   const accept = (status: number): boolean => status === 403;
   const { body } = await node.send(addedCheck({ ...call, route, accept }));
-  return Object(body).data;
+  return propertiesOf(body).data as Data | undefined;
 }

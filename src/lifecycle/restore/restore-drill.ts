@@ -4,6 +4,7 @@ import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable, waitForLeader } from '../../cluster/find-leader.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
+import { annotateError } from '../../core/annotate-error.ts';
 import { systemClock } from '../../core/clock.ts';
 import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
@@ -222,7 +223,7 @@ class Drill {
       await waitForLeader(vault, id, { signal, timeoutMs, advice: [logAdvice] });
     } catch (error) {
       if (!isVaultError(error, 'NO_ACTIVE_NODE')) throw error;
-      throw Object.assign(new DrillFailedError('login', error), { code: error.code, retryable: true });
+      throw annotateError(new DrillFailedError('login', error), { code: error.code, retryable: true });
     }
   }
 

@@ -3,6 +3,7 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import { withOptions } from '../../http/request/with-options.ts';
 import { FolderIncompleteError, type LeftSecret } from '../../secrets/folders/folder-report.ts';
@@ -129,7 +130,7 @@ async function recover(
 function rejectMisplacedOptions(options: object | undefined): void {
   checkOptions(options, { rejects: ['wrapTtl'] });
   for (const name of ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted']) {
-    if (Object(options)[name])
+    if (propertiesOf(options)[name])
       throw new InvalidInputError(name, 'has no effect here; pass it beside "mount" and "path"');
   }
 }

@@ -1,5 +1,6 @@
 import { nativeChecksums } from '#platform';
 import { concatBytes, fromBase64 } from '../../core/bytes.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { gzipReader } from '../../raft/archive/gzip-reader.ts';
 import { DamagedArchiveError } from '../../raft/archive/problem.ts';
 import { type ProtobufField, protobufFields } from '../../raft/archive/protobuf.ts';
@@ -18,7 +19,7 @@ export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(te
 /** Parses a JSON object. Any other JSON value is converted with `Object`, so it has no named fields. */
 export function readJson(record: string, bytes: Uint8Array): Fields {
   try {
-    return Object(JSON.parse(textOf(bytes)));
+    return propertiesOf(JSON.parse(textOf(bytes)));
   } catch {
     throw unknownLayout(record, 'is not JSON');
   }

@@ -1,4 +1,5 @@
 import { VaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { SnapshotEntry } from '../../raft/archive/state-entries.ts';
 import type { Kv2VersionInfo } from '../../secrets/routes.ts';
 import { catchRecordError, damagedRecord, unknownLayout } from './errors.ts';
@@ -118,7 +119,8 @@ export async function storedKv2(
 
 function parseNamesKey(record: string, plain: Uint8Array): Uint8Array {
   try {
-    return readKey(record, Object(readJson(record, plain)['keys'])[1]?.key);
+    const versions = propertiesOf(readJson(record, plain)['keys']);
+    return readKey(record, propertiesOf(versions[1]).key);
   } finally {
     plain.fill(0);
   }

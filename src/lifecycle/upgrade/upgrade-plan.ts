@@ -2,6 +2,7 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { checkOptions } from '../../http/request/check-options.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
@@ -148,7 +149,7 @@ export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
       'backup',
       'must be a store, such as backupFolder(path); a backup is the only rollback once the new version has led',
     );
-  if (shares !== undefined && !Array.isArray(shares) && !(Symbol.asyncIterator in Object(shares)))
+  if (shares !== undefined && !Array.isArray(shares) && !(Symbol.asyncIterator in propertiesOf(shares)))
     throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');
   if (admin !== undefined && typeof admin?.login !== 'function')
     throw new InvalidInputError('admin', 'must be a login method, such as appRole(…)');

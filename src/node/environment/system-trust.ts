@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import { defaultTransports } from '../../http/default-transports.ts';
 import {
   type AnyTlsOptions,
@@ -128,5 +129,5 @@ function explain(error: Error, problems: readonly string[]): Error {
   const advice =
     adviceOfTransport(error) ??
     'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
-  return Object.assign(error, { advice: [advice, ...problems].join('; ') });
+  return annotateError(error, { advice: [advice, ...problems].join('; ') });
 }

@@ -1,3 +1,5 @@
+import { annotateError } from '../../core/annotate-error.ts';
+
 /** Describes a call that Node's permission model has denied, with the remedy. It never includes a path. */
 export function describeDenial(error: unknown): string | undefined {
   const {
@@ -20,5 +22,5 @@ export function explainDenial(cause: unknown): unknown {
   const message = describeDenial(cause);
   if (message === undefined) return cause;
   const { code, permission } = cause as { code: string; permission?: string };
-  return Object.assign(new Error(message, { cause }), { code, permission });
+  return annotateError(new Error(message, { cause }), { code, permission });
 }

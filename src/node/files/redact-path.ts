@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { annotateError } from '../../core/annotate-error.ts';
 import { rejectKeyMaterial } from '../../core/key-material.ts';
 import { describeDenial } from './permission-model.ts';
 
@@ -40,9 +41,8 @@ function exists(path: string): boolean {
 /** Returns a copy of a file system error that has its code, but not the path that Node includes. */
 export function withoutPath(error: unknown): Error {
   const { code = 'unknown failure', syscall } = error as { code?: string; syscall?: string };
-  return Object.assign(
-    new Error(describeDenial(error) ?? code),
-    { code },
-    syscall !== undefined && { syscall },
-  );
+  return annotateError(new Error(describeDenial(error) ?? code), {
+    code,
+    ...(syscall !== undefined && { syscall }),
+  });
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { lstat, open, readdir, readFile, rmdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { annotateError } from '../../core/annotate-error.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { KeysExistError } from '../../lifecycle/index.ts';
 import { createFolder, ignoreMissing, syncFile, syncFolder } from '../files/disk-file.ts';
@@ -167,7 +168,7 @@ function renameFolder(from: string, to: string): Promise<void> {
     await rmdir(to).catch(ignoreMissing);
     // On Windows, `rmdir` reports a file as missing, and the rename would replace it.
     if ((await lstat(to).catch(ignoreMissing))?.isFile())
-      throw Object.assign(new Error(`${to} is a file`), { code: 'ENOTDIR' });
+      throw annotateError(new Error(`${to} is a file`), { code: 'ENOTDIR' });
   });
 }
 

@@ -6,6 +6,7 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { revealAll } from '../../core/json.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { warn } from '../warn.ts';
@@ -130,7 +131,7 @@ export function holderFiles(
   };
   const readList = (): Promise<HolderList | undefined> =>
     readHolderList(join(envelopeFolder.path, listName)).catch((error: Error) => {
-      if (Object(error.cause).code !== 'ENOENT') throw error;
+      if (propertiesOf(error.cause).code !== 'ENOENT') throw error;
       return undefined;
     });
   // The envelopes are usable without the list, so an unreadable one must not stop a save or a resumed rekey.

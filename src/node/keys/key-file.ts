@@ -1,6 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import { revealAll } from '../../core/json.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import {
   type ClusterKeys,
   checkClusterKeys,
@@ -126,7 +127,7 @@ async function readKeys(path: string): Promise<ClusterKeys> {
  */
 async function readOwnFields(path: string): Promise<Record<string, unknown> | undefined> {
   if (!(await keyFileExists(path))) return undefined;
-  const fields = Object(readFields(new KeyLines(await readText(path), path)).value);
+  const fields = propertiesOf(readFields(new KeyLines(await readText(path), path)).value);
   return 'keys' in fields || 'recovery_keys' in fields ? fields : undefined;
 }
 

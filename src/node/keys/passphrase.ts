@@ -1,4 +1,5 @@
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { waitFor } from '../../core/wait.ts';
 import type { HiddenInput } from './hidden-input.ts';
 
@@ -37,7 +38,8 @@ export async function promptPassphrase(holder: string, { lines, output, signal }
 
 /** Returns the text of a passphrase that a program supplied as a string or a `Secret`. */
 export function checkPassphrase(holder: string, value: unknown): string {
-  const text: unknown = Object(value).reveal?.() ?? value;
+  const { reveal } = propertiesOf(value);
+  const text: unknown = typeof reveal === 'function' ? reveal.call(value) : value;
   if (typeof text !== 'string')
     throw new InvalidInputError(`${holder}.passphrase`, 'must return a string or a Secret');
   const problem = findProblem(text);

@@ -1,5 +1,6 @@
 import type { Agent } from 'node:http';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
+import { annotateError } from '../../core/annotate-error.ts';
 import type { Connect } from './connect.ts';
 
 /**
@@ -27,14 +28,14 @@ export function explainSocketErrors(socket: TLSSocket): void {
     const server = outOfDate(socket.getPeerCertificate());
     const own = outOfDate(socket.getCertificate());
     if (server === undefined && own === undefined) return;
-    socket.prependOnceListener('error', (error: { code?: string }) => {
+    socket.prependOnceListener('error', (error: NodeJS.ErrnoException) => {
       const { code = '' } = error;
       if (server !== undefined && /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(code)) {
         const advice = `the server's certificate ${server}; renew it on the server, or check this machine's clock`;
-        Object.assign(error, { advice });
+        annotateError(error, { advice });
       } else if (own !== undefined && code.includes('_ALERT_')) {
         const advice = `the server rejected the client's certificate, which ${own}; renew "tls.cert" (VAULT_CLIENT_CERT)`;
-        Object.assign(error, { advice });
+        annotateError(error, { advice });
       }
     });
   });

@@ -4,6 +4,7 @@
  */
 import type { ClientRequest, RequestOptions } from 'node:http';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
+import { annotateError } from '../../core/annotate-error.ts';
 
 /** Removes a context without `ca`, which has only Node's CAs. A host adds its own when Node creates one. */
 export function withHostCas({ secureContext, ...settings }: ConnectionOptions): ConnectionOptions {
@@ -33,8 +34,9 @@ export function enforceVerification(outgoing: ClientRequest, settings: Connectio
   if (!settings.rejectUnauthorized) return;
   outgoing.once('socket', (socket: TLSSocket) => {
     const verify = (): void => {
-      const { authorizationError: code } = socket;
-      if (code) socket.destroy(Object.assign(new Error('certificate verification failed'), { code }));
+      // Node's types declare an Error here, but it is the error's code.
+      const code = socket.authorizationError as unknown as string | null;
+      if (code) socket.destroy(annotateError(new Error('certificate verification failed'), { code }));
       else if (settings.checkServerIdentity) {
         // A resumed session and the socket of a mock have no certificate.
         const certificate = socket.getPeerCertificate?.();

@@ -1,6 +1,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { annotateError } from '../../core/annotate-error.ts';
 import { isBackground } from '../../core/background.ts';
 import { streamWithTimeout } from '../../http/pulled-stream.ts';
 import { RequestTimer } from '../../http/request-timer.ts';
@@ -99,12 +100,12 @@ function send(
       timer.stop();
       // Nothing was sent unless a connection was established. The error code cannot show that, because a
       // handshake can also fail with ECONNRESET.
-      if (isUnsent()) Object.assign(error, { unsent: true });
-      else if (error !== timer.reason) Object.assign(error, { unsent: false });
+      if (isUnsent()) annotateError(error, { unsent: true });
+      else if (error !== timer.reason) annotateError(error, { unsent: false });
       const { advice } = target;
-      if (advice !== undefined && provablyUnsent(error)) Object.assign(error, { advice });
+      if (advice !== undefined && provablyUnsent(error)) annotateError(error, { advice });
       if (transportErrorCode(error) === 'HPE_HEADER_OVERFLOW')
-        Object.assign(error, { advice: headerLimitAdvice });
+        annotateError(error, { advice: headerLimitAdvice });
       reject(timer.reason ?? upload?.failure ?? error);
     });
     outgoing.on('response', message => {

@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
 import type { ConnectionWatch } from '../../http/connection-watch.ts';
 import { type AnyTlsOptions, type Transport, transportErrorCode } from '../../http/transport.ts';
@@ -91,9 +92,9 @@ function explainTlsSettings(tls: AnyTlsOptions | undefined, transport: Transport
     transport(request).catch((error: unknown) => {
       const code = transportErrorCode(error) ?? '';
       if (damage !== undefined && /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(code))
-        Object.assign(error as Error, { advice: `the server's certificate is not trusted; ${damage}` });
+        annotateError(error as Error, { advice: `the server's certificate is not trusted; ${damage}` });
       if (stray !== undefined && code.includes('ALTNAME'))
-        Object.assign(error as Error, { advice: `"tls.servername" (VAULT_TLS_SERVER_NAME) ${stray}` });
+        annotateError(error as Error, { advice: `"tls.servername" (VAULT_TLS_SERVER_NAME) ${stray}` });
       throw error;
     });
 }

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
+import { annotateError } from '../../core/annotate-error.ts';
 import { startTimer, stopTimer, unrefTimer } from '../../core/timers.ts';
 import type { Connect } from './connect.ts';
 import { nodeHeaderLimit } from './header-limit.ts';
@@ -42,7 +43,7 @@ export function httpTunnel(proxy: ProxyEndpoint, node: string): Connect {
       signal: proxy.signal,
     });
     connectRequest.setTimeout(connectTimeoutMs, () => connectRequest.destroy(timedOut()));
-    connectRequest.on('error', error => fail(Object.assign(error, { advice: proxy.advice })));
+    connectRequest.on('error', error => fail(annotateError(error, { advice: proxy.advice })));
     connectRequest.on('connect', ({ statusCode }, socket) => {
       connectRequest.setTimeout(0);
       if (statusCode === 200) return created(null, socket);
@@ -74,7 +75,7 @@ export function socksTunnel(proxy: ProxyEndpoint, node: string, userinfo: Userin
         created(error, undefined as never);
       }
     };
-    const onError = (error: Error): void => finish(Object.assign(error, { advice }));
+    const onError = (error: Error): void => finish(annotateError(error, { advice }));
     // This is how OpenSSH reports a node that it cannot reach.
     const onEnd = (): void =>
       finish(refused(proxy, `closed the connection; check that it can reach ${node}`));
@@ -106,9 +107,9 @@ export function withTls(tunnel: Connect): Connect {
 }
 
 function timedOut(): Error {
-  return Object.assign(new Error(), { code: 'ETIMEDOUT' });
+  return annotateError(new Error(), { code: 'ETIMEDOUT' });
 }
 
 function refused({ name }: ProxyEndpoint, problem: string): Error {
-  return Object.assign(new Error(), { code: 'PROXY_REFUSED', advice: `the proxy ${name} ${problem}` });
+  return annotateError(new Error(), { code: 'PROXY_REFUSED', advice: `the proxy ${name} ${problem}` });
 }

@@ -1,3 +1,5 @@
+import { propertiesOf } from '../../core/properties-of.ts';
+
 /**
  * Identifies the cluster, seal and key generation that a backup or a key store belongs to. It is computed
  * without any key share and is not secret. A missing field means that its value is unknown.
@@ -68,7 +70,7 @@ export function describeSeal({ seal, sealKey }: KeyMark): string {
  * make a key file or backup unreadable.
  */
 export function parseMark(value: unknown): KeyMark | undefined {
-  const fields = Object(value) as Record<string, unknown>;
+  const fields = propertiesOf(value);
   const { clusterId, seal, sealKey, shares, threshold, generation } = fields;
   const { addresses, pendingRekey, previousGeneration, cancelled } = fields;
   if (!isLine(seal) || typeof shares !== 'number' || typeof threshold !== 'number') return undefined;

@@ -1,4 +1,5 @@
 import { toHex } from '../../core/bytes.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { protobufFields } from '../../raft/archive/protobuf.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import { type KeyMark, parseMark } from './key-mark.ts';
@@ -84,7 +85,7 @@ function bytesField(message: Uint8Array | undefined, number: number): Uint8Array
 /** Parses a record. One that is missing or not JSON has no fields. */
 export function jsonOf(record: Uint8Array | undefined): Readonly<Record<string, unknown>> {
   try {
-    return Object(JSON.parse(new TextDecoder().decode(record)));
+    return propertiesOf(JSON.parse(new TextDecoder().decode(record)));
   } catch {
     return {};
   }

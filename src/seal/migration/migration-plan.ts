@@ -1,5 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 
 /** Tells the `restart` callback how to configure a node for its next start. */
@@ -94,7 +95,7 @@ export function checkMigrationPlan(plan: SealMigrationPlan<never>): void {
       'restart',
       "must be a function that writes a node's configuration and restarts it",
     );
-  if (!Array.isArray(plan.shares) && !(Symbol.asyncIterator in Object(plan.shares)))
+  if (!Array.isArray(plan.shares) && !(Symbol.asyncIterator in propertiesOf(plan.shares)))
     throw new InvalidInputError('shares', 'must be an array or an async iterable of key shares');
 }
 

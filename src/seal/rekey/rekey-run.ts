@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { withoutAbort } from '../../cluster/report-silence.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { RekeyResult, RekeyStatus } from '../../sys/key-routes.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
@@ -71,7 +72,7 @@ export async function replaceShares(
  * their letters.
  */
 function checkNewShares(source: ShareSource): void {
-  if (!Array.isArray(source) && !(Symbol.asyncIterator in Object(source)))
+  if (!Array.isArray(source) && !(Symbol.asyncIterator in propertiesOf(source)))
     throw new InvalidInputError('newShares', 'must be an array or an async iterable of key shares');
 }
 

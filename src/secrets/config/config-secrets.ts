@@ -1,6 +1,7 @@
 import { amendError } from '../../core/amend-error.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { printWarning } from '../../core/warn.ts';
 import { hideCredentials } from '../../http/errors/describe-request.ts';
 import { NotFoundError, PermissionDeniedError } from '../../http/errors/error-from-response.ts';
@@ -70,7 +71,7 @@ function secretReader(where: string, given: ConfigPath, reading: Reading): Read<
   const secret = typeof path === 'string' ? path.replace(/^\/|\/$/g, '') : '';
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
   checkOptions(given, { rejects: ['version', 'wrapTtl'] });
-  if (Object(given).fallback !== undefined)
+  if (propertiesOf(given).fallback !== undefined)
     throw new InvalidInputError(
       `${where}.fallback`,
       'must be passed next to "from"; one fallback stands in for all secrets',

@@ -1,5 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { sleep } from '../../core/wait.ts';
 import type { Requester } from '../../routes.ts';
 
@@ -90,7 +91,7 @@ export class CallTimer {
         timeoutMs: 2000,
         signal: this.#signal,
       });
-      const seconds: unknown = Object(body).server_time_utc;
+      const seconds: unknown = propertiesOf(body).server_time_utc;
       return typeof seconds === 'number' ? seconds * 1000 - this.#latestMs(timeMs) : undefined;
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;

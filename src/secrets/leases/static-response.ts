@@ -2,6 +2,7 @@
 
 import type { Envelope } from '../../core/envelope.ts';
 import { isRecord, isSame } from '../../core/json.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { never } from '../../renewal/state.ts';
 
 /** The LDAP engine has `static-cred`, and the others have `static-creds`. */
@@ -29,12 +30,11 @@ export interface Rotation {
 }
 
 export function rotationOf(data: unknown, wallClockMs: number): Rotation {
-  const { ttl, expiration, rotation_schedule, last_vault_rotation, rotated_on_read } = Object(data);
-  const leftMs = typeof ttl === 'number' ? ttl * 1000 : Date.parse(expiration) - wallClockMs;
+  const { ttl, expiration, rotation_schedule, last_vault_rotation, rotated_on_read } = propertiesOf(data);
+  const leftMs = typeof ttl === 'number' ? ttl * 1000 : Date.parse(String(expiration)) - wallClockMs;
   const cycle = rotation_schedule ? `${rotation_schedule} ${last_vault_rotation}` : undefined;
   // A schedule is in the server's time zone, which is unknown. In every zone, its times are whole minutes.
-  const isThisMinute =
-    Math.floor(Date.parse(last_vault_rotation) / 60_000) === Math.floor(wallClockMs / 60_000);
+  const isThisMinute = Math.floor(rotatedAtMs(data) / 60_000) === Math.floor(wallClockMs / 60_000);
   return {
     leftMs: Number.isNaN(leftMs) ? never : leftMs,
     cycle,
@@ -48,11 +48,15 @@ export function hasSameCredentials(one: unknown, other: unknown): boolean {
 }
 
 export function wasRotatedBefore(one: unknown, other: unknown): boolean {
-  return Date.parse(Object(one).last_vault_rotation) < Date.parse(Object(other).last_vault_rotation);
+  return rotatedAtMs(one) < rotatedAtMs(other);
+}
+
+function rotatedAtMs(data: unknown): number {
+  return Date.parse(String(propertiesOf(data).last_vault_rotation));
 }
 
 function credentialsOf(data: unknown): object {
-  const fields = Object.entries(Object(data));
+  const fields = Object.entries(propertiesOf(data));
   return Object.fromEntries(
     fields.filter(([name]) => !/^(?:ttl|expiration|metadata|rotated_on_read)$|rotation/.test(name)),
   );

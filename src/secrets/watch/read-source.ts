@@ -1,5 +1,6 @@
 import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
 import { transportErrorCode } from '../../http/transport.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
@@ -39,7 +40,7 @@ export async function findReadSource(
       const call = { route, origins: [node], authority, signal, timeoutMs, repeat: 'never' } as const;
       // The status code of `sys/health` only says what role the node has.
       const { body } = await vault.send({ ...call, accept: status => [429, 472, 473].includes(status) });
-      return Object(body);
+      return propertiesOf(body);
     } catch (error) {
       if (signal?.aborted) throw error;
       hasFailed ||= isOutage(error);

@@ -1,6 +1,7 @@
 import { AppRoleApi, underEitherName } from '../../auth/approle.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { Secret } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
 import { withheldFor } from '../../renewal/classify-failure.ts';
@@ -116,7 +117,7 @@ export function appRole(options: AppRoleLogin): AuthMethod {
 
 /** Whether a login got no response from the server, which may still have processed it. */
 function mayHaveLoggedIn(error: unknown): boolean {
-  const { unsent, status } = Object(error);
+  const { unsent, status } = propertiesOf(error);
   return status === undefined ? unsent === false : status === 502 || status === 504;
 }
 

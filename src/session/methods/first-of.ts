@@ -1,5 +1,6 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { MfaRequiredError } from '../../auth/mfa.ts';
+import { annotateError } from '../../core/annotate-error.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { classifyLogin, withheldFor } from '../../renewal/classify-failure.ts';
 import { never } from '../../renewal/state.ts';
@@ -68,9 +69,9 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
       }
       const message = `none of the methods worked: ${failures.join('; ')}`;
       if (denied !== undefined) {
-        throw Object.assign(
+        throw annotateError(
           new VaultError('LOGIN_FAILED', message, { cause: denied }),
-          noLockout && { noLockout },
+          noLockout ? { noLockout } : {},
         );
       }
       if (unavailable !== undefined) throw new ProviderUnavailable(unavailable.code, message);

@@ -1,5 +1,6 @@
 import { AuthMountMissingError } from '../../auth/auth-mount-missing-error.ts';
 import { completeLogin } from '../../auth/mfa.ts';
+import { annotateError } from '../../core/annotate-error.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
@@ -44,7 +45,7 @@ export async function sendLogin(context: LoginContext, request: LoginRequest): P
     const rejection = await explainLoginError(context, request, error as ResponseError);
     // Among these methods, only userpass and ldap have a user lockout. For the others, the session may try
     // new credentials at once.
-    throw type === 'userpass' || type === 'ldap' ? rejection : Object.assign(rejection, { noLockout: true });
+    throw type === 'userpass' || type === 'ldap' ? rejection : annotateError(rejection, { noLockout: true });
   }
   return await completeLogin(vault, describeRequest(call), auth, { signal, mfa });
 }

@@ -3,6 +3,7 @@ import { backgroundController, isBackground } from '../../core/background.ts';
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialContext } from './credential-source.ts';
 
@@ -66,7 +67,7 @@ export async function unwrapSecretId(
 }
 
 function dataOf({ body }: { readonly body: unknown }): Readonly<Record<string, unknown>> {
-  return Object(body).data ?? {};
+  return propertiesOf(propertiesOf(body).data);
 }
 
 function tampered(what: string, remedy: CredentialsRemedy): CredentialsError {

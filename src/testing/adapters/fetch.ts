@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import { startInterval, stopInterval } from '../../core/timers.ts';
 import type { FakeNode } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
@@ -237,5 +238,5 @@ export function networkError(
   const text =
     code === 'ECONNREFUSED' ? `connect ECONNREFUSED ${url?.host ?? ''}`.trimEnd() : 'socket hang up';
   const error = chance === undefined ? new Error(text) : new Error(text, { cause: new Error(chance) });
-  return Object.assign(error, { code, syscall: code === 'ECONNREFUSED' ? 'connect' : 'read' });
+  return annotateError(error, { code, syscall: code === 'ECONNREFUSED' ? 'connect' : 'read' });
 }

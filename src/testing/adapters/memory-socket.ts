@@ -1,4 +1,5 @@
 import { Duplex } from 'node:stream';
+import { annotateError } from '../../core/annotate-error.ts';
 import { refTimer, startTimer, stopTimer, type Timer, unrefTimer } from '../../core/timers.ts';
 
 /** One end of a connection inside this process. It does not keep the process alive. */
@@ -37,7 +38,7 @@ export class MemorySocket extends Duplex {
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
     const peer = this.#peer;
     if (peer === undefined || peer.destroyed) {
-      done(Object.assign(new Error('write EPIPE'), { code: 'EPIPE', syscall: 'write' }));
+      done(annotateError(new Error('write EPIPE'), { code: 'EPIPE', syscall: 'write' }));
       return;
     }
     this.#active();

@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { startTimer, stopTimer, type Timer } from '../../core/timers.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../http/transport.ts';
@@ -126,7 +127,7 @@ class Limit {
     if (signal?.aborted) this.#controller.abort(signal.reason);
     this.#unlisten = signal && onAbort(signal, () => this.#controller.abort(signal.reason));
     this.#timer = startTimer(() => {
-      const error = Object.assign(new Error(`no response within ${timeoutMs} ms`), {
+      const error = annotateError(new Error(`no response within ${timeoutMs} ms`), {
         code: 'TRANSPORT_TIMEOUT',
       });
       this.#controller.abort(error);

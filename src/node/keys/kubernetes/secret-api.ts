@@ -2,6 +2,7 @@ import { checkTimeLimit } from '../../../core/check-number.ts';
 import { type Clock, systemClock } from '../../../core/clock.ts';
 import { isVaultError, type VaultError } from '../../../core/errors.ts';
 import { abortedError } from '../../../core/on-abort.ts';
+import { propertiesOf } from '../../../core/properties-of.ts';
 import { sleep } from '../../../core/wait.ts';
 import { type Connection, checkName, connectionOf, type KubernetesKeyStoreOptions } from './connection.ts';
 import { type ApiResponse, networkError, responseError } from './errors.ts';
@@ -132,7 +133,7 @@ export class SecretApi {
 /** Returns an empty object for invalid JSON, because the parser's error would quote the text. */
 export function parseObject(text: string): object {
   try {
-    return Object(JSON.parse(text));
+    return propertiesOf(JSON.parse(text));
   } catch {
     return {};
   }

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { annotateError } from '../../../core/annotate-error.ts';
 import type { ConnectionExpiry } from '../connection-expiry.ts';
 import { tuneSocket } from '../keep-alive.ts';
 import type { Dial, SocketListener } from './dial.ts';
@@ -82,7 +83,7 @@ export class Connection implements SocketListener {
     if (this.isClosed) return;
     this.isClosed = true;
     this.#socket?.destroy();
-    Object.assign(reason as object, { unsent: !this.#exchange?.isSent });
+    annotateError(reason as Error, { unsent: !this.#exchange?.isSent });
     this.#exchange?.fail(reason);
     this.#exchange = undefined;
     this.#owner.closed(this, reason);

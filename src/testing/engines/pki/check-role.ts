@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../../core/properties-of.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { type ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
@@ -70,7 +71,9 @@ function checkPolicies(items: readonly string[]): void {
 function oidsInJson(text: string): string[] | undefined {
   try {
     const parsed: unknown = JSON.parse(text);
-    return typeof parsed === 'object' ? [parsed].flat().map(each => String(Object(each).oid)) : undefined;
+    return typeof parsed === 'object'
+      ? [parsed].flat().map(each => String(propertiesOf(each).oid))
+      : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;
