@@ -26,27 +26,28 @@ const isDigit = (char: string): boolean =>
  */
 export class HclScanner {
   problem: { readonly position: Position; readonly message: string } | undefined;
-  readonly #chars: readonly string[];
+  readonly #text: string;
   readonly #json: boolean;
   #at = 0;
   #line = 1;
   #column = 0;
   #lineLength = 0;
+  #atBefore = 0;
   #lineBefore = 1;
   #columnBefore = 0;
 
   constructor(text: string, json = false) {
-    this.#chars = Array.from(text);
+    this.#text = text;
     this.#json = json;
   }
 
   scan(): Token {
     let char = this.#next();
     while (isSpace(char)) char = this.#next();
-    const start = char === end ? this.#at : this.#at - 1;
+    const start = this.#at - char.length;
     const position = this.#position();
     const type = this.#json ? this.#jsonToken(char) : this.#token(char);
-    return { type, text: this.#chars.slice(start, this.#at).join(''), position };
+    return { type, text: this.#text.slice(start, this.#at), position };
   }
 
   #token(char: string): TokenType {
@@ -112,14 +113,15 @@ export class HclScanner {
   }
 
   #next(): string {
-    const char = this.#chars[this.#at];
-    if (char === undefined) {
+    const char = this.#peek();
+    if (char === end) {
       this.#column++;
       return end;
     }
+    this.#atBefore = this.#at;
     this.#lineBefore = this.#line;
     this.#columnBefore = this.#column;
-    this.#at++;
+    this.#at += char.length;
     this.#column++;
     if (char === '\n') {
       this.#line++;
@@ -138,13 +140,15 @@ export class HclScanner {
   }
 
   #back(): void {
-    this.#at--;
+    this.#at = this.#atBefore;
     this.#line = this.#lineBefore;
     this.#column = this.#columnBefore;
   }
 
+  /** Returns a whole code point, because the servers count columns in those. */
   #peek(): string {
-    return this.#chars[this.#at] ?? end;
+    const point = this.#text.codePointAt(this.#at);
+    return point === undefined ? end : String.fromCodePoint(point);
   }
 
   #position(): Position {
@@ -331,10 +335,7 @@ export class HclScanner {
       this.#fail('invalid characters in heredoc anchor');
       return;
     }
-    const anchor = this.#chars
-      .slice(start, this.#at - 1)
-      .join('')
-      .trimEnd();
+    const anchor = this.#text.slice(start, this.#at - 1).trimEnd();
     if (anchor === '' || anchor === '-') {
       this.#fail('zero-length heredoc anchor');
       return;
@@ -348,13 +349,7 @@ export class HclScanner {
         return;
       }
       if (char === '\n') {
-        if (
-          this.#chars
-            .slice(lineStart, this.#at - 1)
-            .join('')
-            .trim() === wanted
-        )
-          return;
+        if (this.#text.slice(lineStart, this.#at - 1).trim() === wanted) return;
         lineStart = this.#at;
       }
     }

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/errors.ts';
 import type { LintContext, LintRule, PolicyFinding, PolicyMount, Problem } from './finding.ts';
 import { Grants } from './grants.ts';
-import { readPolicy } from './read-policy.ts';
+import { parsePolicy } from './read-policy.ts';
 import { denyOverridden } from './rules/deny-overridden.ts';
 import { escalation } from './rules/escalation.ts';
 import { hiddenList } from './rules/hidden-list.ts';
@@ -52,7 +52,8 @@ const rules: readonly LintRule[] = [
  * ```
  */
 export function lintPolicy(text: string, options: LintOptions = {}): readonly PolicyFinding[] {
-  const blocks = readPolicy(text);
+  const policy = parsePolicy(text);
+  const { blocks } = policy;
   const { product } = options;
   if (product !== undefined && product !== 'openbao' && product !== 'vault')
     throw new InvalidInputError('product', 'must be "openbao" or "vault"');
@@ -65,7 +66,7 @@ export function lintPolicy(text: string, options: LintOptions = {}): readonly Po
     known.set(key, problems);
     return problems.map(problem => ({ ...problem, path, line }));
   });
-  const rejections = findRejections(text.replace(/^\uFEFF/, ''), blocks, product);
+  const rejections = findRejections(text.replace(/^\uFEFF/, ''), policy, product);
   return [...rejections, ...findings].sort((one, other) => one.line - other.line);
 }
 

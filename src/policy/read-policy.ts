@@ -37,6 +37,14 @@ export type BlockAccess = Pick<PolicyBlock, 'path' | 'capabilities'>;
 /** The listed values for each parameter, keyed by its lower-case name. An empty list stands for any value. */
 type ParameterRules = Readonly<Record<string, readonly unknown[]>>;
 
+export interface ParsedPolicy {
+  /** Everything at the top level. */
+  readonly items: readonly HclItem[];
+  readonly blocks: readonly PolicyBlock[];
+  /** The error for the first key that a block repeats. Only Vault rejects that. */
+  readonly duplicate?: HclError;
+}
+
 /**
  * Returns the `path` blocks of a policy in HCL or JSON.
  *
@@ -44,17 +52,32 @@ type ParameterRules = Readonly<Record<string, readonly unknown[]>>;
  *   neither product knows.
  */
 export function readPolicy(text: string): readonly PolicyBlock[] {
+  return parsePolicy(text).blocks;
+}
+
+/** Like {@link readPolicy}, with the rest of what servers validate. */
+export function parsePolicy(text: string): ParsedPolicy {
   if (typeof text !== 'string') throw new InvalidInputError('policy', 'must be a string of HCL or JSON');
   checkPolicySize(text);
   try {
-    const items = parseHcl(text.replace(/^\uFEFF/, ''), false);
-    checkKeys(items, ['path', 'name']);
-    return items.filter(item => keyOf(item, 0) === 'path').map(readBlock);
+    const parsed = parseItems(text.replace(/^\uFEFF/, ''));
+    checkKeys(parsed.items, ['path', 'name']);
+    return { ...parsed, blocks: parsed.items.filter(item => keyOf(item, 0) === 'path').map(readBlock) };
   } catch (error) {
     if (error instanceof RangeError) throw new InvalidInputError('policy', 'is nested too deeply');
     // The parser's message quotes the text.
     if (!/\bpath\b/.test(text)) rejectKeyMaterial('policy', text, 'pass the text of a policy');
     throw error instanceof HclError ? new InvalidInputError('policy', error.message) : error;
+  }
+}
+
+function parseItems(text: string): Omit<ParsedPolicy, 'blocks'> {
+  try {
+    return { items: parseHcl(text, true) };
+  } catch (error) {
+    if (!(error instanceof HclError)) throw error;
+    // Any error other than a duplicate key is thrown again here.
+    return { items: parseHcl(text, false), duplicate: error };
   }
 }
 

@@ -1,7 +1,7 @@
-import { HclError, type HclItem, keyOf, parseHcl } from '../../hcl/index.ts';
+import { type HclItem, keyOf } from '../../hcl/index.ts';
 import { blockKeys, capabilityNames } from '../../hcl/policy-keywords.ts';
 import type { PolicyFinding, Product } from '../finding.ts';
-import type { PolicyBlock } from '../read-policy.ts';
+import type { ParsedPolicy, PolicyBlock } from '../read-policy.ts';
 import { openbaoGroupProblems, vaultGroupProblems } from './control-group.ts';
 import { keysFilterProblem } from './keys-filter.ts';
 import { duration, integer, lastValue, parameters, string, strings, time, wrongShapes } from './values.ts';
@@ -35,7 +35,7 @@ const shapes = {
  */
 export function findRejections(
   text: string,
-  blocks: readonly PolicyBlock[],
+  policy: ParsedPolicy,
   product: Product | undefined,
 ): PolicyFinding[] {
   const candidates = servers.filter(server => server.product === (product ?? server.product));
@@ -43,8 +43,8 @@ export function findRejections(
   const rejectingServers = new Set<Server>();
   for (const server of candidates) {
     for (const rejection of [
-      ...textRejections(text, server),
-      ...blocks.flatMap(block => blockRejections(block, server)),
+      ...textRejections(text, policy, server),
+      ...policy.blocks.flatMap(block => blockRejections(block, server)),
     ]) {
       const key = JSON.stringify(rejection);
       found.set(key, { ...rejection, by: new Set(found.get(key)?.by).add(server.name) });
@@ -59,17 +59,12 @@ export function findRejections(
   }));
 }
 
-function textRejections(text: string, { product }: Server): Rejection[] {
+function textRejections(text: string, { items, duplicate }: ParsedPolicy, { product }: Server): Rejection[] {
   const at = (line: number, message: string): Rejection => ({ path: '', line, message });
   if (text === '') return [at(1, 'the policy is empty; write a comment if it should allow nothing')];
-  try {
-    return wrongShapes(parseHcl(text, product === 'vault'), { name: string }).map(problem => at(1, problem));
-  } catch (error) {
-    // The text has already been parsed without the check for duplicate keys, so this error is a duplicate
-    // key.
-    if (!(error instanceof HclError)) throw error;
-    return [at(Number(/ at (\d+):/.exec(error.message)?.[1] ?? 0), error.message)];
-  }
+  if (duplicate && product === 'vault')
+    return [at(Number(/ at (\d+):/.exec(duplicate.message)?.[1] ?? 0), duplicate.message)];
+  return wrongShapes(items, { name: string }).map(problem => at(1, problem));
 }
 
 function blockRejections({ path, line, items, capabilities }: PolicyBlock, server: Server): Rejection[] {

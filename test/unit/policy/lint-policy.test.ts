@@ -144,3 +144,8 @@ it('lintPolicy rejects a policy of over 40 million characters before it parses i
 it('the size check accepts a policy of exactly 40 million characters', () => {
   expect(() => checkPolicySize('#'.repeat(40_000_000))).not.toThrow();
 });
+
+it('lintPolicy counts a character outside the BMP as one column, and keeps it whole', () => {
+  expect(() => lintPolicy('path "🔑" { 𝒜 = 1🔑 }')).toThrow('At 1:17: illegal char');
+  expect(() => lintPolicy('path "a" { 𝒜𝒜 = <<𝒜\n🔑\n𝒜\n}')).toThrow('unknown key "𝒜𝒜"');
+});
