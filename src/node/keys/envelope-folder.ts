@@ -20,7 +20,8 @@ const lastLine = /(?:-----END [A-Z ]+-----|\})\s*$/;
 const trialBytes = 8192;
 
 const advice: Readonly<Record<string, string>> = {
-  EBUSY: '; name a new folder inside it',
+  EBUSY:
+    '; if it is a mount point, name a new folder inside it. Otherwise another program is using its files, so retry',
   ENAMETOOLONG: '; shorten the name of the folder, or the longest name of a holder',
 };
 

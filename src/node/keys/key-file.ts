@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import { revealAll } from '../../core/json.ts';
@@ -60,6 +61,8 @@ export interface KeyFile extends KeyStore {
 export async function keyFile(path: string): Promise<KeyFile> {
   rejectKeyAsPath('keyFile', path);
   let partial = newPartialName(path);
+  /** The hash of the keys that were last written to `partial`. After a failed save, that is their only copy. */
+  let written: string | undefined;
   const prepare = async (): Promise<void> => {
     if (await keyFileExists(path))
       throw new KeysExistError(
@@ -67,6 +70,7 @@ export async function keyFile(path: string): Promise<KeyFile> {
         `${path} already exists; keys are never written over other keys. For another cluster use another file`,
       );
     if (await mayHaveKeys(partial)) partial = newPartialName(path);
+    written = undefined;
     await reservePartial(partial, path);
   };
   const load = async (): Promise<ClusterKeys | undefined> =>
@@ -79,7 +83,11 @@ export async function keyFile(path: string): Promise<KeyFile> {
       const saved = await load().catch(() => undefined);
       return saved !== undefined && JSON.stringify(saved) === JSON.stringify(checkClusterKeys(keys, path));
     };
-    if (!(await isSaved())) await publishKeys(text, { partial, path, isSaved });
+    if (await isSaved()) return;
+    const hash = createHash('sha256').update(text).digest('hex');
+    if (written !== undefined && written !== hash) partial = newPartialName(path);
+    written = hash;
+    await publishKeys(text, { partial, path, isSaved });
   };
   const loadMark = async (): Promise<KeyMark | undefined> => {
     const stored = (await readOwnFields(path))?.['mark'];

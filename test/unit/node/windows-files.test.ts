@@ -212,6 +212,18 @@ test('preparing a key file again keeps the keys of a save that failed', async ()
   expect([fs.readdirSync(folder), textOf(path)]).toEqual([['target'], expect.stringContaining('abab')]);
 });
 
+test.each([
+  ['keeps its keys if the next has other keys', 'cd', ['abab', 'cdcd']],
+  ['leaves no second copy if the next has the same keys', 'ab', ['abab']],
+])('a save of a key file that failed %s', async (_, next, expected) => {
+  const store = await keyFile(path);
+  deny('link', { code: 'EIO' });
+  await expect(store.save({ keys: ['ab'.repeat(33)] })).rejects.toThrow('the keys are in');
+  await store.save({ keys: [next.repeat(33)] });
+  const stored = fs.readdirSync(folder).map(name => /abab|cdcd/.exec(textOf(join(folder, name)))?.[0]);
+  expect(stored.sort()).toEqual(expected);
+});
+
 describe("a drive's root, for which mkdir fails,", () => {
   test.each([
     ['backups', saveBackup],
