@@ -66,13 +66,13 @@ export class Recorder {
     this.#names = new Map(Object.keys(operations).map(name => [name.replaceAll('{+', '{'), name]));
   }
 
-  at(engine: string, headers: Headers = {}): EngineCalls {
+  at(engine: string, headers: Headers = {}, mount?: string): EngineCalls {
     return {
-      read: (path, fields) => this.#call('read', engine, path, fields, headers),
-      list: (path, fields) => this.#call('list', engine, path, fields, headers),
-      write: (path, fields) => this.#call('write', engine, path, fields, headers),
-      patch: (path, fields) => this.#call('patch', engine, path, fields, headers),
-      delete: (path, fields) => this.#call('delete', engine, path, fields, headers),
+      read: (path, fields) => this.#call('read', engine, path, fields, headers, mount),
+      list: (path, fields) => this.#call('list', engine, path, fields, headers, mount),
+      write: (path, fields) => this.#call('write', engine, path, fields, headers, mount),
+      patch: (path, fields) => this.#call('patch', engine, path, fields, headers, mount),
+      delete: (path, fields) => this.#call('delete', engine, path, fields, headers, mount),
     };
   }
 
@@ -94,6 +94,7 @@ export class Recorder {
     path = '',
     fields: Fields = {},
     headers: Headers = {},
+    mount: string = engine === 'kv2' ? 'secret' : engine,
   ): Promise<ResponseData> {
     const name = this.#names.get(`${engine} ${verb} ${path}`.trimEnd());
     if (name === undefined) return {};
@@ -103,7 +104,6 @@ export class Recorder {
       delete rest[parameter];
       return String(value).split('/').map(encodeURIComponent).join('/');
     });
-    const mount = engine === 'kv2' ? 'secret' : engine;
     const query = new URLSearchParams(verb === 'list' || verb === 'scan' ? { [verb]: 'true' } : {});
     const inBody = verb === 'write' || verb === 'patch';
     if (!inBody) for (const [key, value] of Object.entries(rest)) query.append(key, String(value));

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import type { Recorder } from '../recorder.ts';
 
 /** Second writes, lookups without a match, and the kinds of object whose responses differ from the usual one. */
@@ -8,6 +9,7 @@ export async function tourEdgeCases(recorder: Recorder): Promise<void> {
     tourKeyKinds,
     tourCertificateKinds,
     tourBareSettings,
+    tourUpgradedSecret,
   ])
     await tour(recorder);
 }
@@ -170,4 +172,18 @@ async function tourBareSettings(recorder: Recorder): Promise<void> {
   for (const tag of ['uuid', 'accessor', 'storage']) await read('internal/inspect/router/{tag}', { tag });
   await write('mounts/{path}/tune', { path: 'kv1', listing_visibility: 'unauth' });
   await recorder.at('sys', { 'X-Vault-Token': '' }).read('internal/ui/mounts');
+}
+
+/** The server itself is the author of a secret that it has upgraded from KV v1. */
+async function tourUpgradedSecret(recorder: Recorder): Promise<void> {
+  const path = 'upgraded';
+  const sys = recorder.at('sys');
+  await sys.write('mounts/{path}', { path, type: 'kv' });
+  await recorder.at('kv1', {}, path).write('{path}', { path, 'a-value': 'x' });
+  await sys.write('mounts/{path}/tune', { path, options: { version: '2' } });
+  for (let attempt = 0; attempt < 50; attempt++) {
+    await recorder.at('kv2', {}, path).read('metadata/{path}', { path });
+    if (!recorder.last.text.includes('Upgrading from non-versioned')) return;
+    await setTimeout(100);
+  }
 }
