@@ -83,7 +83,8 @@ const versionOnly: Plugin = {
 };
 
 const config: ReturnType<typeof defineConfig> = defineConfig({
-  entry: Object.keys(entries),
+  // tsup passes an array through a glob, whose varying order would change the chunks' names from build to build.
+  entry: Object.fromEntries(Object.keys(entries).map(file => [file.replace(/^src\/|\.ts$/g, ''), file])),
   format: 'esm',
   platform: 'neutral',
   external: ['#platform', /^node:/],
