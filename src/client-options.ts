@@ -35,10 +35,10 @@ export type AnyClientOptions = VaultClientOptions<
 >;
 
 /**
- * @typeParam Headers - The type of `headers`. The constructor also takes a function there.
+ * @typeParam HeaderSource - The type of `headers`. The constructor also takes a function there.
  * @typeParam Pem - The type of the PEM text in `tls`. The constructor also takes a `Buffer` there.
  */
-export interface VaultClientOptions<Headers = Readonly<Record<string, string | Secret>>, Pem = string> {
+export interface VaultClientOptions<HeaderSource = Readonly<Record<string, string | Secret>>, Pem = string> {
   /**
    * The address of a node or a load balancer, for example `https://vault.example:8200` or
    * `unix:///run/bao.sock`.
@@ -77,7 +77,7 @@ export interface VaultClientOptions<Headers = Readonly<Record<string, string | S
    * For a token that expires, pass a function, which may be async. It is called before every attempt and probe,
    * so it should cache the token. If it throws, the request is retried as after a refused connection.
    */
-  readonly headers?: Headers | undefined;
+  readonly headers?: HeaderSource | undefined;
   /**
    * The read consistency: how recent a response from a standby must be. With `own-writes` (default), it
    * includes all earlier writes of this client and of the clients derived from it. With `leader`, it also

@@ -35,7 +35,7 @@ import { verifySource } from './verify-source.ts';
  * See `docs/restore.md`.
  *
  * Request: `POST /sys/storage/raft/snapshot` or `snapshot-force` on the leader; `GET /sys/leader` and
- * `GET /sys/seal-status` on every node. Permissions: update and read; for `restart` and `shares`, see
+ * `GET /sys/seal-status` on every node. Permissions: update on the upload's path, and those in
  * `docs/reference/restore.md#permissions`. Retries: the upload never.
  *
  * @param client - A client with the addresses of all nodes, and of no load balancer.
