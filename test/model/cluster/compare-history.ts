@@ -24,12 +24,20 @@ export async function compareHistory(first: Flavor, history: History): Promise<r
   expect(real).toHaveLength(history.length);
   const fake = await playOnFake(first, history);
   const expected = real.map((outcome, at) => {
-    const { met, messages, upgradeKeys } = fake[at] ?? outcome;
+    const { met, messages, upgradeKeys, followsRestore } = fake[at] ?? outcome;
     // After an unplanned election, a script runs again and reports more. And whether a restore seals the nodes depends
     // on the seconds between a rotation and the backup. The cluster must end up the same in both cases.
     const timingDiffers =
       outcome.met.includes('unsteady cluster') || outcome.upgradeKeys.join() !== upgradeKeys.join();
-    return timingDiffers ? { ...outcome, met, messages, upgradeKeys } : outcome;
+    // A second restore under the same leader cannot know which keys the nodes hold, so it advises restarting them all.
+    // On a busy machine, the restart of a standby can cause an election in between, which removes that doubt.
+    const hadElection = followsRestore && !outcome.followsRestore;
+    // A new leader deletes its predecessor's record only after a moment, so `followsRestore` itself is not compared.
+    return {
+      ...outcome,
+      followsRestore,
+      ...((timingDiffers || hadElection) && { met, messages, upgradeKeys }),
+    };
   });
   expect(fake).toEqual(expected);
   return real;

@@ -8,7 +8,7 @@ import { snapshotEntries } from '../../../src/raft/archive/index.ts';
 import type { Birth, Model } from './model.ts';
 import { allSteps, live } from './play.ts';
 import { today } from './product.ts';
-import { keyringTerm } from './requests.ts';
+import { keyringTerm, leader } from './requests.ts';
 import { machines, type Site } from './site.ts';
 
 /** How often each step is drawn, by its name. */
@@ -50,6 +50,8 @@ export interface Outcome {
   readonly messages: readonly string[];
   /** The `core/upgrade/` records of the snapshot that the step restored. Servers keep each for two minutes after a rotation. */
   readonly upgradeKeys: readonly string[];
+  /** Whether the step restores a cluster that has had no election since an earlier restore. */
+  readonly followsRestore: boolean;
   /** The state of the cluster after the step, as confirmed by the invariants. */
   readonly cluster: Pick<Model, 'release' | 'seal' | 'members' | 'stopped' | 'team'> & {
     readonly term: number;
@@ -103,6 +105,7 @@ export async function playHistory(
       const step = String(command)
         .trim()
         .replace(/,?"kill":\{.*?\}/, '');
+      const followsRestore = step.includes('restore') && (await leaderRecords(model)).length > 1;
       met = [];
       await command.run(model, undefined).catch((cause: unknown) => {
         const story = [...outcomes.map(outcome => outcome.step), step].join('\n  ');
@@ -114,13 +117,14 @@ export async function playHistory(
       const cluster = { release, seal, members, stopped, team, term: await keyringTerm(model) };
       const messages = withoutRaces(model, met);
       const upgradeKeys = met.some(name => /^restore (back|for)wards$/.test(name))
-        ? await upgradeKeysOf(model)
+        ? await keysOf(model.store.read(model.lineage.at(-1) as string), 'core/upgrade/')
         : [];
       outcomes.push({
         step,
         met,
         messages: messages.map(line => generalize(model, line)),
         upgradeKeys,
+        followsRestore,
         cluster,
       });
     }
@@ -143,10 +147,20 @@ function withoutRaces({ messages, stopped }: Model, met: readonly string[]): rea
   );
 }
 
-async function upgradeKeysOf({ store, lineage }: Model): Promise<string[]> {
+/** A restore adds the record of the snapshot's leader to the current leader's, and the next election deletes it. */
+async function leaderRecords(model: Model): Promise<string[]> {
+  const snapshot = await model.site.transport({
+    origin: model.site.address(await leader(model)),
+    method: 'GET',
+    path: '/v1/sys/storage/raft/snapshot',
+    headers: { 'x-vault-token': model.token ?? '' },
+  });
+  return await keysOf(snapshot.stream(), 'core/leader/');
+}
+
+async function keysOf(snapshot: AsyncIterable<Uint8Array>, prefix: string): Promise<string[]> {
   const keys: string[] = [];
-  for await (const { key } of snapshotEntries(store.read(lineage.at(-1) as string)))
-    if (key.startsWith('core/upgrade/')) keys.push(key);
+  for await (const { key } of snapshotEntries(snapshot)) if (key.startsWith(prefix)) keys.push(key);
   return keys;
 }
 
