@@ -61,8 +61,7 @@ export interface KeyFile extends KeyStore {
 export async function keyFile(path: string): Promise<KeyFile> {
   rejectKeyAsPath('keyFile', path);
   let partial = newPartialName(path);
-  /** The hash of the keys that were last written to `partial`. After a failed save, that is their only copy. */
-  let written: string | undefined;
+  let lastHash: string | undefined;
   const prepare = async (): Promise<void> => {
     if (await keyFileExists(path))
       throw new KeysExistError(
@@ -70,7 +69,6 @@ export async function keyFile(path: string): Promise<KeyFile> {
         `${path} already exists; keys are never written over other keys. For another cluster use another file`,
       );
     if (await mayHaveKeys(partial)) partial = newPartialName(path);
-    written = undefined;
     await reservePartial(partial, path);
   };
   const load = async (): Promise<ClusterKeys | undefined> =>
@@ -85,8 +83,9 @@ export async function keyFile(path: string): Promise<KeyFile> {
     };
     if (await isSaved()) return;
     const hash = createHash('sha256').update(text).digest('hex');
-    if (written !== undefined && written !== hash) partial = newPartialName(path);
-    written = hash;
+    // After a failed save, the temporary file has the only copy of its keys, so only a retry may overwrite it.
+    if (hash !== (lastHash ?? hash) && (await mayHaveKeys(partial))) partial = newPartialName(path);
+    lastHash = hash;
     await publishKeys(text, { partial, path, isSaved });
   };
   const loadMark = async (): Promise<KeyMark | undefined> => {

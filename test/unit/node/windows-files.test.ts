@@ -42,7 +42,7 @@ const textOf = (...parts: string[]): string => fs.readFileSync(join(...parts), '
 
 /** Makes the next calls of a function fail. `meanwhile` is what another process does after each failure. */
 function deny(
-  name: 'rename' | 'link' | 'unlink' | 'rm' | 'rmdir' | 'writeFile' | 'mkdir',
+  name: 'rename' | 'link' | 'unlink' | 'rm' | 'rmdir' | 'writeFile' | 'mkdir' | 'open',
   { code = 'EPERM', times = 1, meanwhile = (): void => {} } = {},
 ) {
   const spy = vi.spyOn(fs.promises, name);
@@ -222,6 +222,15 @@ test.each([
   await store.save({ keys: [next.repeat(33)] });
   const stored = fs.readdirSync(folder).map(name => /abab|cdcd/.exec(textOf(join(folder, name)))?.[0]);
   expect(stored.sort()).toEqual(expected);
+});
+
+test('a save of a key file that wrote nothing leaves the reserved space to other keys', async () => {
+  const store = await keyFile(path);
+  await store.prepare!();
+  deny('open', { code: 'EMFILE' });
+  await expect(store.save({ keys: ['ab'.repeat(33)] })).rejects.toMatchObject({ code: 'EMFILE' });
+  await store.save({ keys: ['cd'.repeat(33)] });
+  expect(fs.readdirSync(folder)).toEqual(['target']);
 });
 
 describe("a drive's root, for which mkdir fails,", () => {
