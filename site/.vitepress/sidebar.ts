@@ -57,7 +57,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
   Reference: ['reference/index', 'routes', 'errors', 'findings', 'topics', ...startingWith('reference-')],
   Migration: startingWith('from-'),
   Examples: ['examples', ...startingWith('example-')],
-  Project: ['releases', 'package-upgrades', 'changelog', 'security', 'benchmarks'],
+  Project: ['releases', 'package-upgrades', 'changelog', 'security', 'benchmarks', 'architecture'],
 };
 
 function itemOf(page: string): DefaultTheme.SidebarItem {

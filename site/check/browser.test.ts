@@ -1,24 +1,18 @@
-/** Reads the built site in Chromium, from PATH or `CHROMIUM`. Leaves pictures in `screenshots/`. */
+/** Reads the built site in Chromium. Leaves pictures in `screenshots/`. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { after, afterEach, test } from 'node:test';
 import axe from 'axe-core';
-import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import type { BrowserContextOptions, Page } from 'playwright-core';
 import sirv from 'sirv';
+import { launchChromium } from '../chromium.ts';
 import { address, builtFolder, root } from '../project.ts';
 import { pages } from './built-site.ts';
 
-const executablePath =
-  process.env.CHROMIUM ??
-  process.env.PATH?.split(delimiter)
-    .flatMap(folder => ['chromium', 'google-chrome'].map(name => join(folder, name)))
-    .find(existsSync);
-assert.ok(executablePath, 'Chromium is not on PATH; install it, or set CHROMIUM to its path');
-const browser = await chromium.launch({ executablePath });
+const browser = await launchChromium();
 
 const serve = sirv(builtFolder);
 const server = createServer((request, response) => {
@@ -136,6 +130,32 @@ for (const [question, link] of [
 }
 
 for (const colorScheme of ['light', 'dark'] as const) {
+  test(`diagrams are legible on a phone without JavaScript, in ${colorScheme} mode`, async () => {
+    const paths = [...pages].flatMap(([path, { html }]) => (html.includes('class="diagram"') ? path : []));
+    assert.deepEqual(paths.sort(), ['architecture', 'bootstrap', 'restore', 'service', 'upgrade']);
+    for (const path of paths) {
+      const page = await open(path, { viewport: phone, colorScheme, javaScriptEnabled: false });
+      const image = page.locator('.diagram img');
+      const { alt, currentSrc, width, naturalWidth } = await image.evaluate(
+        ({ alt, currentSrc, width, naturalWidth }: HTMLImageElement) => ({
+          alt,
+          currentSrc,
+          width,
+          naturalWidth,
+        }),
+      );
+      assert.ok(alt.length > 100, `${path}: the text alternative is "${alt}"`);
+      assert.match(currentSrc, new RegExp(`-${colorScheme}\\.`));
+      // Its text is 16 pixels high before the image is scaled down.
+      assert.ok(
+        naturalWidth > 0 && (16 * width) / naturalWidth >= 11,
+        `${path}: ${naturalWidth} pixels wide`,
+      );
+      await image.evaluate(element => element.scrollIntoView({ block: 'center' }));
+      await picture(page, `diagram-${path}-${colorScheme}`);
+    }
+  });
+
   test(`text has enough contrast, and controls have names, in ${colorScheme} mode`, async () => {
     const page = await open('./', { colorScheme });
     await picture(page, colorScheme);

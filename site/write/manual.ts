@@ -7,6 +7,7 @@ const pageOf = new Map<string, string>([
   ['README.md', 'index.md'],
   ['CHANGELOG.md', 'changelog.md'],
   ['SECURITY.md', 'security.md'],
+  ['ARCHITECTURE.md', 'architecture.md'],
   ['bench/README.md', 'benchmarks.md'],
   ['examples/README.md', 'examples.md'],
   ...readdirSync(join(root, 'docs'))
