@@ -4,7 +4,6 @@ import type { Transport } from '../../../src/http/transport.ts';
 import * as client from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import * as secrets from '../../../src/secrets/index.ts';
-import { allMethods } from '../../package/conventions/methods.ts';
 import { networkError, scriptedTransport } from '../../unit/http/scripted-transport.ts';
 import { lastRelease, readKept } from '../releases.ts';
 import { argumentsOf, callMethod, type RecordedCall } from './method-calls.ts';
@@ -12,16 +11,8 @@ import { argumentsOf, callMethod, type RecordedCall } from './method-calls.ts';
 const build = { ...client, ...engines, ...lifecycle, ...secrets };
 const recorded: readonly RecordedCall[] = readKept(lastRelease, 'methods');
 
-/** Add a method here if it is newer than the recording. */
-const unreleased: readonly string[] = [];
-
 /** The client may add these by itself. A call must work the same if a mock has no handler for them. */
 const probes = ['/v1/sys/health', '/v1/sys/leader', '/v1/sys/seal-status'];
-
-it('the recording has every public method', () => {
-  const names = new Set(recorded.map(({ name }) => name));
-  expect(allMethods.map(({ name }) => name).filter(name => !names.has(name))).toEqual(unreleased);
-});
 
 // Every recorded call succeeds, so the only sentences that are compared are those of the replayed responses.
 it.each(recorded)(`$name sends and returns what it did in ${lastRelease} (%#)`, async expected => {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { allMethods } from '../../package/conventions/methods.ts';
 import { nameOf, playAll, scenarios } from '../../unit/http/failure-sequences.ts';
 import type { Build } from './method-calls.ts';
 import { tourMethods } from './method-tour.ts';
@@ -10,6 +11,11 @@ export async function recordBehaviour(dist: string): Promise<{ methods: unknown;
   const modules = subpaths.map(subpath => import(pathToFileURL(join(dist, subpath, 'index.js')).href));
   const build: Build = Object.assign({}, ...(await Promise.all(modules)));
   const methods = await tourMethods(build);
+  const missing = allMethods
+    .map(({ name }) => name)
+    .filter(name => !methods.some(call => call.name === name));
+  if (missing.length > 0)
+    throw new Error(`test/compat/behaviour/method-tour.ts must also call ${missing.join(', ')}`);
   const failures: Record<string, unknown> = {};
   for (const scenario of scenarios)
     failures[nameOf(scenario)] = await playAll(build.VaultClient, scenario, 3);
