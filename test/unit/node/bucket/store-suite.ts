@@ -156,7 +156,12 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       const rekey = await rekeyCluster(vault, { shares, secret_shares: 3, secret_threshold: 2, onKeys() {} });
       await takeBackup(vault, store);
       const marks = (await listBackups(store)).backups.map(({ mark }) => mark);
-      expect(marks).toEqual([rekey.mark, rekey.previousMark, rekey.previousMark]);
+      // A backup's mark has no addresses.
+      expect(marks).toEqual([
+        { ...rekey.mark, addresses: undefined },
+        rekey.previousMark,
+        rekey.previousMark,
+      ]);
 
       const client = new VaultClient({ address: sandbox.node('node1').url, transport: sandbox.transport });
       const nodes = [{ id: 'node1', vault: client, restart: async () => void sandbox.restart('node1') }];
