@@ -252,12 +252,16 @@ describe('an AppRole login', () => {
   });
 
   it('with an expired secret ID is rejected since OpenBao 2.7.1, and still succeeds on other servers', async () => {
-    const { secret_id } = await approle.createSecretId(role, { ttl: '1s' });
-    await subject.passTime(2200);
-    const outcome = await anonymous.login({ role_id, secret_id }).then(
-      () => 'allowed',
-      () => 'rejected',
-    );
+    const logIn = async () => {
+      const { secret_id } = await approle.createSecretId(role, { ttl: '1s' });
+      await subject.passTime(2200);
+      return await anonymous.login({ role_id, secret_id }).then(
+        () => 'allowed',
+        () => 'rejected',
+      );
+    };
+    // Servers delete expired secret IDs once a minute, which can explain one rejection but not two.
+    const outcome = (await logIn()) === 'allowed' ? 'allowed' : await logIn();
     expect(outcome).toBe(fact('loginWithExpiredSecretId'));
   });
 
