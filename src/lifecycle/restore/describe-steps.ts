@@ -54,8 +54,11 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
       const mark = result.shares.mark as KeyMark;
       return `configure ${describeSeal(mark)} on every node, as when the snapshot was taken${mark.seal === 'shamir' ? ': take the seal stanza out' : ''}. Keep any KMS key that other backups need`;
     }
-    case 'unseal':
-      return `unseal ${step.nodes.join(', ')} with the same key shares as before: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation. If none becomes active, ${auditAdvice}`;
+    case 'unseal': {
+      // A node that is still unsealed is listed too, because it can seal itself at any moment.
+      const isEachSealed = result.nodes.every(({ state }) => state === 'sealed');
+      return `unseal ${step.nodes.join(', ')} with the same key shares as before${isEachSealed ? '' : ', but skip a node that is unsealed'}: servers seal themselves when they lack the encryption key of a snapshot, as after a keyring rotation. If none becomes active, ${auditAdvice}`;
+    }
     case 'check-data':
       return 'check the data: a server that could not apply the snapshot seals itself too, and then its log says why';
     case 'bring-back':
@@ -137,8 +140,8 @@ function describeRestart(step: RestartStep, result: RestoreResult): string | rea
 }
 
 /** Says what a node needs that is sealed, or may have missed the restore. */
-function describeReturn({ state }: RestoredNode, result: RestoreResult): string {
-  const { shares, replaced, isOpenBao, canRestart } = result;
+function describeReturn({ address, state }: RestoredNode, result: RestoreResult): string {
+  const { shares, replaced, absent, isOpenBao, canRestart } = result;
   if (needsOtherSeal(result))
     return `may have missed the restore: it then needs the seal and the key shares that it had before${replaced.raftTls ? '' : ', until it has caught up'}`;
   const hasOtherShares = shares.valid !== 'same' && shares.mark?.seal === 'shamir';
@@ -157,5 +160,5 @@ function describeReturn({ state }: RestoredNode, result: RestoreResult): string 
     return `was sealed, unreachable or behind: restart and unseal it, and check that it catches up with the others${restart}`;
   return state === 'sealed'
     ? `was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
-    : `was sealed or unreachable: when it is up and unsealed, check that it catches up with the others${restart}`;
+    : `${absent.includes(address) ? 'was sealed or unreachable' : 'became unreachable, or was not seen to load the snapshot'}: when it is up and unsealed, check that it catches up with the others${restart}`;
 }

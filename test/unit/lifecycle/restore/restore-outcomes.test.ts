@@ -304,6 +304,27 @@ it.each<[string, States, boolean]>([
   },
 );
 
+it.each<[string, Script]>([
+  ['the leader has sealed itself', { after: { 0: ['sealed', 'standby', 'dead'] } }],
+  ['it became unreachable later', { after: { 0: ['leader', 'dead', 'dead'] }, appliedAt: 0 }],
+])('the steps after a restore do not call a node sealed that was available, if %s', async (_, script) => {
+  const { nextSteps } = await restore({ before: ['leader', 'standby', 'dead'], ...script });
+  expect(nextSteps.filter(step => step.startsWith('http')).map(step => step.split(': ')[0])).toEqual([
+    'http://10.0.0.2:8200 became unreachable, or was not seen to load the snapshot',
+    'http://10.0.0.3:8200 was sealed or unreachable',
+  ]);
+});
+
+it.each<[States, boolean]>([
+  [['sealed', 'standby', 'sealed'], true],
+  [['sealed', 'sealed', 'sealed'], false],
+])('the advice to unseal nodes that are %j says to skip unsealed ones: %s', async (after, skips) => {
+  const { nextSteps } = await restore({ after: { 0: after } });
+  expect(nextSteps.find(step => step.startsWith('unseal'))?.includes('skip a node that is unsealed')).toBe(
+    skips,
+  );
+});
+
 it('restoreSnapshot does not blame the disk of a sealed leader whose successor has the snapshot', async () => {
   const restoring = restore(
     { after: { 0: ['sealed', 'leader'] }, appliedAt: 0 },

@@ -450,7 +450,11 @@ describe('a restore whose leader fails right after the upload', () => {
   }
 
   it.each([
-    ['dead', 'away', 'was sealed or unreachable: when it is up and unsealed, check that it catches up'],
+    [
+      'dead',
+      'away',
+      'became unreachable, or was not seen to load the snapshot: when it is up and unsealed, check that it catches up',
+    ],
     ['sealed', 'sealed', 'was sealed or restarted meanwhile: unseal it, and check that it catches up'],
   ] as const)(
     'is applied if the other nodes have the snapshot and the old leader is %s',
