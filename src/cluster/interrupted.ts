@@ -1,3 +1,4 @@
+import { annotateError } from '../core/annotate-error.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 
 /**
@@ -23,5 +24,5 @@ export function asInterrupted(error: unknown, what: string, howToResume: string)
 export function withUnfinished(error: unknown, unfinished: string): unknown {
   if (!isVaultError(error) || error.message.includes(unfinished)) return error;
   const message = `${error.message}. ${unfinished}`;
-  return Object.assign(error, { message, stack: error.stack?.replace(error.message, () => message) });
+  return annotateError(error, { message, stack: error.stack?.replace(error.message, () => message) });
 }

@@ -1,3 +1,4 @@
+import { annotateError } from '../../core/annotate-error.ts';
 import type { Secret } from '../../core/secret.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { describeRequest, type Exchange } from '../errors/describe-request.ts';
@@ -28,7 +29,7 @@ export async function dynamicHeaders(
   const done = await waitAtMost(timeoutMs, calling, { signal: call.signal, where: describeRequest(call) });
   if (done === undefined) {
     const message = `the "headers" function did not return within ${timeoutMs} ms`;
-    throw failureFromTransport(Object.assign(new TransportTimeout(timeoutMs, true), { message }), exchange);
+    throw failureFromTransport(annotateError(new TransportTimeout(timeoutMs, true), { message }), exchange);
   }
   const { value } = done;
   const isIterable = typeof value === 'object' && value !== null && Symbol.iterator in value;
