@@ -8,7 +8,7 @@ import { snapshotEntries } from '../../../src/raft/archive/index.ts';
 import type { Birth, Model } from './model.ts';
 import { allSteps, live } from './play.ts';
 import { today } from './product.ts';
-import { keyringTerm, leader } from './requests.ts';
+import { keyringTerm, leader, until } from './requests.ts';
 import { machines, type Site } from './site.ts';
 
 /** How often each step is drawn, by its name. */
@@ -148,14 +148,21 @@ function withoutRaces({ messages, stopped }: Model, met: readonly string[]): rea
 }
 
 /** A restore adds the record of the snapshot's leader to the current leader's, and the next election deletes it. */
-async function leaderRecords(model: Model): Promise<string[]> {
-  const snapshot = await model.site.transport({
-    origin: model.site.address(await leader(model)),
-    method: 'GET',
-    path: '/v1/sys/storage/raft/snapshot',
-    headers: { 'x-vault-token': model.token ?? '' },
+function leaderRecords(model: Model): Promise<string[]> {
+  return until(model, 'a snapshot', async () => {
+    const origin = model.site.address(await leader(model));
+    try {
+      const snapshot = await model.site.transport({
+        origin,
+        method: 'GET',
+        path: '/v1/sys/storage/raft/snapshot',
+        headers: { 'x-vault-token': model.token ?? '' },
+      });
+      return await keysOf(snapshot.stream(), 'core/leader/');
+    } catch {
+      return undefined; // During an election, the response is an error or is cut off.
+    }
   });
-  return await keysOf(snapshot.stream(), 'core/leader/');
 }
 
 async function keysOf(snapshot: AsyncIterable<Uint8Array>, prefix: string): Promise<string[]> {
