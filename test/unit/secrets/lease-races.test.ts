@@ -158,6 +158,23 @@ it('credentials whose token was revoked while they were in transit are not passe
   expect(listener.mock.calls).toEqual([[{ serial: 3 }]]);
 });
 
+it.each([
+  ['expires during the request, its result is revoked unused', '30s', 'user-3'],
+  ['outlives the request, its result is used', '1h', 'user-2'],
+] as const)('if a lease is reissued in an outage, and the token %s', async (_, tokenTtl, username) => {
+  const { clock, server, users, user, timed } = await leasedUser({ ttl: '26s', tokenTtl });
+  const listener = vi.fn();
+  user.onChange(listener);
+  server.isDown = true;
+  await clock.advance(35_000);
+  server.isDown = false;
+  const [data] = await timed(user.ready());
+  await clock.advance(1000);
+  expect(data).toMatchObject({ username });
+  expect(listener.mock.calls).toEqual([[data]]);
+  expect([...users]).toEqual([username]);
+});
+
 describe('a lease issued before the session logged in again, while requests for new credentials are denied,', () => {
   it('is reported as lost when the old token expires', async () => {
     const { clock, server, events } = await leasedUser({ tokenTtl: '30s' });
