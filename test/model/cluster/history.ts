@@ -149,7 +149,9 @@ function withoutRaces({ messages, stopped }: Model, met: readonly string[]): rea
 
 /** A restore adds the record of the snapshot's leader to the current leader's, and the next election deletes it. */
 function leaderRecords(model: Model): Promise<string[]> {
-  return until(model, 'a snapshot', async () => {
+  let failure = '';
+  const what = (): string => `a snapshot (${failure})`;
+  return until(model, what, async () => {
     const origin = model.site.address(await leader(model));
     try {
       const snapshot = await model.site.transport({
@@ -158,8 +160,10 @@ function leaderRecords(model: Model): Promise<string[]> {
         path: '/v1/sys/storage/raft/snapshot',
         headers: { 'x-vault-token': model.token ?? '' },
       });
+      if (snapshot.status !== 200) throw new Error(`${snapshot.status} ${await snapshot.text()}`);
       return await keysOf(snapshot.stream(), 'core/leader/');
-    } catch {
+    } catch (error) {
+      failure = messageOf(error);
       return undefined; // During an election, the response is an error or is cut off.
     }
   });
