@@ -115,11 +115,8 @@ describe('raft.restore', () => {
       yield snapshot.slice(5000);
     });
     await restored(subject, async () => {
-      const error = await kv.read('lost', { timeoutMs: 20_000 }).then(
-        () => undefined,
-        thrown => thrown as { code?: string },
-      );
-      return error?.code === 'NOT_FOUND';
+      await responseError('NOT_FOUND', kv.read('lost', { timeoutMs: 20_000 }));
+      return true;
     });
     expect(await kv.read('kept')).toEqual({ n: 1 });
     const own = subject.at(active).withToken(later.client_token);
