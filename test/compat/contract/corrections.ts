@@ -19,20 +19,6 @@ export const replacements: readonly {
   readonly changelog: string | false;
 }[] = [
   {
-    file: 'test/contract/generations.contract.ts',
-    from: /await (?:first|second)\.loadMark\?\.\(\)/g,
-    to: '(({ addresses, ...mark }) => mark)($&)',
-    reason: "It compares all fields of a snapshot's mark with a key store's, which has gained addresses.",
-    changelog: "records the nodes' addresses",
-  },
-  {
-    file: 'test/contract/rekey-effects.contract.ts',
-    from: /expect\(mark\)\.toEqual\(\{ clusterId/,
-    to: 'expect(mark).toEqual({ addresses: expect.any(Array), clusterId',
-    reason: 'It lists all fields of a mark, which has gained addresses.',
-    changelog: "records the nodes' addresses",
-  },
-  {
     file: 'test/contract/open-snapshot.contract.ts',
     from: /import \{ accessOf [^\n]*(.*?)await accessOf\(.*?\.text;\s+\}\);/s,
     to: `$1String(Object.entries((await (await open()).secrets(mount).get('n')).data));`,
