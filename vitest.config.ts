@@ -46,7 +46,11 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       projects: projects().map(({ test }) => ({
         test: {
           ...test,
-          setupFiles: ['test/support/isolate-user.ts', test?.setupFiles ?? []].flat(),
+          setupFiles: [
+            'test/support/isolate-user.ts',
+            'test/support/warning-guard.ts',
+            test?.setupFiles ?? [],
+          ].flat(),
           // Without the cache, each project compiles all sources again.
           experimental: { fsModuleCache: true },
         },

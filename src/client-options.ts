@@ -2,21 +2,22 @@ import { defaultTransport, observed, publish } from '#platform';
 import { checkInteger, checkTimeLimit } from './core/check-number.ts';
 import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
+import { readOptions } from './core/options/read-options.ts';
+import { misplacedIn, type OptionTable } from './core/options/table.ts';
 import { propertiesOf } from './core/properties-of.ts';
 import { Secret } from './core/secret.ts';
 import type { PipelineOptions } from './http/context.ts';
 import { defaultTransportOf } from './http/default-transports.ts';
 import { fetchTransport } from './http/fetch-transport.ts';
-import { warnOfClientOptions } from './http/foreign-options.ts';
+import { foreignOptions, warnOfClientOptions } from './http/foreign-options.ts';
 import { ownTransport } from './http/own-transport.ts';
 import { Pipeline } from './http/pipeline.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { HttpEvent, Reads, TokenAuthority } from './http/request/call.ts';
-import { checkOptions } from './http/request/check-options.ts';
 import type { HeadersFunction } from './http/request/dynamic-headers.ts';
 import { checkNamespace, checkToken, clientHeaders } from './http/request/headers.ts';
-import { warnOnce } from './http/response/warn-once.ts';
 import type { RetryOptions } from './http/retry/backoff.ts';
+import { tlsOptions } from './http/tls-options.ts';
 import type { TlsOptions, Transport } from './http/transport.ts';
 
 /** A type of `headers` that accepts a function, and that a program can still read as an object. */
@@ -145,17 +146,39 @@ export interface Scope {
   readonly reads: Reads;
 }
 
+const retryTable: OptionTable<NonNullable<VaultClientOptions['retry']>> = {
+  attempts: 'value',
+  forMs: 'value',
+  baseDelayMs: 'value',
+  maxDelayMs: 'value',
+};
+
+export const clientOptions: OptionTable<AnyClientOptions> = {
+  address: 'value',
+  nodes: 'value',
+  token: 'value',
+  namespace: 'protective value',
+  headers: 'value',
+  reads: 'value',
+  tls: { nested: tlsOptions },
+  fetch: 'value',
+  transport: 'value',
+  timeoutMs: 'value',
+  retry: { nested: retryTable },
+  onEvent: 'callback',
+  clock: 'value',
+  random: 'value',
+  wrapTtl: misplacedIn('options'),
+  auth: { ignored: 'log in with openSession(vault, method), and use session.vault' },
+  ...foreignOptions,
+};
+
 /** Validates the options of a new client, and creates its scope. */
-export function createScope(options: AnyClientOptions): Scope {
-  if (typeof options !== 'object' || options === null)
+export function createScope(given: AnyClientOptions): Scope {
+  if (typeof given !== 'object' || given === null || given instanceof URL)
     throw new InvalidInputError('options', 'must be an object with an address');
-  checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
-  if (propertiesOf(options).auth)
-    warnOnce(
-      'auth',
-      'VaultClient: "auth" has no effect; log in with openSession(vault, method), and use session.vault',
-    );
-  warnOfClientOptions(propertiesOf(options));
+  const options = readOptions('VaultClient', given, clientOptions);
+  warnOfClientOptions(propertiesOf(given));
   const { address, nodes = [], token, namespace, headers, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),
@@ -165,9 +188,10 @@ export function createScope(options: AnyClientOptions): Scope {
     publish(event.type === 'retry' ? 'retry' : 'request', () => event);
     return onEvent?.(event);
   };
+  const openTransport = defaultTransportOf(given) ?? defaultTransport;
   return {
     pipeline: new Pipeline({
-      transport: transportOf(options),
+      transport: ownTransport(options) ?? openTransport(options.tls) ?? fetchTransport(),
       origins: [...new Set(origins)],
       headers: headers === undefined || typeof headers === 'function' ? headers : clientHeaders(headers),
       timeoutMs: checkTimeLimit('timeoutMs', timeoutMs),
@@ -186,11 +210,6 @@ export function createScope(options: AnyClientOptions): Scope {
   };
 }
 
-function transportOf(options: AnyClientOptions): Transport {
-  const open = defaultTransportOf(options) ?? defaultTransport;
-  return ownTransport(options) ?? open(options.tls) ?? fetchTransport();
-}
-
 export function checkReads(reads: unknown): Reads {
   if (reads === 'own-writes' || reads === 'leader' || reads === 'any') return reads;
   throw new InvalidInputError('reads', "must be 'own-writes', 'leader' or 'any'");
@@ -198,7 +217,7 @@ export function checkReads(reads: unknown): Reads {
 
 export function fixedToken(token: string | Secret): TokenAuthority {
   const text = checkToken(token instanceof Secret ? token.reveal() : token);
-  return { isFixed: true, current: () => text };
+  return { isFixed: true, current: () => text, usesToken: other => other === text };
 }
 
 /**

@@ -14,13 +14,16 @@ import {
 import type { Clock, Random } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { methodGroup } from './core/method-group.ts';
+import { isPlain } from './core/options/form.ts';
+import { readOptions } from './core/options/read-options.ts';
 import type { Secret } from './core/secret.ts';
 import { linkedSession, linkSession } from './core/session-link.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { Call, Reads, Reply, TokenAuthority } from './http/request/call.ts';
-import { afterLastArgument, checkOptions } from './http/request/check-options.ts';
+import { afterLastArgument, readRawCall } from './http/request/call-options.ts';
 import { checkNamespace } from './http/request/headers.ts';
 import type { PathOptions, PathResponse } from './http/request/path-options.ts';
+import { isWriteMethod, parseRoute } from './http/request/route.ts';
 import { isPaginated, type ListResponse, paginate } from './http/response/paginate.ts';
 import { Raft } from './raft/raft.ts';
 import type {
@@ -122,8 +125,8 @@ export class VaultClient implements Requester {
    * @param mount - The path of the engine, for example `secret`.
    */
   kv(mount: string): Kv2;
-  kv(mount: string, extraArgument?: unknown): Kv2 {
-    checkOptions(extraArgument, afterLastArgument);
+  kv(mount: string, extraArgument?: object): Kv2 {
+    readOptions('vault.kv', extraArgument, afterLastArgument, this);
     return methodGroup(Kv2, this, mount);
   }
 
@@ -138,8 +141,8 @@ export class VaultClient implements Requester {
    * ```
    */
   kv1(mount: string): Kv1;
-  kv1(mount: string, extraArgument?: unknown): Kv1 {
-    checkOptions(extraArgument, afterLastArgument);
+  kv1(mount: string, extraArgument?: object): Kv1 {
+    readOptions('vault.kv1', extraArgument, afterLastArgument, this);
     return methodGroup(Kv1, this, mount);
   }
 
@@ -153,8 +156,8 @@ export class VaultClient implements Requester {
    * ```
    */
   secrets(mount: string): AnyKv;
-  secrets(mount: string, extraArgument?: unknown): AnyKv {
-    checkOptions(extraArgument, afterLastArgument);
+  secrets(mount: string, extraArgument?: object): AnyKv {
+    readOptions('vault.secrets', extraArgument, afterLastArgument, this);
     return methodGroup(AnyKv, this, mount);
   }
 
@@ -259,6 +262,11 @@ export class VaultClient implements Requester {
   }
 
   /** @internal */
+  usesToken(token: string): boolean | undefined {
+    return this.#scope.authority?.usesToken?.(token);
+  }
+
+  /** @internal */
   get requestNamespace(): string | undefined {
     return this.#scope.namespace;
   }
@@ -329,7 +337,11 @@ export class VaultClient implements Requester {
     route: Route,
     ...call: CallArguments<Route>
   ): Promise<ReplyOf<Route>> {
-    const options = call[0] as Omit<Call, 'route'> | undefined;
+    const given = call[0] as Omit<Call, 'route'> | undefined;
+    // `send` reads the copy below, which would lack the getters of a class instance.
+    const options = isPlain(given)
+      ? given
+      : readRawCall(given, isWriteMethod(parseRoute(route).method), this);
     if (isPaginated(route) && options?.query === undefined && options?.wrapTtl === undefined) {
       const all = await paginate(
         async query => (await this.send({ ...options, route, query })).body as ListResponse,
@@ -352,8 +364,8 @@ export class VaultClient implements Requester {
    * ```
    */
   send(call: Call): Promise<Reply>;
-  send(call: Call, extraArgument?: unknown): Promise<Reply> {
-    checkOptions(extraArgument, afterLastArgument);
+  send(call: Call, extraArgument?: object): Promise<Reply> {
+    readOptions('vault.send', extraArgument, afterLastArgument, this);
     return this.#scope.pipeline.send(call, this.#scope);
   }
 

@@ -1,4 +1,4 @@
-import { warn } from '#platform';
+import { warn } from '#warn';
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { propertiesOf } from '../core/properties-of.ts';

@@ -1,4 +1,4 @@
-import { warn } from '#platform';
+import { warn } from '#warn';
 import { type Clock, systemClock } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
 import { abortedError } from '../core/on-abort.ts';

@@ -15,6 +15,7 @@ export { EventFeed } from './event-feed.ts';
 export { parseJson, stringifyJson } from './json.ts';
 export { notify } from './notify.ts';
 export { abortedError, onAbort } from './on-abort.ts';
+export { readOptions } from './options/read-options.ts';
 export { type PollOptions, pollUntil } from './poll.ts';
 export { credentialText, reveal, Secret } from './secret.ts';
 export { abortable, runAtMost, sleep, type WaitOptions, waitAtMost, waitFor } from './wait.ts';

@@ -4,4 +4,9 @@ export function printWarning(message: string): void {
 }
 
 /** The subject of a process warning. Hosts filter by its code, which is `VAULT_LIFECYCLE_` and this name. */
-export type WarningTopic = 'AUDIT' | 'CREDENTIALS' | 'INPUT' | 'KEYS' | 'TLS';
+export type WarningTopic = 'AUDIT' | 'CREDENTIALS' | 'INPUT' | 'KEYS' | 'SERVER' | 'TLS';
+
+/** This is `#warn` outside Node. Other runtimes have no process warnings. */
+export function warn(message: string, _topic: WarningTopic): void {
+  printWarning(message);
+}

@@ -1,5 +1,19 @@
+import type { AnyTable } from '../core/options/table.ts';
 import { propertiesOf } from '../core/properties-of.ts';
-import { warnOnce } from './response/warn-once.ts';
+import { warnOnce } from '../core/warn-once.ts';
+
+/** The rules for the options that {@link warnOfClientOptions} reports, unless they change nothing. */
+export const foreignOptions: AnyTable = {
+  agent: 'unused',
+  httpAgent: 'unused',
+  httpsAgent: 'unused',
+  dispatcher: 'unused',
+  proxy: 'unused',
+  ca: 'unused',
+  cert: 'unused',
+  rejectUnauthorized: 'unused',
+  strictSSL: 'unused',
+};
 
 /** Warns of the options of other HTTP clients, whose absence changes the route of a request or whom it trusts. */
 export function warnOfClientOptions(

@@ -1,5 +1,4 @@
 import { InvalidInputError } from '../core/errors.ts';
-import { printWarning, type WarningTopic } from '../core/warn.ts';
 import type { AnyTlsOptions, Transport } from './transport.ts';
 
 /** Outside Node there is no special transport, so the client falls back to the platform's `fetch`. */
@@ -18,11 +17,6 @@ export function observed(_channel: string): boolean {
 
 /** Does nothing, because diagnostics channels exist only on Node. */
 export function publish(_channel: string, _message: () => object): void {}
-
-/** Other runtimes have no process warnings. */
-export function warn(message: string, _topic: WarningTopic): void {
-  printWarning(message);
-}
 
 /** Other runtimes have no standard way to restore an async context, so work runs in that of its caller. */
 export function captureContext(): <Result>(work: () => Result) => Result {

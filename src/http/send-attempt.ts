@@ -17,6 +17,8 @@ import { warnOfIgnoredParameters } from './response/ignored-parameters.ts';
 import { warnOfInheritedRoot } from './response/inherited-root.ts';
 import { readResponse } from './response/read-response.ts';
 import { receive } from './response/receive.ts';
+import { emitServerWarnings } from './response/server-warnings.ts';
+import { warnOfShadowedFields } from './response/shadowed-fields.ts';
 import { type Attempt, classifyAttempt } from './retry/attempt.ts';
 import type { Choice } from './routing/choose-route.ts';
 import { followRedirect, isRedirect, RedirectRefusedError } from './routing/redirects.ts';
@@ -131,9 +133,15 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
       received,
       options.clock,
     );
-    if (isSuccess) router.succeeded(request, target, response, body);
-    if (isSuccess && warnings.length > 0) warnOfIgnoredParameters(call, body);
-    if (isSuccess) warnOfInheritedRoot(call, body);
+    if (isSuccess) {
+      router.succeeded(request, target, response, body);
+      if (warnings.length > 0) {
+        warnOfIgnoredParameters(call, body);
+        emitServerWarnings(call, warnings, count > 1);
+      }
+      warnOfInheritedRoot(call, body);
+      warnOfShadowedFields(request);
+    }
     if (isObserved) {
       const durationMs = options.clock.monotonicMs() - startedMs;
       emit(options, { type: 'response', route, node, attempt: count, durationMs, status, warnings });

@@ -2,8 +2,6 @@ import type { Channel } from 'node:diagnostics_channel';
 import type { AnyTlsOptions, Transport } from '../http/transport.ts';
 import { socketTransport } from './transport/socket-transport.ts';
 
-export { warn } from './warn.ts';
-
 let sharedTransport: Transport | undefined;
 
 /**

@@ -49,6 +49,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
       refused: (token, error, signal) => this.#handleDenied(token, error, signal),
       refusedAgain: (token, error) => this.#explainSecondDenial(token, error),
       settled: token => renewal.tokens.settle(token),
+      usesToken: token => renewal.tokens.find(token) !== undefined,
     };
     this.vault = linkSession(vault.withAuthority(linkSession(authority, this)), this);
     if (onEvent !== undefined) renewal.report.feed.listen(onEvent);

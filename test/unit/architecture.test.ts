@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** What each module may import at run time. Types cost nothing there, so the second table allows more for them. */
 const allowedImports: Readonly<Record<string, readonly string[]>> = {
-  core: [],
+  core: ['#warn'],
   shamir: ['core'],
   'raft/archive': ['core'],
   hcl: [],
@@ -19,12 +19,12 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   sys: ['core', 'http'],
   raft: ['core', 'http'],
   auth: ['core', 'http'],
-  api: ['core', 'http', '#platform'],
+  api: ['core', 'http', '#warn'],
   renewal: ['core', 'http'],
   session: ['core', 'http', 'renewal', 'auth', '#platform'],
   secrets: ['core', 'http', 'renewal', '#platform'],
   engines: ['#platform', 'core', 'http', 'renewal', 'sys', 'session', 'secrets'],
-  audit: ['core', 'raft/archive', 'hcl', 'http', '#platform'],
+  audit: ['core', 'raft/archive', 'hcl', 'http', '#platform', '#warn'],
   policy: ['core', 'audit', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
   seal: [
@@ -39,6 +39,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'session',
     'secrets',
     '#platform',
+    '#warn',
   ],
   lifecycle: [
     'core',
@@ -55,6 +56,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'seal',
     'cluster',
     '#platform',
+    '#warn',
   ],
   'client-options.ts': ['core', 'http', '#platform'],
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
@@ -127,7 +129,7 @@ describe('imports', () => {
 
   test('name a file of this package with its extension, never a dependency', () => {
     const wrong = imports.filter(({ specifier, to }) =>
-      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
+      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#(?:platform|warn)$/.test(specifier),
     );
     expect(wrong.map(describeImport)).toEqual([]);
   });

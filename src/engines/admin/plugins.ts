@@ -1,8 +1,8 @@
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { Secret } from '../../core/secret.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 import { recordName } from '../../http/request/record-name.ts';
-import { warnOnce } from '../../http/response/warn-once.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { type WithNulls, wasRead } from '../write-back.ts';

@@ -2,8 +2,8 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { isRecord, isSame } from '../../core/json.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { revealIfSecret } from '../../core/secret.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 import { withoutFields } from '../../core/without-fields.ts';
-import { warnOnce } from '../../http/response/warn-once.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Stored = Fields | 'missing' | 'unknown';

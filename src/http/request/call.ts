@@ -21,6 +21,8 @@ export type Reads = 'own-writes' | 'leader' | 'any';
 export interface TokenAuthority {
   /** @internal True if the token is the same for every request. */
   readonly isFixed?: boolean;
+  /** @internal Returns whether this is one of the tokens that it supplies. */
+  usesToken?(token: string): boolean;
   /** Returns the token to send. */
   current(signal: AbortSignal | undefined): string | undefined | Promise<string | undefined>;
   /**
@@ -116,6 +118,10 @@ export interface Call {
   readonly onCertificate?: ((certificate: unknown) => void) | undefined;
   /** @internal Observes the request's connection, if the transport supports that. */
   readonly connectionWatch?: ConnectionWatch | undefined;
+  /** @internal The hand-written method that sends it. The server's warnings are then emitted under that name. */
+  readonly methodName?: string | undefined;
+  /** @internal True if that method has the server's warnings in its result. */
+  readonly returnsWarnings?: boolean | undefined;
   readonly authority?: TokenAuthority | undefined;
   readonly namespace?: string | undefined;
   readonly origins?: readonly string[] | undefined;

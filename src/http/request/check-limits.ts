@@ -1,5 +1,6 @@
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { normalize } from '../../core/options/names.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 
 /** A field that restricts a new credential. */
@@ -148,10 +149,6 @@ function expiresWithin(request: Fields, key: string, value: unknown): boolean {
   }
 }
 
-function normalize(name: string): string {
-  return name.toLowerCase().replace(/[_-]|(?:ms|seconds)$/g, '');
-}
-
 /** Servers treat an empty value like a missing one, so `policies: []` inherits all policies. */
 function isSet(value: unknown): boolean {
   if (value === undefined || value === null || value === '') return false;
@@ -159,7 +156,7 @@ function isSet(value: unknown): boolean {
 }
 
 /** Zero means unlimited, except for the path length of a CA. */
-function restricts(key: string, value: unknown): boolean {
+export function restricts(key: string, value: unknown): boolean {
   const isZero = value === 0 || (typeof value === 'string' && /^0[smh]?$/.test(value));
   return isZero ? normalize(key) === 'maxpathlength' : value !== false && isSet(value);
 }

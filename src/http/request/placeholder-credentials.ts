@@ -1,5 +1,5 @@
+import { warnOnce } from '../../core/warn-once.ts';
 import { describeRequest } from '../errors/describe-request.ts';
-import { warnOnce } from '../response/warn-once.ts';
 import type { Call } from './call.ts';
 import { placeholderPattern, placeholderProblem } from './placeholder-warning.ts';
 

@@ -1,5 +1,5 @@
 import { placeholder } from '../../core/secret.ts';
-import { warnOnce } from '../response/warn-once.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 
 /** A password in a URL is often percent-encoded. */
 export const placeholderPattern: RegExp = /\[secret\]|%5Bsecret%5D/;

@@ -2,12 +2,15 @@ import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { type AnyTable, cannot, misplacedIn, otherKeys } from '../../core/options/table.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { placeholder } from '../../core/secret.ts';
 import type { Exchange } from '../errors/describe-request.ts';
 import type { OnStall, TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
 import type { Call, RawBody, Reads, TokenAuthority } from './call.ts';
-import { checkOptions, type OptionRules } from './check-options.ts';
+import { readRawCall } from './call-options.ts';
 import { checkCallHeaders, checkNamespace, checkToken, mergeHeaders, requestsWrapping } from './headers.ts';
 import { isNodeRoute, isRootRoute, isStatusRoute } from './node-routes.ts';
 import { warnOfPlaceholder, warnOfPlaceholderFields } from './placeholder-credentials.ts';
@@ -72,7 +75,7 @@ export function prepare(
   const namespace = checkNamespace(call.namespace ?? sender.namespace ?? '');
   const parsed = parseRoute(call.route);
   const writes = isWriteMethod(parsed.method);
-  checkCall(call, writes);
+  checkCall(call, writes, call.authority ?? sender.authority);
   const path = buildPath(parsed, call.params, call.query);
   // If there is also a `body`, `rawBody` is just its exact serialization, and the request is not a stream.
   const streams = call.expect === 'stream' || (call.rawBody !== undefined && call.body === undefined);
@@ -116,25 +119,21 @@ export function prepare(
   };
 }
 
-/**
- * A method removes the options that it implements and passes the rest on, so a `cas` or `planOnly` that
- * arrives here would be ignored.
- */
-const rules = {
-  read: { obeys: ['wrapTtl'] },
-  write: { obeys: ['wrapTtl'], rejects: ['cas', 'planOnly'] },
-  query: { argument: 'query', misplaced: ['wrapTtl'] },
-  body: { argument: 'body', misplaced: ['wrapTtl', 'planOnly'], exactSpelling: true },
-} as const satisfies Readonly<Record<string, OptionRules>>;
+const queryFields: AnyTable = { wrapTtl: misplacedIn('query'), [otherKeys]: 'pass' };
+const bodyFields: AnyTable = { wrapTtl: misplacedIn('body'), planOnly: misplacedIn('body') };
 
-function checkCall(call: Call, writes: boolean): void {
+function checkCall(call: Call, writes: boolean, authority: TokenAuthority | undefined): void {
   const { headers, timeoutMs, maxAnswerBytes, answerTimeoutMs, wrapTtl } = call;
   if (headers !== undefined) checkCallHeaders(headers);
-  checkOptions(call, writes ? rules.write : rules.read);
-  checkOptions(call.query, rules.query);
-  if (writes && !storesBody(call)) checkOptions(call.body, rules.body);
+  readRawCall(call, writes, authority);
+  readOptions('query', call.query, queryFields);
+  if (writes && !storesBody(call)) {
+    // Other spellings pass in a body, because servers have fields such as `dry_run` of their own.
+    const { wrapTtl, planOnly } = propertiesOf(call.body);
+    readOptions<object>('body', { wrapTtl, planOnly }, bodyFields);
+  }
   if (wrapTtl !== undefined) {
-    if (call.needs?.some(isRemovedByWrapping)) checkOptions(call, { rejects: ['wrapTtl'] });
+    if (call.needs?.some(isRemovedByWrapping)) throw new InvalidInputError('wrapTtl', cannot.wrap.rejected);
     // Servers interpret 0 as "do not wrap".
     if (durationMs(wrapTtl, 'wrapTtl') <= 0) throw new InvalidInputError('wrapTtl', 'must be greater than 0');
   }

@@ -1,13 +1,11 @@
+import { isPlainName } from '../../core/options/names.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 import { describeRequest } from '../errors/describe-request.ts';
 import { redact } from '../errors/redact.ts';
 import type { Call } from '../request/call.ts';
-import { warnOnce } from './warn-once.ts';
 
 const ignoredWarning = /^Endpoint ignored these unrecognized parameters: \[(.*)\]$/s;
-
-/** A few words without digits. Any other name may be a secret, as when a key and its value are swapped. */
-const plainName = /^(?:[A-Za-z][a-z]{0,15}|TTL)(?:[A-Z_-][a-z]{1,15}){0,6}(?:TTL|ID)?$/;
 
 /**
  * Emits a process warning for each of the caller's parameters that the server has ignored, once for each route
@@ -25,7 +23,9 @@ export function warnOfIgnoredParameters(
   const ignored = new Set(texts.flatMap(text => ignoredWarning.exec(text)?.[1]?.split(' ') ?? []));
   for (const [name, value] of Object.entries(parameters)) {
     if (value === undefined || !name.split(' ').every(word => ignored.has(word))) continue;
-    const isPlain = plainName.test(name) && redact([name], {}, call.body)[0] === name;
+    // `checkRequest` has reported it.
+    if (call.methodName !== undefined && /[A-Z]/.test(name)) continue;
+    const isPlain = isPlainName(name) && redact([name], {}, call.body)[0] === name;
     const what = isPlain ? `the parameter "${name}"` : 'a parameter (name not shown, it may be a secret)';
     const advice = "check its name and the server's version";
     warnOnce(

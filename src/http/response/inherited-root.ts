@@ -1,7 +1,7 @@
 import { propertiesOf } from '../../core/properties-of.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 import { describeRequest } from '../errors/describe-request.ts';
 import type { Call } from '../request/call.ts';
-import { warnOnce } from './warn-once.ts';
 
 /** Warns if an empty list of policies has created a root token, or a wrapped token, whose policies cannot be seen. */
 export function warnOfInheritedRoot(call: Call, response: unknown): void {

@@ -1,9 +1,9 @@
 import { productOf } from '../../core/product.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 import { addedCheck } from '../request/added-check.ts';
 import type { Call, Reply } from '../request/call.ts';
 import type { CallOptions } from '../request/route.ts';
-import { warnOnce } from './warn-once.ts';
 
 type Product = ReturnType<typeof productOf>;
 type Requester = { send(call: Call): Promise<Reply> };

@@ -1,4 +1,4 @@
-import { warn } from '#platform';
+import { warn } from '#warn';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';

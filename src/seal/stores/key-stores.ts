@@ -1,4 +1,4 @@
-import { warn } from '#platform';
+import { warn } from '#warn';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';

@@ -1,0 +1,9 @@
+/** `undefined` and `null` are what a template or `String` makes of a variable that is not set. */
+const no = /^\s*(?:false|f|no|n|off|0|undefined|null)\s*$/i;
+const yes = /^\s*(?:true|t|yes|y|on|1)\s*$/i;
+
+/** Returns what the value of a flag means, which may be the text of a variable, or `undefined` if that is unclear. */
+export function meaningOf(value: unknown): boolean | undefined {
+  const text = typeof value === 'object' || typeof value === 'function' ? '' : String(value);
+  return no.test(text) ? false : yes.test(text) ? true : undefined;
+}

@@ -1,0 +1,42 @@
+import { propertiesOf } from '../properties-of.ts';
+
+/** Returns whether a value is an object literal, also of another realm, and no instance of a class. */
+export function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** What callers pass in place of options, each with a method that reveals it. */
+const forms: readonly (readonly [method: PropertyKey, form: string])[] = [
+  ['then', 'a promise'],
+  ['pipe', 'a stream'],
+  ['getReader', 'a stream'],
+  ['getWriter', 'a stream'],
+  ['throwIfAborted', 'a signal'],
+  ['reveal', 'a Secret'],
+  ['getTime', 'a date'],
+  [Symbol.iterator, 'a list'],
+];
+
+/** Says what a value is, without showing it. Returns `undefined` for an object that can hold options. */
+export function formOf(value: unknown): string | undefined {
+  if (typeof value !== 'object') return `a ${typeof value}`;
+  if (isPlain(value)) return undefined;
+  if (value instanceof URL) return 'a URL';
+  return forms.find(([method]) => typeof propertiesOf(value)[method] === 'function')?.[1];
+}
+
+/** For each function, the highest index that it has got from a `map`. */
+const lastIndexes = new Map<string, number>();
+
+/**
+ * Returns whether a function has got this value because it is the callback of a `map`. Indexes count up from zero, unlike
+ * the number in `renew(id, 3600)`. The array is no evidence, because `Array.from` and p-map do not pass it.
+ */
+export function isIndexOfMap(where: string, value: unknown): boolean {
+  const last = lastIndexes.get(where) ?? -1;
+  if (typeof value !== 'number' || !Number.isInteger(value) || value < 0 || value > last + 1) return false;
+  lastIndexes.set(where, Math.max(last, value));
+  return true;
+}

@@ -1,0 +1,40 @@
+import { propertiesOf } from '../../core/properties-of.ts';
+import { warnOnce } from '../../core/warn-once.ts';
+import type { Call } from '../request/call.ts';
+
+/** What servers say in the normal course of a correct call. */
+const routine: readonly RegExp[] = [
+  // `ignored-parameters.ts` reports those that the caller has sent.
+  /^Endpoint (?:ignored these unrecognized|replaced the value of these) parameters/,
+  /^Tidy operation (?:successfully started|already in progress)/,
+  /^Mount move has been queued/,
+  /^Upgrading (?:mount from version|from non-versioned)/,
+  /^A login request was issued that is subject to MFA validation/,
+  /^Read access to this endpoint should be controlled/,
+  // A root CA cannot have these URLs before it exists.
+  /^This mount hasn't configured any authority information access/,
+  // A token role that was read has both names. `shadowed-fields.ts` reports a value that is lost.
+  /^Both '\w+' and deprecated '\w+' value supplied/,
+];
+
+const capped = /value is capped accordingly/;
+
+/**
+ * Emits each warning of a server as a process warning, once, if the method's result has no place for it.
+ *
+ * @param warnings - They are already redacted.
+ * @param isRetry - An earlier attempt may have been applied.
+ */
+export function emitServerWarnings(call: Call, warnings: readonly string[], isRetry: boolean): void {
+  const { methodName, returnsWarnings, body } = call;
+  if (methodName === undefined || returnsWarnings) return;
+  const { ttl, lease, period } = propertiesOf(body);
+  for (const text of warnings) {
+    if (routine.some(pattern => pattern.test(text))) continue;
+    // Every renewal near the maximum is capped, and so is the mount's default TTL under a role with a lower maximum.
+    if (capped.test(text) && !(ttl || lease || period)) continue;
+    if (isRetry && text.startsWith('No token found')) continue;
+    const message = `${methodName}: the server warns: ${text}`;
+    warnOnce(message, message, 'SERVER', 'server');
+  }
+}

@@ -1,0 +1,16 @@
+import type { OptionTable } from '../core/options/table.ts';
+import type { AnyTlsOptions } from './transport.ts';
+
+export const tlsOptions: OptionTable<AnyTlsOptions> = {
+  ca: 'value',
+  cert: 'value',
+  key: 'value',
+  servername: 'value',
+  insecureSkipVerify: 'strict flag',
+  systemContext: 'undeclared',
+  // `warnOfTlsOptions` reports these options of `node:tls`, unless their value changes nothing.
+  rejectUnauthorized: 'unused',
+  checkServerIdentity: 'unused',
+  pfx: 'unused',
+  secureContext: 'unused',
+};
