@@ -16,7 +16,12 @@ export function callPath<Data>(
 ): Promise<Envelope<Data>> {
   // A value that is not a string is passed on, and rejected later like any other invalid path.
   const path = typeof given === 'string' ? given.replace(/^\/v1\//, '') : given;
-  return callOperation(vault, { verb, path: '/{+path}', params: { path }, fields, options }) as Promise<
-    Envelope<Data>
-  >;
+  return callOperation(vault, {
+    where: `vault.${verb}`,
+    verb,
+    path: '/{+path}',
+    params: { path },
+    fields,
+    options,
+  }) as Promise<Envelope<Data>>;
 }

@@ -1,8 +1,9 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import { cannot, misplacedIn, type OptionTable } from '../core/options/table.ts';
 import { Secret } from '../core/secret.ts';
 import type { IfExact } from '../core/type-options.ts';
-import { checkOptions } from '../http/request/check-options.ts';
 import { recordName } from '../http/request/record-name.ts';
 import type { Requester } from '../routes.ts';
 import { callOperation, type OperationOptions, type Verb } from './call-operation.ts';
@@ -79,6 +80,13 @@ type MountArgument<Name> = Name extends 'sys' | 'identity' | 'cubbyhole' | 'auth
     ? [options: string | { readonly mount: string }]
     : [options?: string | { readonly mount?: string | undefined }];
 
+const apiOptions: OptionTable<{ readonly mount?: string | undefined }> = {
+  mount: 'protective value',
+  wrapTtl: misplacedIn('options'),
+  planOnly: cannot.plan,
+  cas: cannot.checkAndSet,
+};
+
 /**
  * Returns a typed API for all operations of an engine. Editors autocomplete the paths, the fields and the
  * responses.
@@ -106,9 +114,7 @@ export function api<Name extends EngineName>(
   ...[options]: MountArgument<Name>
 ): EngineApi<Name> {
   const client = clientOf(vault);
-  checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
-  checkOptions(options, { rejects: ['planOnly', 'cas'] });
-  const mount = typeof options === 'string' ? options : options?.mount;
+  const mount = typeof options === 'string' ? options : readOptions('api', options, apiOptions, client).mount;
   // The route of errors and events keeps a placeholder for the mount.
   const [type = ''] = /\w+$/.exec(engine) ?? [];
   const mountPath = mount === undefined ? `/${engine}` : `/${engine.slice(0, -type.length)}{+${type}}`;
@@ -124,6 +130,7 @@ export function api<Name extends EngineName>(
       }
       if (verb !== 'write' && verb !== 'patch') rejectSecrets(rest);
       return await callOperation(client, {
+        where: `api.${verb}`,
         verb,
         path: path === '' ? mountPath : `${mountPath}/${path}`,
         params,

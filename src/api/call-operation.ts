@@ -1,14 +1,15 @@
-import { warn } from '#warn';
 import type { Envelope } from '../core/envelope.ts';
-import { InvalidInputError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import { propertiesOf } from '../core/properties-of.ts';
 import type { Exchange } from '../http/errors/describe-request.ts';
 import { protocolError } from '../http/errors/failures.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { reading, writing } from '../http/request/call-options.ts';
 import type { CallOptions, RequestOptions } from '../http/request/route.ts';
 import { warnOfIgnoredParameters } from '../http/response/ignored-parameters.ts';
 import { isEmptyList, type ListResponse, paginate } from '../http/response/paginate.ts';
 import type { Requester } from '../routes.ts';
+import { checkFields, inKvDelete, isKv2Path } from './check-fields.ts';
 
 /** The verbs of the `vault` command line, and the HTTP method of each. */
 export const methods = {
@@ -27,8 +28,31 @@ export interface OperationOptions extends CallOptions, Pick<RequestOptions, 'wra
   readonly expect?: 'stream' | undefined;
 }
 
+const passedOn = { repeat: 'value', wrapTtl: 'protective value', expect: 'undeclared' } as const;
+const notFields = { ignored: 'pass the fields as the second argument' };
+const queryOptions: OptionTable<OperationOptions> = { ...reading, ...passedOn, query: notFields };
+const bodyOptions: OptionTable<OperationOptions> = {
+  ...writing,
+  ...passedOn,
+  body: notFields,
+  rawBody: 'undeclared',
+};
+const deleteOptions: OptionTable<OperationOptions> = {
+  ...writing,
+  ...passedOn,
+  query: notFields,
+  body: 'undeclared',
+};
+
+function tableOf(verb: Verb, path: string): OptionTable<OperationOptions> {
+  if (verb === 'delete') return isKv2Path(path) ? { ...deleteOptions, ...inKvDelete } : deleteOptions;
+  return verb === 'write' || verb === 'patch' ? bodyOptions : queryOptions;
+}
+
 /** One call. Its path is given as a template and the values of its parameters. */
 export interface OperationCall {
+  /** The name of the method, for warnings. */
+  readonly where: string;
   readonly verb: Verb;
   readonly path: string;
   readonly params: Readonly<Record<string, unknown>>;
@@ -41,7 +65,12 @@ export interface OperationCall {
  * is complete unless the caller passes a `limit`, and an empty list is not an error.
  */
 export async function callOperation(vault: Requester, call: OperationCall): Promise<unknown> {
-  const { verb, path, params, fields, options } = call;
+  const { where, verb, path, params } = call;
+  const realPath = String(path === '/{+path}' ? params['path'] : path).replace(/^\/+/, '');
+  // `map` passes its index as the fields, and its array as the options.
+  const given = typeof call.fields === 'number' && Array.isArray(call.options) ? undefined : call.options;
+  const options = readOptions(where, given, tableOf(verb, realPath), vault);
+  const fields = checkFields({ where, verb, path: realPath, fields: call.fields, options, client: vault });
   const fieldsIn = verb === 'write' || verb === 'patch' ? 'body' : 'query';
   const route = `${methods[verb]} ${path}`;
   const needs = verb === 'scan' ? ['data'] : undefined;
@@ -53,16 +82,6 @@ export async function callOperation(vault: Requester, call: OperationCall): Prom
       ? scanResult(inEnvelope(body), { route, params, node, attempts: 1 })
       : inEnvelope(body);
   };
-  if (fieldsIn === 'body') rejectMisplacedCas(call);
-  const { signal: misplaced } = propertiesOf(fields);
-  if (typeof propertiesOf(misplaced).aborted === 'boolean') {
-    const problem = `is an option, not a field; pass it in the third argument, as in ${verb}(path, {}, { signal })`;
-    if (fieldsIn === 'query') throw new InvalidInputError('signal', problem);
-    // Servers ignore an unknown field in a body, so the write still succeeds.
-    warn(`signal: ${problem}`, 'INPUT');
-  }
-  // Servers ignore these options in the query, and would delete anyway.
-  if (verb === 'delete') checkOptions(fields, { rejects: ['planOnly', 'cas'] });
   try {
     if (!wantsAllNames(call)) return await send(fields);
     return await paginate(page => send({ ...fields, limit: undefined, ...page }) as Promise<ListResponse>);
@@ -91,14 +110,6 @@ function wantsAllNames({ verb, fields }: OperationCall): boolean {
 function pageOfCaller(call: OperationCall): object {
   const { after, limit } = propertiesOf(call.fields);
   return wantsAllNames(call) ? { after } : { after, limit };
-}
-
-/** KV version 2 ignores a `cas` beside `data`, and overwrites the secret. */
-function rejectMisplacedCas({ path, params, fields }: OperationCall): void {
-  const { data, cas, options } = propertiesOf(fields);
-  if (cas === undefined || typeof data !== 'object' || propertiesOf(options).cas !== undefined) return;
-  if (String(path === '/{+path}' ? params['path'] : path).includes('/data/'))
-    throw new InvalidInputError('cas', 'has no effect beside "data"; pass { data, options: { cas } }');
 }
 
 const emptyEnvelope: Envelope = {

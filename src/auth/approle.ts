@@ -2,6 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isSame } from '../core/json.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import { credentialText, revealIfSecret, type Secret, type WithSecrets } from '../core/secret.ts';
 import { withoutFields } from '../core/without-fields.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
@@ -9,17 +10,31 @@ import type { ResponseErrorFields } from '../http/errors/error-from-response.ts'
 import { unlessBlocked } from '../http/errors/intermediary.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 import type { Call } from '../http/request/call.ts';
+import {
+  readCall,
+  reading,
+  readingUnwrapped,
+  writing,
+  writingUnwrapped,
+} from '../http/request/call-options.ts';
 import { secretIdLimits, withRoleLimits } from '../http/request/check-limits.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { checkRequest, checkRole } from '../http/request/check-request.ts';
 import { uncached } from '../http/request/uncached.ts';
-import { wrapping } from '../http/request/wrapping-options.ts';
-import { type ListOptions, listPages } from '../http/response/list-keys.ts';
+import { wrapping, wrappingOptions } from '../http/request/wrapping-options.ts';
+import { type ListOptions, listOptions, listPages } from '../http/response/list-keys.ts';
 import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuthMountMissingError } from './auth-mount-missing-error.ts';
 import { completeLogin, type MfaAnswer } from './mfa.ts';
 import type { AppRole, AppRoleRequest, SecretId, SecretIdInfo, SecretIdRequest } from './routes.ts';
+
+/** A login sends no token. */
+const loginOptions: OptionTable<CallOptions & { readonly mfa?: MfaAnswer<string | Secret> | undefined }> = {
+  mfa: 'callback',
+  ...writing,
+  token: 'unused',
+};
 
 interface EitherNames<Value> {
   readonly roleId?: Value | undefined;
@@ -74,7 +89,10 @@ export class AppRoleApi {
     credentials: AppRoleCredentials,
     options: CallOptions & { readonly mfa?: MfaAnswer<string | Secret> | undefined } = {},
   ): Promise<AuthInfo> {
-    const { mfa, ...rest } = options;
+    if (typeof credentials !== 'object' || credentials === null)
+      throw new InvalidInputError('credentials', 'must be an object, such as { role_id, secret_id }');
+    const own = readCall('approle.login', options, loginOptions, this.#requester);
+    const { mfa, ...rest } = own;
     const role_id = credentialText(...underEitherName(credentials, 'role_id', 'roleId'));
     const [name, secretId] = underEitherName(credentials, 'secret_id', 'secretId');
     const body =
@@ -91,7 +109,7 @@ export class AppRoleApi {
       throw new AuthMountMissingError(error as unknown as ResponseErrorFields);
     }
     return auth.client_token === ''
-      ? await completeLogin(this.#requester, describeRequest({ ...call, route }), auth, options)
+      ? await completeLogin(this.#requester, describeRequest({ ...call, route }), auth, own)
       : auth;
   }
 
@@ -110,8 +128,8 @@ export class AppRoleApi {
 
   /** Returns the names of all roles. Request: `LIST /auth/{approle}/role`. Permissions: list. Retries: yes. */
   async listRoles(options: ListOptions = {}): Promise<readonly string[]> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    const { after, limit, ...rest } = options;
+    const own = readCall('approle.listRoles', options, listOptions, this.#requester);
+    const { after, limit, ...rest } = own;
     const call = { ...rest, params: { approle: this.#mount } };
     return await listPages(
       this.#requester,
@@ -126,9 +144,10 @@ export class AppRoleApi {
    * read. Retries: yes.
    */
   async readRole(role: string, options?: CallOptions): Promise<AppRole> {
+    const own = readCall('approle.readRole', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /auth/{+approle}/role/{role}', {
-        ...this.#callFor(role, options),
+        ...this.#callFor(role, own),
         needs: ['data'],
       })
     ).data;
@@ -147,9 +166,11 @@ export class AppRoleApi {
     request: WithSecrets<AppRoleRequest, 'role_id'> | EditedRole,
     options?: CallOptions,
   ): Promise<void> {
+    const own = readCall('approle.writeRole', options, writing, this.#requester);
+    checkRole('approle.writeRole', request ?? {}, '{ token_policies, token_ttl }');
     const route = 'POST /auth/{+approle}/role/{role}';
     const call = {
-      ...this.#callFor(role, options),
+      ...this.#callFor(role, own),
       body: request as AppRoleRequest,
       repeat: 'safe',
     } as const;
@@ -159,7 +180,7 @@ export class AppRoleApi {
     } catch (error) {
       // Servers reject this field for an existing role, even if its value is unchanged.
       if (!isVaultError(error) || !/local_secret_ids can only be modified/.test(error.message)) throw error;
-      const current = await this.readRole(role, addedCheck({ ...options, fromLeader: true })).catch(
+      const current = await this.readRole(role, addedCheck({ ...own, fromLeader: true })).catch(
         unlessBlocked,
       );
       if (current === undefined || current.local_secret_ids !== local_secret_ids) throw error;
@@ -167,11 +188,11 @@ export class AppRoleApi {
       const unchanged = (['local_secret_ids', 'secret_id_bound_cidrs'] as const).filter(
         name => current[name] === request[name],
       );
-      const body = withoutFields(call.body, [...unchanged, ...shadowingFields(request, current)]);
+      const body = withoutFields(withEditedNames(call.body, current), unchanged);
       await this.#requester.request(route, { ...call, body });
     }
     const ignoredBy = { openbao: { alias_metadata }, vault: { token_strictly_bind_ip } };
-    await warnOfUnsupportedFields(this.#requester, 'approle.writeRole', ignoredBy, options);
+    await warnOfUnsupportedFields(this.#requester, 'approle.writeRole', ignoredBy, own);
   }
 
   /**
@@ -179,8 +200,9 @@ export class AppRoleApi {
    * Retries: yes.
    */
   async deleteRole(role: string, options?: CallOptions): Promise<void> {
+    const own = readCall('approle.deleteRole', options, writing, this.#requester);
     await this.#requester.request('DELETE /auth/{+approle}/role/{role}', {
-      ...this.#callFor(role, options),
+      ...this.#callFor(role, own),
       repeat: 'safe',
     });
   }
@@ -190,9 +212,10 @@ export class AppRoleApi {
    * yes.
    */
   async readRoleId(role: string, options?: CallOptions): Promise<string> {
+    const own = readCall('approle.readRoleId', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /auth/{+approle}/role/{role}/role-id', {
-        ...this.#callFor(role, options),
+        ...this.#callFor(role, own),
         needs: ['data.role_id'],
       })
     ).data.role_id;
@@ -203,8 +226,9 @@ export class AppRoleApi {
    * yes.
    */
   async writeRoleId(role: string, roleId: string | Secret, options?: CallOptions): Promise<void> {
+    const own = readCall('approle.writeRoleId', options, writing, this.#requester);
     const call = {
-      ...this.#callFor(role, options),
+      ...this.#callFor(role, own),
       body: { role_id: roleId as string },
       repeat: 'safe',
     } as const;
@@ -224,7 +248,9 @@ export class AppRoleApi {
     options?: CallOptions,
   ): Promise<SecretId> {
     const body = withRoleLimits(secretIdLimits, request, options);
-    const call = { ...this.#callFor(role, options), needs: ['data.secret_id'], body };
+    const own = readCall('approle.createSecretId', options, writing, this.#requester);
+    checkRequest('approle.createSecretId', body ?? {}, '{ ttl, num_uses }');
+    const call = { ...this.#callFor(role, own), needs: ['data.secret_id'], body };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call)).data;
   }
 
@@ -239,8 +265,10 @@ export class AppRoleApi {
     request: SecretIdRequest,
     options: CallOptions & { readonly ttl: Duration },
   ): Promise<WrapInfo> {
-    const wrapped = this.#callFor(role, wrapping(options));
-    const call = { ...wrapped, body: withRoleLimits(secretIdLimits, request, wrapped) };
+    const body = withRoleLimits(secretIdLimits, request, { ...options, ttl: undefined });
+    const own = readCall('approle.createWrappedSecretId', options, wrappingOptions, this.#requester);
+    checkRequest('approle.createWrappedSecretId', body ?? {}, '{ ttl, num_uses }');
+    const call = { ...this.#callFor(role, wrapping(own)), body };
     return wrapInfo(await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id', call));
   }
 
@@ -256,7 +284,9 @@ export class AppRoleApi {
     options?: CallOptions,
   ): Promise<SecretId> {
     const body = withRoleLimits(secretIdLimits, request as { readonly secret_id: string }, options);
-    const call = { ...this.#callFor(role, options), needs: ['data'], body };
+    const own = readCall('approle.createCustomSecretId', options, writing, this.#requester);
+    checkRequest('approle.createCustomSecretId', body, '{ secret_id }');
+    const call = { ...this.#callFor(role, own), needs: ['data'], body };
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/custom-secret-id', call)).data;
   }
 
@@ -269,8 +299,8 @@ export class AppRoleApi {
    *   (OpenBao).
    */
   async listSecretIdAccessors(role: string, options?: CallOptions): Promise<readonly string[]> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    const call = this.#callFor(role, options);
+    const own = readCall('approle.listSecretIdAccessors', options, readingUnwrapped, this.#requester);
+    const call = this.#callFor(role, own);
     return await listPages(
       this.#requester,
       query => this.#requester.request('LIST /auth/{+approle}/role/{role}/secret-id', { ...call, query }),
@@ -289,9 +319,9 @@ export class AppRoleApi {
     secretId: string | Secret,
     options?: CallOptions,
   ): Promise<SecretIdInfo | undefined> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
+    const own = readCall('approle.lookupSecretId', options, writingUnwrapped, this.#requester);
     const body = { secret_id: credentialText('secret_id', secretId) };
-    const call = { ...this.#callFor(role, options), body, repeat: 'safe' } as const;
+    const call = { ...this.#callFor(role, own), body, repeat: 'safe' } as const;
     return (await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id/lookup', call))?.data;
   }
 
@@ -301,8 +331,9 @@ export class AppRoleApi {
    * Request: `POST /auth/{approle}/role/{role}/secret-id/destroy`. Permissions: update. Retries: yes.
    */
   async destroySecretId(role: string, secretId: string | Secret, options?: CallOptions): Promise<void> {
+    const own = readCall('approle.destroySecretId', options, writing, this.#requester);
     const body = { secret_id: credentialText('secret_id', secretId) };
-    const call = { ...this.#callFor(role, options), body, repeat: 'safe' } as const;
+    const call = { ...this.#callFor(role, own), body, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id/destroy', call);
   }
 
@@ -317,10 +348,10 @@ export class AppRoleApi {
     accessor: string,
     options?: CallOptions,
   ): Promise<SecretIdInfo | undefined> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
+    const own = readCall('approle.lookupSecretIdAccessor', options, writingUnwrapped, this.#requester);
     const route = 'POST /auth/{+approle}/role/{role}/secret-id-accessor/lookup';
     const call = {
-      ...this.#callFor(role, options),
+      ...this.#callFor(role, own),
       body: { secret_id_accessor: accessor },
       repeat: 'safe',
     } as const;
@@ -341,7 +372,8 @@ export class AppRoleApi {
    * @throws {@link ServerError} for an unknown accessor.
    */
   async destroySecretIdAccessor(role: string, accessor: string, options?: CallOptions): Promise<void> {
-    const call = { ...this.#callFor(role, options), body: { secret_id_accessor: accessor } };
+    const own = readCall('approle.destroySecretIdAccessor', options, writing, this.#requester);
+    const call = { ...this.#callFor(role, own), body: { secret_id_accessor: accessor } };
     await this.#requester.request('POST /auth/{+approle}/role/{role}/secret-id-accessor/destroy', call);
   }
 
@@ -373,10 +405,13 @@ export function underEitherName<Value>(
 }
 
 /** A read has some settings under two names, and servers prefer the newer one even if only the older was edited. */
-function shadowingFields(request: object, current: AppRole): string[] {
-  const isEdited = (name: keyof AppRole): boolean =>
-    !isSame(Reflect.get(request, name) ?? current[name], current[name]);
-  return (['policies', 'period'] as const)
-    .filter(name => isEdited(name) && !isEdited(`token_${name}`))
-    .map(name => `token_${name}`);
+function withEditedNames(request: AppRoleRequest, current: AppRole): AppRoleRequest {
+  const fields: Record<string, unknown> = { ...request };
+  const isEdited = (name: keyof AppRole): boolean => !isSame(fields[name] ?? current[name], current[name]);
+  for (const name of ['policies', 'period'] as const) {
+    const newer = `token_${name}` as const;
+    if (isEdited(name) && !isEdited(newer)) delete fields[newer];
+    else if (isEdited(newer) && !isEdited(name) && name in fields) fields[name] = fields[newer];
+  }
+  return fields;
 }

@@ -1,6 +1,7 @@
 import type { AuthInfo } from '../core/envelope.ts';
 import { methodGroup } from '../core/method-group.ts';
 import type { Secret } from '../core/secret.ts';
+import { readCall, writing } from '../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AppRoleApi } from './approle.ts';
 import { type MfaCodes, type MfaRequirement, validateMfa } from './mfa.ts';
@@ -47,11 +48,12 @@ export class Auth {
    * @param codes - The codes, each under the `id` or the `name` of its method.
    * @throws {@link PermissionDeniedError} for a wrong code. Another code can still complete the login.
    */
-  validateMfa(
+  async validateMfa(
     requirement: MfaRequirement,
     codes: MfaCodes<string | Secret>,
     options?: CallOptions,
   ): Promise<AuthInfo> {
-    return validateMfa(this.#requester, requirement, codes, options);
+    const own = readCall('auth.validateMfa', options, writing, this.#requester);
+    return await validateMfa(this.#requester, requirement, codes, own);
   }
 }

@@ -2,14 +2,23 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, Envelope, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import { misplacedIn, type OptionTable, wrongForm } from '../core/options/table.ts';
 import { propertiesOf } from '../core/properties-of.ts';
-import { reveal, type Secret, type WithSecrets } from '../core/secret.ts';
+import { revealToken, type Secret, type WithSecrets } from '../core/secret.ts';
 import { withoutFields } from '../core/without-fields.ts';
-import { checkLimits, rejectBoundCidrs, tokenLimits, withRoleLimits } from '../http/request/check-limits.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { aboutToken, readCall, reading, readingUnwrapped, writing } from '../http/request/call-options.ts';
+import {
+  checkLimits,
+  findLimit,
+  rejectBoundCidrs,
+  tokenLimits,
+  withRoleLimits,
+} from '../http/request/check-limits.ts';
+import { checkRequest, checkRole } from '../http/request/check-request.ts';
+import { renewOptions } from '../http/request/renew-options.ts';
 import type { RequestOptions } from '../http/request/route.ts';
 import { uncached } from '../http/request/uncached.ts';
-import { wrapping } from '../http/request/wrapping-options.ts';
+import { wrapping, wrappingOptions } from '../http/request/wrapping-options.ts';
 import { listKeys } from '../http/response/list-keys.ts';
 import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
@@ -26,6 +35,22 @@ type RoleRequest = Omit<TokenRoleRequest, 'allowed_entity_aliases'> & {
 type CreateOptions = CallOptions & {
   readonly role?: string | undefined;
   readonly orphan?: boolean | undefined;
+};
+
+const createOptions: OptionTable<CreateOptions> = {
+  role: 'protective value',
+  orphan: 'flag',
+  ...writing,
+  [wrongForm]: given => {
+    // Without its role, the token would inherit all policies of its parent.
+    if (typeof given === 'string' && given !== '')
+      throw new InvalidInputError('options', 'must be an object, such as { role }');
+    return 'pass an object, such as { role, orphan }';
+  },
+};
+const createWrappedOptions: OptionTable<CreateOptions & { readonly ttl: Duration }> = {
+  ...createOptions,
+  ...wrappingOptions,
 };
 
 /**
@@ -58,9 +83,12 @@ export class TokenApi {
    * @throws {@link InvalidInputError} for a limit under a name that the server ignores, such as `token_ttl`.
    */
   async create(request: CreateRequest = {}, options?: CreateOptions): Promise<AuthInfo> {
-    const { auth } = await this.#create(request, { ...options, needs: ['auth.client_token'] });
-    if (options?.role !== undefined && (options.orphan || request?.no_parent) && auth.orphan === false) {
-      const field = options.orphan ? 'orphan' : 'no_parent';
+    const body = checkedRequest(request, options ?? {});
+    const own = readCall('token.create', options, createOptions, this.#requester);
+    // The response names a field in camelCase, like any other that the server has ignored.
+    const { auth } = await this.#create(body, { ...own, needs: ['auth.client_token'] });
+    if (own.role !== undefined && (own.orphan || request?.no_parent) && auth.orphan === false) {
+      const field = own.orphan ? 'orphan' : 'no_parent';
       warnOfNoEffect('token.create', field, 'set "orphan" in the token role', 'with a role');
     }
     return auth;
@@ -75,7 +103,10 @@ export class TokenApi {
     request: CreateRequest,
     options: CreateOptions & { readonly ttl: Duration },
   ): Promise<WrapInfo> {
-    return wrapInfo(await this.#create(request, wrapping(options)));
+    const body = checkedRequest(request, Object.assign({}, options, { role: options?.role, ttl: undefined }));
+    const own = readCall('token.createWrapped', options, createWrappedOptions, this.#requester);
+    checkRequest('token.createWrapped', body ?? {}, '{ policies, ttl }');
+    return wrapInfo(await this.#create(body, wrapping(own)));
   }
 
   /**
@@ -85,8 +116,9 @@ export class TokenApi {
    * Request: `GET /auth/token/lookup-self`. Permissions: any. Retries: yes.
    */
   async lookupSelf(options?: CallOptions): Promise<TokenInfo> {
+    const own = readCall('token.lookupSelf', options, reading, this.#requester);
     return tokenInfo(
-      await this.#requester.request('GET /auth/token/lookup-self', { ...options, needs: ['data'] }),
+      await this.#requester.request('GET /auth/token/lookup-self', { ...own, needs: ['data'] }),
     );
   }
 
@@ -97,7 +129,8 @@ export class TokenApi {
    * Request: `POST /auth/token/lookup`. Permissions: update. Retries: yes.
    */
   async lookup(token: string | Secret, options?: CallOptions): Promise<TokenInfo> {
-    const call = { ...options, needs: ['data'], body: { token: reveal(token) }, repeat: 'safe' } as const;
+    const own = readCall('token.lookup', options, writing, aboutToken(this.#requester, token));
+    const call = { ...own, needs: ['data'], body: { token: revealToken(token) }, repeat: 'safe' } as const;
     return tokenInfo(await this.#requester.request('POST /auth/token/lookup', call));
   }
 
@@ -107,7 +140,8 @@ export class TokenApi {
    * Request: `POST /auth/token/lookup-accessor`. Permissions: update. Retries: yes.
    */
   async lookupAccessor(accessor: string, options?: CallOptions): Promise<TokenInfo> {
-    const call = { ...options, needs: ['data'], body: { accessor }, repeat: 'safe' } as const;
+    const own = readCall('token.lookupAccessor', options, writing, this.#requester);
+    const call = { ...own, needs: ['data'], body: { accessor }, repeat: 'safe' } as const;
     return tokenInfo(await this.#requester.request('POST /auth/token/lookup-accessor', call));
   }
 
@@ -118,7 +152,8 @@ export class TokenApi {
    * Request: `POST /auth/token/renew-self`. Permissions: any. Retries: yes.
    */
   async renewSelf(options?: CallOptions & { readonly increment?: Duration | undefined }): Promise<AuthInfo> {
-    return await this.#renew('POST /auth/token/renew-self', {}, options);
+    const own = readCall('token.renewSelf', options, renewOptions, this.#requester);
+    return await this.#renew('POST /auth/token/renew-self', {}, own);
   }
 
   /**
@@ -130,7 +165,8 @@ export class TokenApi {
     token: string | Secret,
     options?: CallOptions & { readonly increment?: Duration | undefined },
   ): Promise<AuthInfo> {
-    return await this.#renew('POST /auth/token/renew', { token: reveal(token) }, options);
+    const own = readCall('token.renew', options, renewOptions, aboutToken(this.#requester, token));
+    return await this.#renew('POST /auth/token/renew', { token: revealToken(token) }, own);
   }
 
   /**
@@ -142,7 +178,8 @@ export class TokenApi {
     accessor: string,
     options?: CallOptions & { readonly increment?: Duration | undefined },
   ): Promise<AuthInfo> {
-    return await this.#renew('POST /auth/token/renew-accessor', { accessor }, options);
+    const own = readCall('token.renewAccessor', options, renewOptions, this.#requester);
+    return await this.#renew('POST /auth/token/renew-accessor', { accessor }, own);
   }
 
   /**
@@ -151,7 +188,8 @@ export class TokenApi {
    * Request: `POST /auth/token/revoke-self`. Permissions: any. Retries: only when nothing was sent.
    */
   async revokeSelf(options?: CallOptions): Promise<void> {
-    await this.#requester.request('POST /auth/token/revoke-self', options);
+    const own = readCall('token.revokeSelf', options, writing, this.#requester);
+    await this.#requester.request('POST /auth/token/revoke-self', own);
   }
 
   /**
@@ -160,7 +198,8 @@ export class TokenApi {
    * Request: `POST /auth/token/revoke`. Permissions: update. Retries: yes.
    */
   async revoke(token: string | Secret, options?: CallOptions): Promise<void> {
-    const call = { ...options, body: { token: reveal(token) }, repeat: 'safe' } as const;
+    const own = readCall('token.revoke', options, writing, aboutToken(this.#requester, token));
+    const call = { ...own, body: { token: revealToken(token) }, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/token/revoke', call);
   }
 
@@ -170,8 +209,9 @@ export class TokenApi {
    * Request: `POST /auth/token/revoke-accessor`. Permissions: update. Retries: yes.
    */
   async revokeAccessor(accessor: string, options?: CallOptions): Promise<void> {
+    const own = readCall('token.revokeAccessor', options, writing, this.#requester);
     await this.#requester.request('POST /auth/token/revoke-accessor', {
-      ...options,
+      ...own,
       body: { accessor },
       repeat: 'safe',
     });
@@ -183,9 +223,10 @@ export class TokenApi {
    * Request: `POST /auth/token/revoke-orphan`. Permissions: update and sudo. Retries: only when nothing was sent.
    */
   async revokeOrphan(token: string | Secret, options?: CallOptions): Promise<void> {
+    const own = readCall('token.revokeOrphan', options, writing, aboutToken(this.#requester, token));
     await this.#requester.request('POST /auth/token/revoke-orphan', {
-      ...options,
-      body: { token: reveal(token) },
+      ...own,
+      body: { token: revealToken(token) },
     });
   }
 
@@ -195,17 +236,11 @@ export class TokenApi {
    * Request: `LIST /auth/token/accessors`. Permissions: list and sudo. Retries: yes.
    */
   async accessors(options?: CallOptions): Promise<readonly string[]> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    return await listKeys(this.#requester.request('LIST /auth/token/accessors', options));
+    const own = readCall('token.accessors', options, readingUnwrapped, this.#requester);
+    return await listKeys(this.#requester.request('LIST /auth/token/accessors', own));
   }
 
-  #create(request: CreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
-    if (options.role === undefined) {
-      rejectRoleFields(request);
-      checkLimits(tokenLimits, request, options);
-    }
-    const body = options.role === undefined ? request : withRoleLimits(tokenLimits, request, options);
-    rejectMisplacedFields(body, options);
+  #create(body: CreateRequest, options: CreateOptions & RequestOptions): Promise<AuthEnvelope> {
     const { role, orphan = false, ...rest } = options;
     const call = uncached({ ...rest, body: body as TokenCreateRequest });
     if (role !== undefined)
@@ -219,9 +254,8 @@ export class TokenApi {
   async #renew(
     route: string,
     which: { readonly token?: string | undefined; readonly accessor?: string | undefined },
-    options: (CallOptions & { readonly increment?: Duration | undefined }) | undefined,
+    { increment, ...rest }: CallOptions & { readonly increment?: Duration | undefined },
   ): Promise<AuthInfo> {
-    const { increment, ...rest } = options ?? {};
     const call = { ...rest, route, needs: ['auth'], body: { ...which, increment }, repeat: 'safe' } as const;
     return ((await this.#requester.send(uncached(call))).body as { auth: AuthInfo }).auth;
   }
@@ -237,17 +271,18 @@ export class TokenRolesApi {
 
   /** Returns the names of all token roles. Request: `LIST /auth/token/roles`. Permissions: list. Retries: yes. */
   async list(options?: CallOptions): Promise<readonly string[]> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    return await listKeys(this.#requester.request('LIST /auth/token/roles', options));
+    const own = readCall('token.roles.list', options, readingUnwrapped, this.#requester);
+    return await listKeys(this.#requester.request('LIST /auth/token/roles', own));
   }
 
   /**
    * Returns the settings of a token role. Request: `GET /auth/token/roles/{role}`. Permissions: read. Retries: yes.
    */
   async read(role: string, options?: CallOptions): Promise<TokenRole> {
+    const own = readCall('token.roles.read', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /auth/token/roles/{role}', {
-        ...options,
+        ...own,
         needs: ['data'],
         params: { role },
       })
@@ -259,8 +294,10 @@ export class TokenRolesApi {
    * update. Retries: yes.
    */
   async write(role: string, request: RoleRequest, options?: CallOptions): Promise<void> {
+    const own = readCall('token.roles.write', options, writing, this.#requester);
+    checkRole('token.roles.write', request ?? {}, '{ allowed_policies }');
     const body = withoutFields(request as TokenRoleRequest, ['name']);
-    const call = { ...options, params: { role }, body, repeat: 'safe' } as const;
+    const call = { ...own, params: { role }, body, repeat: 'safe' } as const;
     await this.#requester.request('POST /auth/token/roles/{role}', call);
   }
 
@@ -269,8 +306,9 @@ export class TokenRolesApi {
    * delete. Retries: yes.
    */
   async delete(role: string, options?: CallOptions): Promise<void> {
+    const own = readCall('token.roles.delete', options, writing, this.#requester);
     await this.#requester.request('DELETE /auth/token/roles/{role}', {
-      ...options,
+      ...own,
       params: { role },
       repeat: 'safe',
     });
@@ -282,18 +320,31 @@ function tokenInfo({ data }: Envelope<TokenInfo>): TokenInfo {
   return data.policies === null ? { ...data, policies: [] } : data;
 }
 
+/** Returns the request to send. It rejects what would make the token wider than the caller meant it. */
+function checkedRequest(request: CreateRequest, options: CreateOptions): CreateRequest {
+  if (options.role === undefined) {
+    rejectRoleFields(request);
+    checkLimits(tokenLimits, request, options);
+  }
+  const body = options.role === undefined ? request : withRoleLimits(tokenLimits, request, options);
+  rejectMisplacedFields(body, options);
+  return body;
+}
+
 /** Rejects fields that only a token role can apply, for a call without one. */
 function rejectRoleFields(request: CreateRequest): void {
-  checkOptions(request, { argument: 'request', misplaced: ['role'] });
-  if (propertiesOf(request).role_name && !request.policies?.length)
-    throw new InvalidInputError('request.role_name', 'has no effect here; pass it as the option "role"');
+  const key = findLimit(request, ['role']);
+  if (key !== undefined) throw new InvalidInputError(`request.${key}`, misplacedIn('request').rejected);
+  const other = findLimit(request, ['role_name']);
+  if (other !== undefined && !request.policies?.length)
+    throw new InvalidInputError(`request.${other}`, 'has no effect here; pass it as the option "role"');
   rejectBoundCidrs(request);
 }
 
 /** Rejects fields among the options, even empty ones: `policies: []` there would still inherit all policies. */
 function rejectMisplacedFields(request: CreateRequest, options: CreateOptions): void {
   for (const name of ['policies', 'ttl', 'explicit_max_ttl', 'num_uses', 'renewable'] as const) {
-    const value: unknown = Reflect.get(options, name);
+    const value: unknown = propertiesOf(options)[name];
     // Tokens are renewable by default.
     if (value !== undefined && value !== true && request?.[name] === undefined)
       throw new InvalidInputError(`options.${name}`, `has no effect here; pass "${name}" in the request`);

@@ -83,6 +83,15 @@ export function reveal(secret: string | Secret): string {
   return typeof secret === 'string' ? secret : secret.reveal();
 }
 
+/** Returns the text of an argument that is a token. */
+export function revealToken(token: string | Secret): string {
+  if (typeof token === 'string' || typeof token?.reveal === 'function') return reveal(token);
+  throw new InvalidInputError(
+    'token',
+    'must be the token itself, as a string or a Secret; pass a field such as client_token, not the object around it',
+  );
+}
+
 /**
  * Returns the text of a role_id, a secret_id or a token, after checking that it is not empty and contains no
  * white space.

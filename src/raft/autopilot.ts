@@ -1,6 +1,10 @@
 import { isVaultError } from '../core/errors.ts';
+import { readCall, reading, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
+import { readBeforeWrite } from '../http/request/read-before-write.ts';
 import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
+import { warnOfZeroSettings } from './autopilot-update.ts';
 import type { AutopilotConfiguration, AutopilotState, AutopilotUpdate } from './routes.ts';
 
 /**
@@ -24,11 +28,12 @@ export class AutopilotApi {
    * Request: `GET /sys/storage/raft/autopilot/state`. Permissions: read. Retries: yes.
    */
   async state(options?: CallOptions): Promise<AutopilotState | undefined> {
+    const own = readCall('autopilot.state', options, reading, this.#requester);
     return await undefinedIfDisabled(
       async () =>
         (
           await this.#requester.request('GET /sys/storage/raft/autopilot/state', {
-            ...options,
+            ...own,
             needs: ['data'],
           })
         ).data,
@@ -42,11 +47,12 @@ export class AutopilotApi {
    * Request: `GET /sys/storage/raft/autopilot/configuration`. Permissions: read. Retries: yes.
    */
   async configuration(options?: CallOptions): Promise<AutopilotConfiguration | undefined> {
+    const own = readCall('autopilot.configuration', options, reading, this.#requester);
     return await undefinedIfDisabled(
       async () =>
         (
           await this.#requester.request('GET /sys/storage/raft/autopilot/configuration', {
-            ...options,
+            ...own,
             needs: ['data'],
           })
         ).data,
@@ -59,9 +65,12 @@ export class AutopilotApi {
    * Request: `POST /sys/storage/raft/autopilot/configuration`. Permissions: update. Retries: yes.
    */
   async configure(update: AutopilotUpdate, options?: CallOptions): Promise<void> {
-    const call = { ...options, body: update, repeat: 'safe' } as const;
+    const own = readCall('autopilot.configure', options, writing, this.#requester);
+    checkRequest('autopilot.configure', update ?? {}, '{ cleanup_dead_servers, min_quorum }');
+    const call = { ...own, body: update, repeat: 'safe' } as const;
     const route = 'POST /sys/storage/raft/autopilot/configuration';
     const { disable_upgrade_migration, ...others } = { ...update };
+    await warnOfZeroSettings(others, () => readBeforeWrite(own, read => this.configuration(read)));
     try {
       await this.#requester.request(route, call);
     } catch (error) {
@@ -72,7 +81,7 @@ export class AutopilotApi {
       await this.#requester.request(route, { ...call, body: others });
     }
     const ignoredBy = { openbao: { disable_upgrade_migration } };
-    await warnOfUnsupportedFields(this.#requester, 'autopilot.configure', ignoredBy, options);
+    await warnOfUnsupportedFields(this.#requester, 'autopilot.configure', ignoredBy, own);
   }
 }
 

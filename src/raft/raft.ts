@@ -1,13 +1,31 @@
 import { InvalidInputError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import { formOf } from '../core/options/form.ts';
+import { type OptionTable, wrongForm } from '../core/options/table.ts';
 import type { WithSecrets } from '../core/secret.ts';
 import { protocolError } from '../http/errors/failures.ts';
 import type { RawBody } from '../http/request/call.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { readCall, reading, readingUnwrapped, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AutopilotApi } from './autopilot.ts';
 import type { RaftConfiguration, RaftJoinRequest } from './routes.ts';
+
+const snapshotOptions: OptionTable<CallOptions> = {
+  ...readingUnwrapped,
+  [wrongForm]: given => {
+    const advice = 'this call returns a stream; to write a file, use saveSnapshot(vault, fileSink(path))';
+    if (given && /string|stream|URL/.test(formOf(given) ?? ''))
+      throw new InvalidInputError('options', `must be an object; ${advice}`);
+    return advice;
+  },
+};
+
+const restoreOptions: OptionTable<CallOptions & { readonly force?: boolean | undefined }> = {
+  force: 'flag',
+  ...writing,
+};
 
 /**
  * `vault.raft`: integrated storage. Each method sends one request.
@@ -52,11 +70,15 @@ export class Raft {
     request: WithSecrets<RaftJoinRequest, 'leader_client_key'>,
     options?: CallOptions,
   ): Promise<boolean> {
+    const own = readCall('raft.join', options, writing, this.#requester);
+    checkRequest('raft.join', request, '{ leader_api_addr }');
     const address = request.leader_api_addr;
     if (address !== undefined && !/^https?:\/\/[^/\s]+\/?$/.test(address)) {
       const problem = 'must be the base URL of a member, such as https://node1:8200, without a path';
       throw new InvalidInputError('leader_api_addr', problem);
     }
+    if (request.leader_tls_servername && !request.leader_ca_cert && !request.leader_client_cert)
+      warnOfNoEffect('raft.join', 'leader_tls_servername', 'pass "leader_ca_cert" too', 'without a CA');
     if (request.non_voter && !request.retry)
       warnOfNoEffect(
         'raft.join',
@@ -66,7 +88,7 @@ export class Raft {
       );
     return (
       await this.#requester.request('POST /sys/storage/raft/join', {
-        ...options,
+        ...own,
         needs: ['joined'],
         body: request as RaftJoinRequest,
       })
@@ -79,9 +101,10 @@ export class Raft {
    * Request: `GET /sys/storage/raft/configuration`. Permissions: read. Retries: yes.
    */
   async configuration(options?: CallOptions): Promise<RaftConfiguration> {
+    const own = readCall('raft.configuration', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /sys/storage/raft/configuration', {
-        ...options,
+        ...own,
         needs: ['data.config'],
       })
     ).data.config;
@@ -94,7 +117,8 @@ export class Raft {
    * Request: `POST /sys/storage/raft/remove-peer`. Permissions: update. Retries: yes.
    */
   async removePeer(serverId: string, options?: CallOptions): Promise<void> {
-    const call = { ...options, body: { server_id: serverIdOf(serverId) }, repeat: 'safe' } as const;
+    const own = readCall('raft.removePeer', options, writing, this.#requester);
+    const call = { ...own, body: { server_id: serverIdOf(serverId) }, repeat: 'safe' } as const;
     await this.#requester.request('POST /sys/storage/raft/remove-peer', call);
   }
 
@@ -104,8 +128,9 @@ export class Raft {
    * Request: `POST /sys/storage/raft/promote`. Permissions: update. Retries: only if nothing was sent.
    */
   async promote(serverId: string, options?: CallOptions): Promise<void> {
+    const own = readCall('raft.promote', options, writing, this.#requester);
     await this.#requester.request('POST /sys/storage/raft/promote', {
-      ...options,
+      ...own,
       body: { server_id: serverIdOf(serverId) },
     });
   }
@@ -117,8 +142,9 @@ export class Raft {
    * Request: `POST /sys/storage/raft/demote`. Permissions: update. Retries: only if nothing was sent.
    */
   async demote(serverId: string, options?: CallOptions): Promise<void> {
+    const own = readCall('raft.demote', options, writing, this.#requester);
     await this.#requester.request('POST /sys/storage/raft/demote', {
-      ...options,
+      ...own,
       body: { server_id: serverIdOf(serverId) },
     });
   }
@@ -144,9 +170,9 @@ export class Raft {
    * limits the wait for each chunk, not the total.
    */
   async snapshot(options?: CallOptions): Promise<ReadableStream<Uint8Array>> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
+    const own = readCall('raft.snapshot', options, snapshotOptions, this.#requester);
     const reply = await this.#requester.send({
-      ...options,
+      ...own,
       route: 'GET /sys/storage/raft/snapshot',
       expect: 'stream',
     });
@@ -180,7 +206,8 @@ export class Raft {
     body: RawBody,
     options?: CallOptions & { readonly force?: boolean | undefined },
   ): Promise<void> {
-    const { force = false, ...rest } = options ?? {};
+    const own = readCall('raft.restore', options, restoreOptions, this.#requester);
+    const { force = false, ...rest } = own;
     if (!(body instanceof Uint8Array) && typeof body !== 'function') {
       throw new InvalidInputError(
         'body',

@@ -1,4 +1,6 @@
 import type { Secret } from '../core/secret.ts';
+import { readCall, reading, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { AuditDevice, AuditDevices, AuditRequest } from './routes.ts';
 
@@ -24,7 +26,8 @@ export class AuditDevicesApi {
    * Request: `GET /sys/audit`. Permissions: read and sudo. Retries: yes.
    */
   async list(options?: CallOptions): Promise<AuditDevices> {
-    return (await this.#requester.request('GET /sys/audit', { ...options, needs: ['data'] })).data;
+    const own = readCall('sys.audit.list', options, reading, this.#requester);
+    return (await this.#requester.request('GET /sys/audit', { ...own, needs: ['data'] })).data;
   }
 
   /**
@@ -42,8 +45,10 @@ export class AuditDevicesApi {
    * Request: `POST /sys/audit/{path}`. Permissions: update and sudo. Retries: only if nothing was sent.
    */
   async enable(path: string, request: AuditRequest | AuditDevice, options?: CallOptions): Promise<void> {
+    const own = readCall('sys.audit.enable', options, writing, this.#requester);
+    checkRequest('sys.audit.enable', request, '{ type, options }');
     await this.#requester.request('POST /sys/audit/{+path}', {
-      ...options,
+      ...own,
       params: { path },
       body: request as AuditRequest,
     });
@@ -56,8 +61,9 @@ export class AuditDevicesApi {
    * Request: `DELETE /sys/audit/{path}`. Permissions: delete and sudo. Retries: yes.
    */
   async disable(path: string, options?: CallOptions): Promise<void> {
+    const own = readCall('sys.audit.disable', options, writing, this.#requester);
     await this.#requester.request('DELETE /sys/audit/{+path}', {
-      ...options,
+      ...own,
       params: { path },
       repeat: 'safe',
     });
@@ -70,8 +76,9 @@ export class AuditDevicesApi {
    * Request: `POST /sys/audit-hash/{path}`. Permissions: update. Retries: yes.
    */
   async hash(path: string, input: string | Secret, options?: CallOptions): Promise<string> {
+    const own = readCall('sys.audit.hash', options, writing, this.#requester);
     const call = {
-      ...options,
+      ...own,
       needs: ['data.hash'],
       params: { path },
       body: { input: input as string },

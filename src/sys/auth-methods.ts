@@ -1,3 +1,4 @@
+import { readCall, reading, writing } from '../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { enableMount, type MountInput, type TuneInput, tuneMount } from './mount-settings.ts';
 import type { MountSettings, MountTable } from './routes.ts';
@@ -23,7 +24,8 @@ export class AuthMethodsApi {
    * Request: `GET /sys/auth`. Permissions: read. Retries: yes.
    */
   async list(options?: CallOptions): Promise<MountTable> {
-    return (await this.#requester.request('GET /sys/auth', { ...options, needs: ['data'] })).data;
+    const own = readCall('sys.auth.list', options, reading, this.#requester);
+    return (await this.#requester.request('GET /sys/auth', { ...own, needs: ['data'] })).data;
   }
 
   /**
@@ -34,7 +36,8 @@ export class AuthMethodsApi {
    * @throws {@link InvalidRequestError} when the path is in use.
    */
   async enable(path: string, request: MountInput, options?: CallOptions): Promise<void> {
-    await enableMount(this.#requester, 'auth', path, request, options);
+    const own = readCall('sys.auth.enable', options, writing, this.#requester);
+    await enableMount(this.#requester, 'auth', path, request, own);
   }
 
   /**
@@ -43,7 +46,8 @@ export class AuthMethodsApi {
    * Request: `DELETE /sys/auth/{path}`. Permissions: delete and sudo. Retries: only if nothing was sent.
    */
   async disable(path: string, options?: CallOptions): Promise<void> {
-    await this.#requester.request('DELETE /sys/auth/{+path}', { ...options, params: { path } });
+    const own = readCall('sys.auth.disable', options, writing, this.#requester);
+    await this.#requester.request('DELETE /sys/auth/{+path}', { ...own, params: { path } });
   }
 
   /**
@@ -52,9 +56,10 @@ export class AuthMethodsApi {
    * Request: `GET /sys/auth/{path}/tune`. Permissions: read and sudo. Retries: yes.
    */
   async readTune(path: string, options?: CallOptions): Promise<MountSettings> {
+    const own = readCall('sys.auth.readTune', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /sys/auth/{+path}/tune', {
-        ...options,
+        ...own,
         needs: ['data'],
         params: { path },
       })
@@ -70,6 +75,7 @@ export class AuthMethodsApi {
    * Request: `POST /sys/auth/{path}/tune`. Permissions: update and sudo. Retries: yes.
    */
   async tune(path: string, tune: TuneInput, options?: CallOptions): Promise<void> {
-    await tuneMount(this.#requester, 'auth', path, tune, options);
+    const own = readCall('sys.auth.tune', options, writing, this.#requester);
+    await tuneMount(this.#requester, 'auth', path, tune, own);
   }
 }

@@ -1,4 +1,5 @@
-import { reveal, type Secret } from '../core/secret.ts';
+import { revealToken, type Secret } from '../core/secret.ts';
+import { aboutToken, readCall, writing } from '../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { Capabilities } from './routes.ts';
 
@@ -24,7 +25,8 @@ export class CapabilitiesApi {
    * Request: `POST /sys/capabilities-self`. Permissions: any. Retries: yes.
    */
   async self(paths: readonly string[], options?: CallOptions): Promise<Capabilities> {
-    const call = { ...options, needs: ['data'], body: { paths }, repeat: 'safe' } as const;
+    const own = readCall('sys.capabilities.self', options, writing, this.#requester);
+    const call = { ...own, needs: ['data'], body: { paths }, repeat: 'safe' } as const;
     return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities-self', call)).data);
   }
 
@@ -38,10 +40,11 @@ export class CapabilitiesApi {
     paths: readonly string[],
     options?: CallOptions,
   ): Promise<Capabilities> {
+    const own = readCall('sys.capabilities.ofToken', options, writing, aboutToken(this.#requester, token));
     const call = {
-      ...options,
+      ...own,
       needs: ['data'],
-      body: { token: reveal(token), paths },
+      body: { token: revealToken(token), paths },
       repeat: 'safe',
     } as const;
     return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities', call)).data);
@@ -53,7 +56,8 @@ export class CapabilitiesApi {
    * Request: `POST /sys/capabilities-accessor`. Permissions: update. Retries: yes.
    */
   async ofAccessor(accessor: string, paths: readonly string[], options?: CallOptions): Promise<Capabilities> {
-    const call = { ...options, needs: ['data'], body: { accessor, paths }, repeat: 'safe' } as const;
+    const own = readCall('sys.capabilities.ofAccessor', options, writing, this.#requester);
+    const call = { ...own, needs: ['data'], body: { accessor, paths }, repeat: 'safe' } as const;
     return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities-accessor', call)).data);
   }
 }

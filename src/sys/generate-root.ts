@@ -1,5 +1,7 @@
 import type { Envelope } from '../core/envelope.ts';
 import type { WithSecrets } from '../core/secret.ts';
+import { readCall, reading, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { GenerateRootRequest, GenerateRootStatus, KeyPartRequest } from './key-routes.ts';
 
@@ -26,7 +28,8 @@ export class GenerateRootApi {
    * Request: `GET /sys/generate-root/attempt`. Permissions: on OpenBao, read. Retries: yes.
    */
   async status(options?: CallOptions): Promise<GenerateRootStatus> {
-    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/attempt`, { ...options }));
+    const own = readCall('generateRoot.status', options, reading, this.#requester);
+    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/attempt`, own));
   }
 
   /**
@@ -38,7 +41,9 @@ export class GenerateRootApi {
     request: WithSecrets<GenerateRootRequest, 'otp'> = {},
     options?: CallOptions,
   ): Promise<GenerateRootStatus> {
-    const call = { ...options, body: request as GenerateRootRequest, repeat: 'never' } as const;
+    const own = readCall('generateRoot.start', options, writing, this.#requester);
+    checkRequest('generateRoot.start', request ?? {}, '{ otp } or { pgp_key }');
+    const call = { ...own, body: request as GenerateRootRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/attempt`, call));
   }
 
@@ -46,7 +51,8 @@ export class GenerateRootApi {
    * Cancels the attempt. Request: `DELETE /sys/generate-root/attempt`. Permissions: on OpenBao, delete. Retries: yes.
    */
   async cancel(options?: CallOptions): Promise<void> {
-    await this.#requester.request(`DELETE ${this.#path}/attempt`, { ...options, repeat: 'safe' });
+    const own = readCall('generateRoot.cancel', options, writing, this.#requester);
+    await this.#requester.request(`DELETE ${this.#path}/attempt`, { ...own, repeat: 'safe' });
   }
 
   /**
@@ -58,7 +64,9 @@ export class GenerateRootApi {
     request: WithSecrets<KeyPartRequest, 'key'>,
     options?: CallOptions,
   ): Promise<GenerateRootStatus> {
-    const call = { ...options, body: request as KeyPartRequest, repeat: 'never' } as const;
+    const own = readCall('generateRoot.update', options, writing, this.#requester);
+    checkRequest('generateRoot.update', request, '{ key, nonce }');
+    const call = { ...own, body: request as KeyPartRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/update`, call));
   }
 }

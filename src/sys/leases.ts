@@ -1,8 +1,12 @@
 import type { Duration } from '../core/duration.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { cannot } from '../core/options/table.ts';
+import { readCall, writing } from '../http/request/call-options.ts';
+import { renewOptions } from '../http/request/renew-options.ts';
 import { uncached } from '../http/request/uncached.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { LeaseInfo } from './routes.ts';
+
+const leaseOptions: typeof renewOptions = { ...renewOptions, wrapTtl: cannot.wrap };
 
 /** The result of a renewal. */
 export interface RenewedLease {
@@ -34,7 +38,8 @@ export class LeasesApi {
    * Request: `POST /sys/leases/lookup`. Permissions: update. Retries: yes.
    */
   async lookup(leaseId: string, options?: CallOptions): Promise<LeaseInfo> {
-    const call = { ...options, needs: ['data'], body: { lease_id: leaseId }, repeat: 'safe' } as const;
+    const own = readCall('sys.leases.lookup', options, writing, this.#requester);
+    const call = { ...own, needs: ['data'], body: { lease_id: leaseId }, repeat: 'safe' } as const;
     return (await this.#requester.request('POST /sys/leases/lookup', call)).data;
   }
 
@@ -47,11 +52,11 @@ export class LeasesApi {
     leaseId: string,
     options?: CallOptions & { readonly increment?: Duration | undefined },
   ): Promise<RenewedLease> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    const { increment, ...rest } = options ?? {};
+    const own = readCall('sys.leases.renew', options, leaseOptions, this.#requester);
+    const { increment, ...rest } = own;
     const body = increment === undefined ? { lease_id: leaseId } : { lease_id: leaseId, increment };
     const reply = await this.#requester.request('POST /sys/leases/renew', {
-      ...uncached(rest),
+      ...uncached({ ...rest, returnsWarnings: true }),
       needs: ['lease_id'],
       body,
       repeat: 'safe',
@@ -66,8 +71,9 @@ export class LeasesApi {
    * Request: `POST /sys/leases/revoke`. Permissions: update. Retries: yes.
    */
   async revoke(leaseId: string, options?: CallOptions): Promise<void> {
+    const own = readCall('sys.leases.revoke', options, writing, this.#requester);
     await this.#requester.request('POST /sys/leases/revoke', {
-      ...options,
+      ...own,
       body: { lease_id: leaseId },
       repeat: 'safe',
     });
@@ -79,7 +85,8 @@ export class LeasesApi {
    * Request: `POST /sys/leases/revoke-prefix/{prefix}`. Permissions: update and sudo. Retries: yes.
    */
   async revokePrefix(prefix: string, options?: CallOptions): Promise<void> {
-    const call = { ...options, params: { prefix }, repeat: 'safe' } as const;
+    const own = readCall('sys.leases.revokePrefix', options, writing, this.#requester);
+    const call = { ...own, params: { prefix }, repeat: 'safe' } as const;
     await this.#requester.request('POST /sys/leases/revoke-prefix/{+prefix}', call);
   }
 }

@@ -1,6 +1,7 @@
 import { isSame } from '../core/json.ts';
 import { propertiesOf } from '../core/properties-of.ts';
 import { withoutFields } from '../core/without-fields.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import { readBeforeWrite } from '../http/request/read-before-write.ts';
 import { isRequested, warnOfNoEffect, warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -39,13 +40,15 @@ export async function enableMount(
   request: MountInput,
   options: CallOptions | undefined,
 ): Promise<void> {
+  const method = `sys.${table}.enable`;
+  checkRequest(method, request, '{ type }');
+  const config = request.config ?? {};
+  checkRequest(method, config, '{ type, config: { max_lease_ttl } }');
   await vault.request(`POST /sys/${table}/{+path}`, {
     ...options,
     params: { path },
     body: request as MountRequest,
   });
-  const method = `sys.${table}.enable`;
-  const config = request.config ?? {};
   const check = (field: string, value: unknown, advice: string, applied?: unknown): void => {
     if (isRequested(value) && !isSame(value, applied)) warnOfNoEffect(method, field, advice);
   };
@@ -71,6 +74,7 @@ export async function tuneMount(
   options: CallOptions | undefined,
 ): Promise<void> {
   const method = `sys.${table}.tune`;
+  checkRequest(method, given ?? {}, '{ default_lease_ttl, max_lease_ttl }');
   const call = { ...options, params: { path } };
   let tune = given;
   // Every read has this field, and no tune does. A read shows inherited TTLs as if they were the mount's own, and

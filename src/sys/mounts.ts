@@ -1,3 +1,4 @@
+import { readCall, reading, writing } from '../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { enableMount, type MountInput, type TuneInput, tuneMount } from './mount-settings.ts';
 import type { MountSettings, MountTable } from './routes.ts';
@@ -23,7 +24,8 @@ export class MountsApi {
    * Request: `GET /sys/mounts`. Permissions: read. Retries: yes.
    */
   async list(options?: CallOptions): Promise<MountTable> {
-    return (await this.#requester.request('GET /sys/mounts', { ...options, needs: ['data'] })).data;
+    const own = readCall('sys.mounts.list', options, reading, this.#requester);
+    return (await this.#requester.request('GET /sys/mounts', { ...own, needs: ['data'] })).data;
   }
 
   /**
@@ -43,7 +45,8 @@ export class MountsApi {
    * @throws {@link InvalidRequestError} when the path is in use.
    */
   async enable(path: string, request: MountInput, options?: CallOptions): Promise<void> {
-    await enableMount(this.#requester, 'mounts', path, request, options);
+    const own = readCall('sys.mounts.enable', options, writing, this.#requester);
+    await enableMount(this.#requester, 'mounts', path, request, own);
   }
 
   /**
@@ -52,7 +55,8 @@ export class MountsApi {
    * Request: `DELETE /sys/mounts/{path}`. Permissions: delete. Retries: only if nothing was sent.
    */
   async disable(path: string, options?: CallOptions): Promise<void> {
-    await this.#requester.request('DELETE /sys/mounts/{+path}', { ...options, params: { path } });
+    const own = readCall('sys.mounts.disable', options, writing, this.#requester);
+    await this.#requester.request('DELETE /sys/mounts/{+path}', { ...own, params: { path } });
   }
 
   /**
@@ -61,9 +65,10 @@ export class MountsApi {
    * Request: `GET /sys/mounts/{path}/tune`. Permissions: read. Retries: yes.
    */
   async readTune(path: string, options?: CallOptions): Promise<MountSettings> {
+    const own = readCall('sys.mounts.readTune', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /sys/mounts/{+path}/tune', {
-        ...options,
+        ...own,
         needs: ['data'],
         params: { path },
       })
@@ -79,6 +84,7 @@ export class MountsApi {
    * Request: `POST /sys/mounts/{path}/tune`. Permissions: update. Retries: yes.
    */
   async tune(path: string, tune: TuneInput, options?: CallOptions): Promise<void> {
-    await tuneMount(this.#requester, 'mounts', path, tune, options);
+    const own = readCall('sys.mounts.tune', options, writing, this.#requester);
+    await tuneMount(this.#requester, 'mounts', path, tune, own);
   }
 }

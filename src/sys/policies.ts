@@ -1,6 +1,8 @@
 import { VaultError } from '../core/errors.ts';
 import { productOf } from '../core/product.ts';
 import { withoutFields } from '../core/without-fields.ts';
+import { readCall, reading, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import { recordName } from '../http/request/record-name.ts';
 import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -52,8 +54,9 @@ export class PoliciesApi {
    * Request: `LIST /sys/policies/acl`. Permissions: list. Retries: yes.
    */
   async list(options?: CallOptions): Promise<readonly string[]> {
-    return (await this.#requester.request('LIST /sys/policies/acl', { ...options, needs: ['data.keys'] }))
-      .data.keys;
+    const own = readCall('sys.policies.list', options, reading, this.#requester);
+    return (await this.#requester.request('LIST /sys/policies/acl', { ...own, needs: ['data.keys'] })).data
+      .keys;
   }
 
   /**
@@ -64,9 +67,10 @@ export class PoliciesApi {
    * @throws {@link NotFoundError} if there is no policy with this name.
    */
   async read(name: string, options?: CallOptions): Promise<Policy> {
+    const own = readCall('sys.policies.read', options, reading, this.#requester);
     return (
       await this.#requester.request('GET /sys/policies/acl/{+name}', {
-        ...options,
+        ...own,
         needs: ['data'],
         params: { name: recordName(name) },
       })
@@ -95,18 +99,21 @@ export class PoliciesApi {
    *   `CHECK_AND_SET_FAILED`.
    */
   async write(name: string, request: PolicyRequest | string, options?: CallOptions): Promise<void> {
+    const own = readCall('sys.policies.write', options, writing, this.#requester);
+    if (typeof request !== 'string')
+      checkRequest('sys.policies.write', request, 'the text of a policy, or { policy }');
     const body = withoutBom(typeof request === 'string' ? { policy: request } : asRequest(name, request));
-    await this.#checkFieldsSupported(body, options);
+    await this.#checkFieldsSupported(body, own);
     const repeat = body.cas === undefined ? 'safe' : 'unsent';
     await this.#requester.request('POST /sys/policies/acl/{+name}', {
-      ...options,
+      ...own,
       params: { name: recordName(name) },
       body,
       repeat,
     });
     const { allow_slashes_in_identity_templates, allow_wildcards_in_identity_templates } = body;
     const vault = { allow_slashes_in_identity_templates, allow_wildcards_in_identity_templates };
-    await warnOfUnsupportedFields(this.#requester, 'policies.write', { vault }, options);
+    await warnOfUnsupportedFields(this.#requester, 'policies.write', { vault }, own);
   }
 
   /**
@@ -116,8 +123,9 @@ export class PoliciesApi {
    * Request: `DELETE /sys/policies/acl/{name}`. Permissions: delete. Retries: yes.
    */
   async delete(name: string, options?: CallOptions): Promise<void> {
+    const own = readCall('sys.policies.delete', options, writing, this.#requester);
     await this.#requester.request('DELETE /sys/policies/acl/{+name}', {
-      ...options,
+      ...own,
       params: { name: recordName(name) },
       repeat: 'safe',
     });

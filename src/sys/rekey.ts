@@ -1,6 +1,8 @@
 import type { Envelope } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import type { WithSecrets } from '../core/secret.ts';
+import { readCall, reading, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { checkInit } from './check-init.ts';
 import { checkShare } from './check-share.ts';
@@ -45,7 +47,8 @@ export class RekeyApi {
 
   /** Returns the state of the rekey. Request: `GET /sys/rekey/init`. Permissions: on OpenBao, read. Retries: yes. */
   async status(options?: CallOptions): Promise<RekeyStatus> {
-    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/init`, { ...options }));
+    const own = readCall('rekey.status', options, reading, this.#requester);
+    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/init`, own));
   }
 
   /**
@@ -58,9 +61,11 @@ export class RekeyApi {
    *   invalid.
    */
   async start(request: RekeyRequest, options?: CallOptions): Promise<RekeyStatus> {
+    const own = readCall('rekey.start', options, writing, this.#requester);
+    checkRequest('rekey.start', request, '{ secret_shares, secret_threshold }');
     checkInit(request);
     return withoutEnvelope(
-      await this.#requester.request(`POST ${this.#path}/init`, { ...options, body: request }),
+      await this.#requester.request(`POST ${this.#path}/init`, { ...own, body: request }),
     );
   }
 
@@ -72,7 +77,8 @@ export class RekeyApi {
    * @param nonce - The nonce of the attempt. Vault 1.20 and later requires it for the first 10 minutes.
    */
   async cancel(nonce?: string, options?: CallOptions): Promise<void> {
-    const call = { ...options, repeat: 'safe' } as const;
+    const own = readCall('rekey.cancel', options, writing, this.#requester);
+    const call = { ...own, repeat: 'safe' } as const;
     if (this.#path === '/sys/rotate/root' || this.#path === '/sys/rotate/recovery')
       await this.#requester.request(`DELETE ${this.#path}/init`, call);
     else await this.#requester.request(`DELETE ${this.#path}/init`, { ...call, body: { nonce } });
@@ -84,8 +90,10 @@ export class RekeyApi {
    * Request: `POST /sys/rekey/update`. Permissions: on OpenBao, update. Retries: never.
    */
   async update(request: WithSecrets<KeyPartRequest, 'key'>, options?: CallOptions): Promise<RekeyUpdate> {
+    const own = readCall('rekey.update', options, writing, this.#requester);
+    checkRequest('rekey.update', request, '{ key, nonce }');
     checkShareRequest(request);
-    const call = { ...options, body: request as KeyPartRequest, repeat: 'never' } as const;
+    const call = { ...own, body: request as KeyPartRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/update`, call));
   }
 
@@ -94,7 +102,8 @@ export class RekeyApi {
    * Retries: yes.
    */
   async verifyStatus(options?: CallOptions): Promise<RekeyVerifyStatus> {
-    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/verify`, { ...options }));
+    const own = readCall('rekey.verifyStatus', options, reading, this.#requester);
+    return withoutEnvelope(await this.#requester.request(`GET ${this.#path}/verify`, own));
   }
 
   /**
@@ -107,8 +116,10 @@ export class RekeyApi {
     request: WithSecrets<KeyPartRequest, 'key'>,
     options?: CallOptions,
   ): Promise<RekeyVerifyUpdate> {
+    const own = readCall('rekey.verify', options, writing, this.#requester);
+    checkRequest('rekey.verify', request, '{ key, nonce }');
     checkShareRequest(request);
-    const call = { ...options, body: request as KeyPartRequest, repeat: 'never' } as const;
+    const call = { ...own, body: request as KeyPartRequest, repeat: 'never' } as const;
     return withoutEnvelope(await this.#requester.request(`POST ${this.#path}/verify`, call));
   }
 
@@ -118,7 +129,8 @@ export class RekeyApi {
    * Request: `DELETE /sys/rekey/verify`. Permissions: on OpenBao, delete. Retries: only if nothing was sent.
    */
   async restartVerification(options?: CallOptions): Promise<RekeyVerifyStatus> {
-    return withoutEnvelope(await this.#requester.request(`DELETE ${this.#path}/verify`, { ...options }));
+    const own = readCall('rekey.restartVerification', options, writing, this.#requester);
+    return withoutEnvelope(await this.#requester.request(`DELETE ${this.#path}/verify`, own));
   }
 
   /**
@@ -128,7 +140,8 @@ export class RekeyApi {
    * Request: `GET /sys/rekey/backup`. Permissions: read. Retries: yes. Not for recovery keys.
    */
   async readBackup(options?: CallOptions): Promise<RekeyBackup> {
-    return (await this.#requester.request(`GET ${this.#backup()}`, { ...options, needs: ['data'] })).data;
+    const own = readCall('rekey.readBackup', options, reading, this.#requester);
+    return (await this.#requester.request(`GET ${this.#backup()}`, { ...own, needs: ['data'] })).data;
   }
 
   /**
@@ -136,7 +149,8 @@ export class RekeyApi {
    * yes.
    */
   async deleteBackup(options?: CallOptions): Promise<void> {
-    await this.#requester.request(`DELETE ${this.#backup()}`, { ...options, repeat: 'safe' });
+    const own = readCall('rekey.deleteBackup', options, writing, this.#requester);
+    await this.#requester.request(`DELETE ${this.#backup()}`, { ...own, repeat: 'safe' });
   }
 
   #backup(): '/sys/rekey/backup' | '/sys/rotate/root/backup' {

@@ -1,4 +1,6 @@
 import { methodGroup } from '../core/method-group.ts';
+import { readCall, reading, writing } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { KeyringConfig } from './key-routes.ts';
 import { RekeyApi } from './rekey.ts';
@@ -28,7 +30,8 @@ export class RotateApi {
    * Request: `POST /sys/rotate`. Permissions: update and sudo. Retries: only if nothing was sent.
    */
   async keyring(options?: CallOptions): Promise<void> {
-    await this.#requester.request('POST /sys/rotate', options);
+    const own = readCall('rotate.keyring', options, writing, this.#requester);
+    await this.#requester.request('POST /sys/rotate', own);
   }
 
   /**
@@ -36,7 +39,8 @@ export class RotateApi {
    * Permissions: read. Retries: yes.
    */
   async readConfig(options?: CallOptions): Promise<KeyringConfig> {
-    return (await this.#requester.request('GET /sys/rotate/config', { ...options, needs: ['data'] })).data;
+    const own = readCall('rotate.readConfig', options, reading, this.#requester);
+    return (await this.#requester.request('GET /sys/rotate/config', { ...own, needs: ['data'] })).data;
   }
 
   /**
@@ -49,6 +53,8 @@ export class RotateApi {
     config: { readonly [Key in keyof KeyringConfig]?: KeyringConfig[Key] | undefined },
     options?: CallOptions,
   ): Promise<void> {
-    await this.#requester.request('POST /sys/rotate/config', { ...options, body: config, repeat: 'safe' });
+    const own = readCall('rotate.writeConfig', options, writing, this.#requester);
+    checkRequest('rotate.writeConfig', config ?? {}, '{ interval, max_operations }');
+    await this.#requester.request('POST /sys/rotate/config', { ...own, body: config, repeat: 'safe' });
   }
 }

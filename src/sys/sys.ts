@@ -1,7 +1,9 @@
 import { VaultError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import type { OptionTable, Rejected } from '../core/options/table.ts';
 import type { WithSecrets } from '../core/secret.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { readCall, reading, writing, writingUnwrapped } from '../http/request/call-options.ts';
+import { checkRequest } from '../http/request/check-request.ts';
 import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuditDevicesApi } from './audit.ts';
@@ -24,6 +26,29 @@ import type {
   UnsealRequest,
 } from './routes.ts';
 import { WrappingApi } from './wrapping.ts';
+
+/** These endpoints need no token, so one among the options changes nothing. */
+const statusOptions: OptionTable<CallOptions> = { ...reading, token: 'unused' };
+const unsealOptions: OptionTable<CallOptions> = { ...writing, token: 'unused' };
+const storesNoKeys: Rejected = {
+  rejected: 'this call only returns the keys; initCluster stores them with "onKeys"',
+};
+const inRequest: Rejected = { rejected: 'has no effect here; pass it in the request', argument: 'options' };
+const initOptions: OptionTable<CallOptions> = {
+  ...writingUnwrapped,
+  token: 'unused',
+  onKeys: storesNoKeys,
+  keyStore: storesNoKeys,
+};
+const plaintextInitOptions: OptionTable<CallOptions> = {
+  ...initOptions,
+  pgp_keys: inRequest,
+  recovery_pgp_keys: inRequest,
+};
+const healthOptions: OptionTable<CallOptions & { query?: HealthQuery | undefined }> = {
+  ...statusOptions,
+  query: 'value',
+};
 
 /**
  * `vault.sys`: the server and its configuration. Each method calls one endpoint. Those for rekeys, rotation
@@ -82,8 +107,8 @@ export class Sys {
    * Request: `GET /sys/init`. Permissions: none. Retries: yes.
    */
   async initialized(options?: CallOptions): Promise<boolean> {
-    return (await this.#requester.request('GET /sys/init', { ...options, needs: ['initialized'] }))
-      .initialized;
+    const own = readCall('sys.initialized', options, statusOptions, this.#requester);
+    return (await this.#requester.request('GET /sys/init', { ...own, needs: ['initialized'] })).initialized;
   }
 
   /**
@@ -109,12 +134,14 @@ export class Sys {
    * @throws {@link InvalidRequestError} `ALREADY_INITIALIZED`, or with the server's reason.
    */
   async init(request: InitRequest, options?: CallOptions): Promise<InitResult> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
+    const table = (request?.pgp_keys ?? request?.recovery_pgp_keys) ? initOptions : plaintextInitOptions;
+    const own = readCall('sys.init', options, table, this.#requester);
+    checkRequest('sys.init', request, '{ secret_shares, secret_threshold }');
     checkInit(request);
     if (request.stored_shares) warnOfNoEffect('sys.init', 'stored_shares', 'leave it out');
     const result = await this.#requester.request('PUT /sys/init', {
-      ...options,
-      timeoutMs: options?.timeoutMs ?? 300_000,
+      ...own,
+      timeoutMs: own.timeoutMs ?? 300_000,
       body: request,
       repeat: 'never',
     });
@@ -134,7 +161,8 @@ export class Sys {
    * Request: `GET /sys/seal-status`. Permissions: none. Retries: yes. Works in every state.
    */
   async sealStatus(options?: CallOptions): Promise<SealStatus> {
-    return await this.#requester.request('GET /sys/seal-status', { ...options, needs: ['sealed'] });
+    const own = readCall('sys.sealStatus', options, statusOptions, this.#requester);
+    return await this.#requester.request('GET /sys/seal-status', { ...own, needs: ['sealed'] });
   }
 
   /**
@@ -155,9 +183,11 @@ export class Sys {
    * ```
    */
   async unseal(request: WithSecrets<UnsealRequest, 'key'>, options?: CallOptions): Promise<SealStatus> {
+    const own = readCall('sys.unseal', options, unsealOptions, this.#requester);
+    checkRequest('sys.unseal', request, '{ key }');
     if (request.reset !== true) checkShare(request.key);
     return await this.#requester.request('PUT /sys/unseal', {
-      ...options,
+      ...own,
       needs: ['sealed'],
       body: request as UnsealRequest,
       repeat: 'unsent',
@@ -170,7 +200,8 @@ export class Sys {
    * Request: `PUT /sys/seal`. Permissions: update and sudo on `sys/seal`. Retries: only if nothing was sent.
    */
   async seal(options?: CallOptions): Promise<void> {
-    await this.#requester.request('PUT /sys/seal', options);
+    const own = readCall('sys.seal', options, writing, this.#requester);
+    await this.#requester.request('PUT /sys/seal', own);
   }
 
   /**
@@ -188,7 +219,8 @@ export class Sys {
    * Request: `GET /sys/health`. Permissions: none. Retries: yes, until a node reports its own state.
    */
   async health(options?: CallOptions & { query?: HealthQuery | undefined }): Promise<Health> {
-    return await readHealth(this.#requester, options);
+    const own = readCall('sys.health', options, healthOptions, this.#requester);
+    return await readHealth(this.#requester, own);
   }
 
   /**
@@ -198,7 +230,8 @@ export class Sys {
    * Request: `GET /sys/leader`. Permissions: none. Retries: yes. Throws `SEALED` on a sealed raft node.
    */
   async leader(options?: CallOptions): Promise<Leader> {
-    return await this.#requester.request('GET /sys/leader', { ...options, needs: ['ha_enabled'] });
+    const own = readCall('sys.leader', options, statusOptions, this.#requester);
+    return await this.#requester.request('GET /sys/leader', { ...own, needs: ['ha_enabled'] });
   }
 
   /**
@@ -207,7 +240,8 @@ export class Sys {
    * Request: `GET /sys/ha-status`. Permissions: read. Retries: yes.
    */
   async haStatus(options?: CallOptions): Promise<readonly HaNode[]> {
-    return (await this.#requester.request('GET /sys/ha-status', { ...options, needs: ['data.nodes'] })).data
+    const own = readCall('sys.haStatus', options, reading, this.#requester);
+    return (await this.#requester.request('GET /sys/ha-status', { ...own, needs: ['data.nodes'] })).data
       .nodes;
   }
 
@@ -218,7 +252,8 @@ export class Sys {
    * Request: `PUT /sys/step-down`. Permissions: update and sudo. Retries: only if nothing was sent.
    */
   async stepDown(options?: CallOptions): Promise<void> {
-    await this.#requester.request('PUT /sys/step-down', options);
+    const own = readCall('sys.stepDown', options, writing, this.#requester);
+    await this.#requester.request('PUT /sys/step-down', own);
   }
 
   /**
@@ -227,6 +262,7 @@ export class Sys {
    * Request: `GET /sys/key-status`. Permissions: read. Retries: yes.
    */
   async keyStatus(options?: CallOptions): Promise<KeyStatus> {
-    return (await this.#requester.request('GET /sys/key-status', { ...options, needs: ['data'] })).data;
+    const own = readCall('sys.keyStatus', options, reading, this.#requester);
+    return (await this.#requester.request('GET /sys/key-status', { ...own, needs: ['data'] })).data;
   }
 }

@@ -1,12 +1,17 @@
 import { checkStorable } from '../core/check-storable.ts';
 import type { Duration } from '../core/duration.ts';
 import type { Envelope, WrapInfo } from '../core/envelope.ts';
-import { reveal, type Secret } from '../core/secret.ts';
+import type { OptionTable } from '../core/options/table.ts';
+import { revealToken, type Secret } from '../core/secret.ts';
 import type { IfExact } from '../core/type-options.ts';
-import { wrapping } from '../http/request/wrapping-options.ts';
+import { aboutToken, readCall, writing } from '../http/request/call-options.ts';
+import { wrapping, wrappingOptions } from '../http/request/wrapping-options.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { WrapLookup } from './routes.ts';
+
+/** The wrapping token authorizes the request, so no other token matters. */
+const unwrapOptions: OptionTable<CallOptions> = { ...writing, token: 'unused' };
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -40,10 +45,11 @@ export class WrappingApi {
     data: Fields | (object & { readonly [Symbol.iterator]?: never }),
     options: CallOptions & { readonly ttl: Duration },
   ): Promise<WrapInfo> {
+    const own = readCall('sys.wrapping.wrap', options, wrappingOptions, this.#requester);
     checkStorable('data', data, false);
     return wrapInfo(
       await this.#requester.request('POST /sys/wrapping/wrap', {
-        ...wrapping(options),
+        ...wrapping(own),
         body: data as Fields,
       }),
     );
@@ -59,7 +65,8 @@ export class WrappingApi {
    * @throws {@link InvalidRequestError} `WRAPPING_TOKEN_INVALID` if it was already unwrapped.
    */
   async lookup(token: string | Secret, options?: CallOptions): Promise<WrapLookup> {
-    const call = { ...options, needs: ['data'], body: { token: reveal(token) }, repeat: 'safe' } as const;
+    const own = readCall('sys.wrapping.lookup', options, writing, aboutToken(this.#requester, token));
+    const call = { ...own, needs: ['data'], body: { token: revealToken(token) }, repeat: 'safe' } as const;
     return (await this.#requester.request('POST /sys/wrapping/lookup', call)).data;
   }
 
@@ -77,8 +84,16 @@ export class WrappingApi {
     token: string | Secret,
     options?: CallOptions,
   ): Promise<Envelope<Data>> {
-    const authority = { current: () => reveal(token) };
-    const call = { ...options, route: 'POST /sys/wrapping/unwrap', authority, repeat: 'never' } as const;
+    const own = readCall('sys.wrapping.unwrap', options, unwrapOptions, this.#requester);
+    const text = revealToken(token);
+    const authority = { current: () => text };
+    const call = {
+      ...own,
+      route: 'POST /sys/wrapping/unwrap',
+      authority,
+      repeat: 'never',
+      returnsWarnings: true,
+    } as const;
     return (await this.#requester.send(call)).body as Envelope<Data>;
   }
 
@@ -89,7 +104,8 @@ export class WrappingApi {
    * once.
    */
   async rewrap(token: string | Secret, options?: CallOptions): Promise<WrapInfo> {
-    const call = { ...options, body: { token: reveal(token) }, repeat: 'never' } as const;
+    const own = readCall('sys.wrapping.rewrap', options, writing, aboutToken(this.#requester, token));
+    const call = { ...own, body: { token: revealToken(token) }, repeat: 'never' } as const;
     return wrapInfo(await this.#requester.request('POST /sys/wrapping/rewrap', call));
   }
 }

@@ -2,7 +2,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { formOf } from '../../core/options/form.ts';
 import { isPlainName, normalize } from '../../core/options/names.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
-import { warnOnce } from '../../core/warn-once.ts';
+import { hasWarned, warnOnce } from '../../core/warn-once.ts';
 import { restricts } from './check-limits.ts';
 
 /** Returns whether a field, by its normalized name, restricts or encrypts what the server issues. */
@@ -34,6 +34,15 @@ export function checkRole(methodName: string, request: unknown, example: string)
   check(methodName, request, example, limitsRole);
 }
 
+/** Returns whether one of these checks has warned of a field, so that the server's warning would say it twice. */
+export function isReported(methodName: string | undefined, key: string): boolean {
+  return methodName !== undefined && hasWarned(warningKey(methodName, key), 'options');
+}
+
+function warningKey(methodName: string, key: string): string {
+  return `${methodName} request.${isPlainName(key) ? key : ''}`;
+}
+
 function check(methodName: string, request: unknown, example: string, protects: Protects): void {
   const fields = propertiesOf(request);
   if (typeof fields.toJSON === 'function' && formOf(request) === undefined) return;
@@ -54,8 +63,7 @@ function check(methodName: string, request: unknown, example: string, protects: 
     const problem = isPlainName(key)
       ? `the field "${key}" has no effect; ${adviceOn(key, name)}`
       : 'a field with a capital letter has no effect (name not shown, it may be a secret)';
-    const message = `${methodName}: ${problem}`;
-    warnOnce(message, message, 'INPUT', 'options');
+    warnOnce(warningKey(methodName, key), `${methodName}: ${problem}`, 'INPUT', 'options');
   }
 }
 

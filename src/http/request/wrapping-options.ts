@@ -1,5 +1,16 @@
 import type { Duration } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { type OptionTable, wrongForm } from '../../core/options/table.ts';
+import { writing } from './call-options.ts';
+import type { CallOptions } from './route.ts';
+
+export const wrappingOptions: OptionTable<CallOptions & { readonly ttl: Duration }> = {
+  ttl: 'value',
+  ...writing,
+  [wrongForm]: () => {
+    throw new InvalidInputError('ttl', 'must be passed in an object, such as { ttl: "5m" }');
+  },
+};
 
 /** Returns the options of a method that always wraps, with its `ttl` as the `wrapTtl` of the request. */
 export function wrapping<Options extends { readonly ttl: Duration }>(

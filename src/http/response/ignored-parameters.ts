@@ -4,6 +4,7 @@ import { warnOnce } from '../../core/warn-once.ts';
 import { describeRequest } from '../errors/describe-request.ts';
 import { redact } from '../errors/redact.ts';
 import type { Call } from '../request/call.ts';
+import { isReported } from '../request/check-request.ts';
 
 const ignoredWarning = /^Endpoint ignored these unrecognized parameters: \[(.*)\]$/s;
 
@@ -23,8 +24,7 @@ export function warnOfIgnoredParameters(
   const ignored = new Set(texts.flatMap(text => ignoredWarning.exec(text)?.[1]?.split(' ') ?? []));
   for (const [name, value] of Object.entries(parameters)) {
     if (value === undefined || !name.split(' ').every(word => ignored.has(word))) continue;
-    // `checkRequest` has reported it.
-    if (call.methodName !== undefined && /[A-Z]/.test(name)) continue;
+    if (isReported(call.methodName, name)) continue;
     const isPlain = isPlainName(name) && redact([name], {}, call.body)[0] === name;
     const what = isPlain ? `the parameter "${name}"` : 'a parameter (name not shown, it may be a secret)';
     const advice = "check its name and the server's version";

@@ -1,6 +1,9 @@
 /** Helpers for methods that return the names of a list, or `[]` if there are none. */
+
 import { checkInteger } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import { readingUnwrapped } from '../request/call-options.ts';
 import type { CallOptions } from '../request/route.ts';
 import {
   ignoresPaging,
@@ -21,6 +24,8 @@ export interface ListOptions extends CallOptions {
   /** Return at most this many names. Default: all. */
   readonly limit?: number | undefined;
 }
+
+export const listOptions: OptionTable<ListOptions> = { after: 'value', limit: 'value', ...readingUnwrapped };
 
 /** Returns the names from a list endpoint that has no pagination. */
 export async function listKeys(response: Promise<ListResponse>): Promise<readonly string[]> {

@@ -3,6 +3,9 @@ import { api } from '../../../src/api/index.ts';
 import { certificate, pki, ssh } from '../../../src/engines/index.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { failure } from '../../support/failure.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
+
+allowWarnings(/"ttlSeconds" has no effect/);
 
 /** Every request that is sent fails with `PERMISSION_DENIED`. */
 const vault = new VaultClient({

@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { removeNode } from '../../../src/lifecycle/index.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { scriptedTransport } from './scripted-transport.ts';
+
+allowWarnings(/"(?:requestId|cases|dry_run)" has no effect/);
 
 function open() {
   const transport = scriptedTransport({ body: { data: { version: 1, options: { version: '2' } } } });

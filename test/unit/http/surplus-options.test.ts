@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
+
+allowWarnings(/"colour" has no effect/);
 
 const fake = createFakeVault();
 const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
@@ -15,7 +18,7 @@ it.each<[string, object, unknown[]]>([
   ['read', vault.kv1('cubbyhole'), ['app', {}]],
   ['get', vault.secrets('secret'), ['app', {}]],
 ])(
-  '%s() rejects wrapTtl in an extra argument beyond its parameters, but ignores unknown keys there (case %#)',
+  '%s() rejects wrapTtl in an extra argument beyond its parameters, but only warns of unknown keys there (case %#)',
   async (name, owner, given) => {
     await vault.kv('secret').write('app', { a: 1 });
     await vault.kv1('cubbyhole').write('app', { a: 1 });

@@ -1,0 +1,83 @@
+import { InvalidInputError } from '../core/errors.ts';
+import { formOf, isIndexOfMap } from '../core/options/form.ts';
+import { checkIdentity } from '../core/options/identity.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import { type AnyTable, cannot, otherKeys } from '../core/options/table.ts';
+import { propertiesOf } from '../core/properties-of.ts';
+import { warnOnce } from '../core/warn-once.ts';
+
+/** What the checks know of a call to any path. */
+interface FieldsOfCall {
+  /** The name of the method, such as `vault.delete`. */
+  readonly where: string;
+  readonly verb: string;
+  /** The path without a slash at its start. It may be a template. */
+  readonly path: string;
+  readonly fields: object | undefined;
+  readonly options: object;
+  readonly client: object;
+}
+
+/** Servers ignore these in the query of a delete, and would delete anyway. Other engines may have a `version`. */
+const inAnyDelete: AnyTable = { planOnly: cannot.plan, cas: cannot.checkAndSet, [otherKeys]: 'pass' };
+const lostVersion = {
+  rejected:
+    'has no effect here, so another version would be deleted; use vault.kv(mount).delete(path, { versions })',
+};
+export const inKvDelete: AnyTable = { version: lostVersion, versions: lostVersion };
+
+/** Returns whether a path is that of a secret in KV version 2. A mount's name can have several segments. */
+export function isKv2Path(path: string): boolean {
+  return !/^(?:sys|auth|identity|cubbyhole)\//.test(path) && /.\/(?:data|metadata)\/./.test(path);
+}
+
+/** Returns the fields of a raw call, after checking them for what is no field. Only the server knows the rest. */
+export function checkFields(call: FieldsOfCall): object | undefined {
+  const { where, verb, path, fields } = call;
+  if (fields === undefined || fields === null) return fields;
+  const isBody = verb === 'write' || verb === 'patch';
+  const form = formOf(fields);
+  if (form !== undefined) {
+    // The pipeline rejects a body that is no object.
+    if (isBody) return fields;
+    if (isIndexOfMap(where, fields) || !fields) return undefined;
+    const problem = `must be an object of fields, but is ${form}`;
+    if (verb === 'delete') throw new InvalidInputError('fields', `${problem}; ${deleteAdvice}`);
+    warnOnce(`${where} fields`, `${where}: the second argument ${problem}; pass { version: 2 } or the like`);
+    return undefined;
+  }
+  const { data, cas, options, signal, namespace } = propertiesOf(fields);
+  // KV version 2 ignores a `cas` beside `data`, and overwrites the secret.
+  const hasLostCas = cas !== undefined && typeof data === 'object' && propertiesOf(options).cas === undefined;
+  if (isBody && hasLostCas && path.includes('/data/'))
+    throw new InvalidInputError('cas', 'has no effect beside "data"; pass { data, options: { cas } }');
+  if (typeof propertiesOf(signal).aborted === 'boolean') {
+    const problem = `is an option, not a field; pass it in the third argument, as in ${verb}(path, {}, { signal })`;
+    if (!isBody) throw new InvalidInputError('signal', problem);
+    // Servers ignore an unknown field in a body, so the write still succeeds.
+    warnOnce(`${where} signal`, `signal: ${problem}`);
+  }
+  if (verb !== 'delete') return fields;
+  readOptions(where, fields, isKv2Path(path) ? { ...inAnyDelete, ...inKvDelete } : inAnyDelete);
+  if (namespace !== undefined) checkNamespaceField(call, namespace);
+  return fields;
+}
+
+const deleteAdvice = 'to delete versions of a secret, use vault.kv(mount).delete(path, { versions })';
+
+/** A delete has no response that could name an ignored field, and this one says which secret is meant. */
+function checkNamespaceField({ where, path, options, client }: FieldsOfCall, namespace: unknown): void {
+  const requestNamespace = propertiesOf(options).namespace ?? propertiesOf(client).requestNamespace;
+  const advice = checkIdentity('namespace', namespace, { requestNamespace });
+  if (advice === undefined) return;
+  if (isKv2Path(path) || /^(?:sys|identity|cubbyhole|auth\/token)\//.test(path))
+    throw new InvalidInputError(
+      'namespace',
+      `has no effect as a field, so another namespace would be meant; ${advice}`,
+    );
+  // A plugin may have a field of that name.
+  warnOnce(
+    `${where} namespace`,
+    `${where}: the field "namespace" does not select a Vault namespace; ${advice}`,
+  );
+}

@@ -1,0 +1,93 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { captureWarnings } from '../support/process-warnings.ts';
+import { sharedNode, startReady, unique } from './shared.ts';
+
+async function withAppRole() {
+  const { root } = await sharedNode();
+  const mount = unique('approle');
+  await root.sys.auth.enable(mount, { type: 'approle' });
+  return { root, mount, approle: root.auth.approle(mount) };
+}
+
+async function ownAutopilot() {
+  const subject = await startReady();
+  onTestFinished(() => subject.stop());
+  return subject.root.raft.autopilot;
+}
+
+it('token.create warns that a token for a year is capped, and of a policy that does not exist', async () => {
+  const { token } = (await sharedNode()).root.auth;
+  const warnings = captureWarnings();
+  for (const _ of [1, 2]) await token.create({ policies: ['default'], ttl: '8760h' });
+  await token.create({ policies: ['bakup'], ttl: '1m' });
+  expect(warnings).toEqual([
+    expect.stringMatching(/^token\.create: .*768h/),
+    expect.stringContaining('bakup'),
+  ]);
+});
+
+it('a capped renewal, and a capped TTL that nobody asked for, cause no warning', async () => {
+  const { root, approle } = await withAppRole();
+  const warnings = captureWarnings();
+  const { client_token } = await root.auth.token.create({ policies: ['default'], explicit_max_ttl: '2h' });
+  const renewed = await root.withToken(client_token).auth.token.renewSelf({ increment: '9h' });
+  await approle.writeRole('app', { token_max_ttl: '1h' });
+  const { secret_id } = await approle.createSecretId('app');
+  const login = await approle.login({ role_id: await approle.readRoleId('app'), secret_id });
+  expect(renewed.lease_duration).toBeLessThanOrEqual(7200);
+  expect(login.lease_duration).toBe(3600);
+  expect(warnings).toEqual([]);
+});
+
+it('writeRole warns that a token_max_ttl above the maximum of the mount is truncated', async () => {
+  const { approle } = await withAppRole();
+  const warnings = captureWarnings();
+  await approle.writeRole('app', { token_max_ttl: '8760h' });
+  expect(warnings).toEqual([expect.stringMatching(/^approle\.writeRole: .*token_max_ttl/)]);
+});
+
+it('a copy of a role warns if its edited "policies" lose against "token_policies", and an edit of either does not', async () => {
+  const { root, mount, approle } = await withAppRole();
+  await root.write(`auth/${mount}/role/deploy`, { policies: 'admin' });
+  const warnings = captureWarnings();
+  const written = async (name: string, edit: object) => {
+    await approle.writeRole(name, { ...(await approle.readRole('deploy')), ...edit });
+    return (await approle.readRole(name)).token_policies;
+  };
+  expect(await written('same', {})).toEqual(['admin']);
+  expect(await written('deploy', { policies: ['one'] })).toEqual(['one']);
+  expect(await written('deploy', { token_policies: ['two'] })).toEqual(['two']);
+  expect(warnings).toEqual([]);
+
+  expect(await written('copy', { policies: ['three'] })).toEqual(['two']);
+  expect(warnings).toEqual([expect.stringContaining('"policies" has no effect')]);
+});
+
+it('autopilot.configure warns of each setting that servers take for "not set", but not of a read that is written back', async () => {
+  const autopilot = await ownAutopilot();
+  const before = await autopilot.configuration();
+  const warnings = captureWarnings();
+  await autopilot.configure({ ...before });
+  expect(warnings).toEqual([]);
+
+  await autopilot.configure({
+    server_stabilization_time: 0,
+    last_contact_threshold: '500ms',
+    max_trailing_logs: 0,
+  });
+  expect(await autopilot.configuration()).toEqual(before);
+  expect(warnings.map(text => text.split('"')[1])).toEqual([
+    'last_contact_threshold',
+    'server_stabilization_time',
+    'max_trailing_logs',
+  ]);
+});
+
+it('autopilot.configure warns that a min_quorum of 0 does not replace an earlier one', async () => {
+  const autopilot = await ownAutopilot();
+  await autopilot.configure({ min_quorum: 3 });
+  const warnings = captureWarnings();
+  await autopilot.configure({ min_quorum: 0 });
+  expect(await autopilot.configuration()).toMatchObject({ min_quorum: 3 });
+  expect(warnings).toEqual([expect.stringContaining('"min_quorum"')]);
+});

@@ -1,0 +1,148 @@
+import { createWriteStream } from 'node:fs';
+import { devNull } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { api } from '../../../src/api/index.ts';
+import { openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
+import { failure } from '../../support/failure.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
+import { scriptedTransport } from './scripted-transport.ts';
+
+const own = 'hvs.CAESIJ0123456789abcdefghijklmnop';
+const other = 'hvs.CAESIJponmlkjihgfedcba9876543210';
+
+/** The calls of a script without a type check. */
+// biome-ignore lint/suspicious/noExplicitAny: The tables pass what the types forbid.
+type Guess = (vault: any) => Promise<unknown>;
+
+function open(warnings?: readonly string[]) {
+  const auth = { client_token: own, lease_duration: 3600, policies: [] };
+  const transport = scriptedTransport({
+    body: { request_id: 'a', data: { id: own, ttl: 0 }, auth, lease_id: 'a', sealed: true, warnings },
+  });
+  return {
+    vault: new VaultClient({ address: 'http://node1:8200', transport, token: own }),
+    sent: transport.sent,
+  };
+}
+
+function stream() {
+  const file = createWriteStream(devNull);
+  onTestFinished(() => new Promise<void>(resolve => file.close(() => resolve())));
+  return file;
+}
+
+it.each<[string, string, Guess]>([
+  ['request', 'sys.unseal takes { key }', vault => vault.sys.unseal('01'.repeat(33))],
+  ['token', 'the token itself', vault => vault.auth.token.revoke({ token: other })],
+  ['token', 'the token itself', vault => vault.sys.wrapping.unwrap({ token: other })],
+  ['credentials', '{ role_id, secret_id }', vault => vault.auth.approle().login('role', 'secret')],
+  ['options', 'saveSnapshot', vault => vault.raft.snapshot('nightly.snap')],
+  ['options', 'saveSnapshot', vault => vault.raft.snapshot(stream())],
+  ['options', '{ role }', vault => vault.auth.token.create({}, 'ci')],
+  ['role_name', '"role"', vault => vault.auth.token.create({}, { role_name: 'ci' })],
+  ['request.roleName', '"role"', vault => vault.auth.token.create({ roleName: 'ci' })],
+  ['keyStore', 'initCluster', vault => vault.sys.init({}, { keyStore: {} })],
+  ['options.pgp_keys', 'in the request', vault => vault.sys.init({}, { pgp_keys: ['key'] })],
+  ['request.pgpKeys', '"pgp_keys"', vault => vault.sys.init({ pgpKeys: ['key'] })],
+  [
+    'request.secretIdTtl',
+    '"secret_id_ttl"',
+    vault => vault.auth.approle().writeRole('ci', { secretIdTtl: '10m' }),
+  ],
+  [
+    'request.secretIdNumUses',
+    '"secret_id_num_uses"',
+    vault => vault.auth.approle().writeRole('ci', { secret_id_num_uses: 0, secretIdNumUses: 1 }),
+  ],
+  [
+    'request.allowedPolicies',
+    '"allowed_policies"',
+    vault => vault.auth.token.roles.write('ci', { allowedPolicies: ['a'] }),
+  ],
+  ['version', '{ versions }', vault => vault.delete('secret/data/app', { version: 1 })],
+  ['versions', '{ versions }', vault => vault.delete('/v1/team/kv/metadata/app', { versions: [1] })],
+  ['version', '{ versions }', vault => vault.delete('secret/data/app', {}, { version: 1 })],
+  ['fields', '{ versions }', vault => vault.delete('secret/data/app', [1])],
+  [
+    'version',
+    '{ versions }',
+    vault =>
+      api(vault, 'kv2', 'secret').delete(
+        'data/{+path}' as never,
+        ...([{ path: 'app', version: 1 }] as never as [never]),
+      ),
+  ],
+  ['namespace', 'withNamespace', vault => vault.delete('secret/data/app', { namespace: 'team' })],
+  ['token', 'withToken', vault => vault.auth.token.revoke(own, { token: other })],
+  ['token', 'withToken', vault => vault.send({ route: 'GET /sys/mounts', token: other })],
+])('rejects %s before any request, and advises %s (case %#)', async (where, advice, guess) => {
+  const { vault, sent } = open();
+  const error = await failure(guess(vault));
+  expect(error).toMatchObject({ code: 'INVALID_INPUT', where, message: expect.stringContaining(advice) });
+  expect(sent).toEqual([]);
+});
+
+it.each<[string, Guess]>([
+  ['{ increment: "1h" }', vault => vault.auth.token.renewSelf('1h')],
+  ['{ increment: "1h" }', vault => vault.sys.leases.renew('lease', 3600)],
+  ['"token_policies"', vault => vault.auth.approle().writeRole('ci', { tokenPolicies: ['a'] })],
+  ['"token_ttl"', vault => vault.auth.approle().writeRole('ci', { token_ttl: 60, tokenTtl: 60 })],
+  ['"max_lease_ttl"', vault => vault.sys.mounts.enable('kv', { type: 'kv', config: { maxLeaseTtl: '1h' } })],
+  ['the second argument', vault => vault.read('secret/data/app', 7)],
+  ['withNamespace', vault => vault.delete('plugin/app', { namespace: 'team' })],
+  ['"token_policies"', vault => vault.write('auth/jwt/role/ci', { policies: 'a', token_policies: ['b'] })],
+  ['"token_period"', vault => vault.auth.token.roles.write('ci', { period: 60, token_period: '1h' })],
+])('sends the request, and advises %s in one warning (case %#)', async (advice, guess) => {
+  const { vault, sent } = open();
+  const warnings = captureWarnings();
+  await guess(vault);
+  expect(warnings).toEqual([expect.stringContaining(advice)]);
+  expect(sent).toHaveLength(1);
+});
+
+it.each<Guess>([
+  vault => vault.sys.mounts.list({ token: own, namespace: 'root' }),
+  vault => vault.auth.token.revoke(other, { token: other }),
+  vault => vault.sys.sealStatus({ token: other }),
+  vault => Promise.all(['a', 'b'].map(vault.sys.leases.renew, vault.sys.leases)),
+  vault => Promise.all(['secret/data/a', 'secret/data/b'].map(vault.read, vault)),
+  vault => Promise.all(['secret/data/a', 'secret/data/b'].map(vault.delete, vault)),
+  vault => vault.delete('plugin/release', { version: 'v1.2.0' }),
+  vault => vault.delete('sys/plugins/catalog/secret/data/a', { version: 'v1.2.0' }),
+  vault => vault.delete('secret/data/app', { namespace: '' }),
+  vault => vault.write('plugin/config', { clientId: 'a', policies: 'a', token_policies: 'b' }),
+  vault => vault.write('auth/jwt/role/ci', { policies: 'b, A', token_policies: ['a', 'b'] }),
+  vault => vault.auth.token.roles.write('ci', { period: 0, token_period: '1h', field_of_a_newer_server: 1 }),
+  vault => vault.sys.wrapping.wrap({ clientSecret: 'a' }, { ttl: 60 }).catch(() => {}),
+])('a correct call that looks alike causes no warning (case %#)', async guess => {
+  const { vault, sent } = open();
+  const warnings = captureWarnings();
+  await guess(vault);
+  expect(warnings).toEqual([]);
+  expect(sent).not.toEqual([]);
+});
+
+it("a session's client rejects another token among the options, and takes its own", async () => {
+  await using session = await openSession(open().vault.withToken(undefined), tokenMethod(own));
+  const list = (token: string) => session.vault.sys.mounts.list({ token } as object);
+  await list(own);
+  expect(await failure(list(other))).toMatchObject({ where: 'token' });
+});
+
+it("a server's warning is emitted once, without the secrets of the request", async () => {
+  const { vault } = open([`${other} is odd`]);
+  const warnings = captureWarnings();
+  for (const _ of [1, 2]) await vault.auth.token.lookup(other);
+  expect(warnings).toEqual(['token.lookup: the server warns: [not shown] is odd']);
+});
+
+it.each<Guess>([
+  vault => vault.read('plugin/config'),
+  vault => vault.request('GET /sys/mounts'),
+  vault => vault.sys.wrapping.unwrap(other),
+  vault => vault.sys.leases.renew('lease'),
+])("a result that has the server's warnings causes no process warning (case %#)", async guess => {
+  const warnings = captureWarnings();
+  expect(await guess(open(['odd']).vault)).toMatchObject({ warnings: ['odd'] });
+  expect(warnings).toEqual([]);
+});
