@@ -1,9 +1,16 @@
-import { checkOptions } from '../../http/request/check-options.ts';
+import type { AnyTable } from '../../core/options/table.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
+import { readKvOptions } from '../kv/kv-options.ts';
 import { Kv1 } from '../kv/kv1.ts';
-import { Kv2, type Kv2WriteOptions } from '../kv/kv2.ts';
+import { Kv2, type Kv2ReadOptions, type Kv2WriteOptions } from '../kv/kv2.ts';
 import type { Kv2VersionInfo, SecretData, SecretInput } from '../routes.ts';
-import type { CachedReadOptions, CachedSecret, CacheStore } from './cached-secret.ts';
+import {
+  type CachedReadOptions,
+  type CachedSecret,
+  type CacheStore,
+  cachedKv1Options,
+  cachedKv2Options,
+} from './cached-secret.ts';
 
 /**
  * A KV v2 engine with a read-through cache, from `secretCache(…).kv(mount)`. Writes go straight to the
@@ -11,12 +18,14 @@ import type { CachedReadOptions, CachedSecret, CacheStore } from './cached-secre
  */
 export class CachedKv2 {
   readonly #cache: CacheStore;
+  readonly #vault: Requester;
   readonly #kv: Kv2;
   readonly #mount: string;
   readonly #prefix: string;
 
   constructor(cache: CacheStore, vault: Requester, mount: string, namespace: string = ownNamespace) {
     this.#cache = cache;
+    this.#vault = vault;
     this.#kv = new Kv2(vault, mount);
     this.#mount = mount;
     this.#prefix = `${namespace}\0kv2\0${mount}\0`;
@@ -32,11 +41,12 @@ export class CachedKv2 {
     path: string,
     options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
   ): Promise<CachedSecret<Data> & { readonly data: Data }> {
-    const secret = await this.read(path, options);
+    const own = readCached('cache.kv.get', options, cachedKv2Options, this.#vault);
+    const secret = await this.#read(path, own);
     if (secret.data !== null) return { ...secret, data: secret.data };
     // The version is deleted. An uncached `get` throws the error with the deletion time, or returns the
     // secret if it was restored in the meantime.
-    const { signal, timeoutMs, version } = options ?? {};
+    const { signal, timeoutMs, version } = own;
     return { ...(await this.#kv.get<Data>(path, { signal, timeoutMs, version })), from: 'server', ageMs: 0 };
   }
 
@@ -48,16 +58,7 @@ export class CachedKv2 {
     path: string,
     options?: CachedReadOptions<Data> & { readonly version?: number | undefined },
   ): Promise<CachedSecret<Data>> {
-    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
-    const version = options?.version;
-    return await this.#cache.give<Data>({
-      secret: this.#prefix + trim(path),
-      mount: this.#mount,
-      path,
-      version,
-      options,
-      load: call => this.#kv.read(path, { ...call, version }),
-    });
+    return await this.#read(path, readCached('cache.kv.read', options, cachedKv2Options, this.#vault));
   }
 
   /** Writes a new version to the server, as `Kv2.write` does. The next read sees it. */
@@ -86,6 +87,18 @@ export class CachedKv2 {
     this.#cache.forget(this.#prefix + trim(path));
   }
 
+  #read<Data>(path: string, options: CachedReadOptions<Data> & Kv2ReadOptions): Promise<CachedSecret<Data>> {
+    const { version } = options;
+    return this.#cache.give<Data>({
+      secret: this.#prefix + trim(path),
+      mount: this.#mount,
+      path,
+      version,
+      options,
+      load: call => this.#kv.read(path, { ...call, version }),
+    });
+  }
+
   async #writing(path: string, change: () => Promise<Kv2VersionInfo>): Promise<Kv2VersionInfo> {
     const version = await this.#changing(path, change);
     this.#cache.wrote?.(this.#prefix + trim(path), version);
@@ -108,12 +121,14 @@ export class CachedKv2 {
  */
 export class CachedKv1 {
   readonly #cache: CacheStore;
+  readonly #vault: Requester;
   readonly #kv: Kv1;
   readonly #mount: string;
   readonly #prefix: string;
 
   constructor(cache: CacheStore, vault: Requester, mount: string, namespace: string = ownNamespace) {
     this.#cache = cache;
+    this.#vault = vault;
     this.#kv = new Kv1(vault, mount);
     this.#mount = mount;
     this.#prefix = `${namespace}\0kv1\0${mount}\0`;
@@ -135,13 +150,12 @@ export class CachedKv1 {
     path: string,
     options?: CachedReadOptions<Data>,
   ): Promise<CachedSecret<Data>> {
-    checkOptions(options, { kv: true, rejects: ['wrapTtl', 'version'] });
     return await this.#cache.give<Data>({
       secret: this.#prefix + trim(path),
       mount: this.#mount,
       path,
       version: undefined,
-      options,
+      options: readCached('cache.kv1', options, cachedKv1Options, this.#vault),
       load: async call => ({ data: await this.#kv.read(path, call), metadata: undefined }),
     });
   }
@@ -169,6 +183,16 @@ export class CachedKv1 {
       this.forget(path);
     }
   }
+}
+
+/** The compiler cannot match a table with a `fallback` of a generic type. */
+function readCached<Options extends object>(
+  where: string,
+  given: Options | undefined,
+  table: AnyTable,
+  vault: Requester,
+): Options {
+  return readKvOptions<object>(where, given, table, vault) as Options;
 }
 
 /**

@@ -1,4 +1,7 @@
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { CallOptions } from '../../routes.ts';
+import { kvSecretForm } from '../kv/kv-options.ts';
+import type { Kv2ReadOptions } from '../kv/kv2.ts';
 import type { Kv2VersionInfo, SecretData } from '../routes.ts';
 
 export interface CachedReadOptions<Data> extends CallOptions {
@@ -19,6 +22,22 @@ export interface CachedReadOptions<Data> extends CallOptions {
    */
   readonly fallback?: Data | (() => Data | Promise<Data>) | undefined;
 }
+
+/** It lacks `namespace` and `headers`, because all readers share one entry and one request. */
+export const cachedKv1Options: OptionTable<CachedReadOptions<unknown>> = {
+  stale: 'strict flag',
+  fallback: 'value',
+  signal: 'value',
+  timeoutMs: 'value',
+  version: cannot.selectVersion,
+  wrapTtl: cannot.wrap,
+  ...kvSecretForm,
+};
+
+export const cachedKv2Options: OptionTable<CachedReadOptions<unknown> & Kv2ReadOptions> = {
+  ...cachedKv1Options,
+  version: 'protective value',
+};
 
 export interface CachedSecret<Data = SecretData> {
   /** The data, or `null` for a deleted or destroyed version, which is never cached. */

@@ -7,17 +7,24 @@ import type { Clock } from '../../core/clock.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type ApprovalPendingError, approvalOf } from '../../http/errors/approval-pending.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { Requester } from '../../routes.ts';
 import { isPastDeadline } from '../deadline.ts';
 import type { SecretData } from '../routes.ts';
 import { CacheEntries } from './cache-entries.ts';
 import { CacheEntry, type CacheKeeping } from './cache-entry.ts';
-import type { CacheClient, CacheEvent, CacheHolder, SecretCacheOptions } from './cache-options.ts';
+import {
+  type CacheClient,
+  type CacheEvent,
+  type CacheHolder,
+  cacheOptions,
+  engineOptions,
+  type SecretCacheOptions,
+} from './cache-options.ts';
 import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { NewestVersions } from './newest-versions.ts';
@@ -75,7 +82,6 @@ export class SecretCache {
   };
 
   constructor(source: CacheClient | CacheHolder, options: SecretCacheOptions = {}) {
-    checkOptions(options, { rejects: ['wrapTtl'] });
     const {
       ttlMs = 60_000,
       maxAgeMs = ttlMs,
@@ -83,7 +89,7 @@ export class SecretCache {
       keep = 'objects',
       onEvent,
       signal,
-    } = options;
+    } = readOptions('secretCache', options, cacheOptions, source);
     this.#vault = clientOf<CacheClient>(source);
     this.#session = 'vault' in source ? source : sessionOf<CacheHolder>(source);
     this.#clock = this.#vault.clock;
@@ -115,12 +121,14 @@ export class SecretCache {
 
   /** Returns the cached KV engine of version 2 at `mount`, in the client's namespace or in another one. */
   kv(mount: string, options: { readonly namespace?: string | undefined } = {}): CachedKv2 {
-    return new CachedKv2(this.#store, this.#at(options.namespace), trim(mount), options.namespace);
+    const { namespace } = readOptions('cache.kv', options, engineOptions, this.#vault);
+    return new CachedKv2(this.#store, this.#at(namespace), trim(mount), namespace);
   }
 
   /** Returns the cached KV engine of version 1 at `mount`, in the client's namespace or in another one. */
   kv1(mount: string, options: { readonly namespace?: string | undefined } = {}): CachedKv1 {
-    return new CachedKv1(this.#store, this.#at(options.namespace), trim(mount), options.namespace);
+    const { namespace } = readOptions('cache.kv1', options, engineOptions, this.#vault);
+    return new CachedKv1(this.#store, this.#at(namespace), trim(mount), namespace);
   }
 
   /** Removes all secrets, and overwrites their bytes. The results of reads in flight are not cached. */

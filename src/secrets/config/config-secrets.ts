@@ -1,6 +1,8 @@
 import { amendError } from '../../core/amend-error.ts';
 import type { Clock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { printWarning } from '../../core/warn.ts';
 import { hideCredentials } from '../../http/errors/describe-request.ts';
@@ -9,7 +11,6 @@ import { isBlocked } from '../../http/errors/intermediary.ts';
 import { adviceOnUrlSyntax } from '../../http/errors/kv-path-advice.ts';
 import { isPolicyDenial } from '../../http/errors/required-capability.ts';
 import { buildPath } from '../../http/request/build-url.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { isOutage } from '../cache/outage.ts';
@@ -19,6 +20,13 @@ import type { Layer } from './merge-layers.ts';
 
 /** The path of a secret with its mount, as `vault kv get` takes it. */
 export type ConfigPath = string | { readonly path: string; readonly optional?: boolean | undefined };
+
+const pathOptions: OptionTable<Exclude<ConfigPath, string>> = {
+  path: 'value',
+  optional: 'strict flag',
+  version: cannot.selectVersion,
+  wrapTtl: cannot.wrap,
+};
 
 interface Reading {
   readonly vault: Requester;
@@ -67,15 +75,16 @@ export function configSecrets(from: readonly ConfigPath[], reading: Reading): Re
 }
 
 function secretReader(where: string, given: ConfigPath, reading: Reading): Read<SecretLayer> {
-  const { path, optional } = typeof given === 'string' ? { path: given, optional: false } : { ...given };
+  const entry = typeof given === 'string' ? { path: given } : given;
+  const { path, fallback } = propertiesOf(entry);
   const secret = typeof path === 'string' ? path.replace(/^\/|\/$/g, '') : '';
   if (!/^[^/]+(?:\/[^/]+)+$/.test(secret)) throw notASecret(where);
-  checkOptions(given, { rejects: ['version', 'wrapTtl'] });
-  if (propertiesOf(given).fallback !== undefined)
+  if (fallback !== undefined)
     throw new InvalidInputError(
       `${where}.fallback`,
       'must be passed next to "from"; one fallback stands in for all secrets',
     );
+  const { optional } = readOptions(`loadConfig (${where})`, entry, pathOptions, reading.vault);
   buildPath(parseRoute(route), { from: secret }, undefined);
   const shown = hideCredentials(secret);
   let found: { readonly location: Location; readonly changes: SecretChanges } | undefined;

@@ -4,13 +4,15 @@ import { ChangeNotifier } from '../../core/change-notifier.ts';
 import { InvalidInputError, type VaultError } from '../../core/errors.ts';
 import { isRecord, stringifyJson } from '../../core/json.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitFor } from '../../core/wait.ts';
 import { Outage, type RunningRead, watchReachability } from '../cache/outage.ts';
 import type { Send } from '../caller-fallback.ts';
 import { Poller } from '../watch/poller.ts';
-import type { PollOptions, WatchHandle, WatchSource } from '../watch/watch-types.ts';
+import { type PollOptions, pollOptions, type WatchHandle, type WatchSource } from '../watch/watch-types.ts';
 import { readFallback, reasonToFallBack } from './config-fallback.ts';
 import { type ConfigPath, configSecrets } from './config-secrets.ts';
 import { type Layer, mergeLayers } from './merge-layers.ts';
@@ -47,6 +49,15 @@ export interface LoadConfigOptions<Config> extends PollOptions {
   /** Called after `current` has changed, one call at a time. A call that fails is reported and retried. */
   readonly onChange?: ((config: Config) => unknown) | undefined;
 }
+
+const configOptions: OptionTable<LoadConfigOptions<unknown>> = {
+  from: 'value',
+  schema: 'value',
+  fallback: 'value',
+  watch: 'boolean',
+  onChange: 'callback',
+  ...pollOptions,
+};
 
 /**
  * A validated configuration, from {@link loadConfig}. The object is safe to log, but its `current` is not.
@@ -106,9 +117,8 @@ export async function loadConfig<Config>(
   wanted: LoadConfigOptions<Config>,
   options?: PollOptions,
 ): Promise<LoadedConfig<Config>> {
-  const all = { ...wanted, ...options };
+  const all = readConfigOptions(source, wanted, options);
   const poller = new Poller('loadConfig', source, all);
-  checkOptions(all);
   const { from, schema, fallback, watch = false, onChange } = all;
   const { vault, report } = poller;
   const { unreachable, onUnreachable } = watchReachability();
@@ -187,15 +197,25 @@ export async function loadConfig<Config>(
   }) as LoadedConfig<Config>;
 }
 
-function checkOptions<Config>(options: LoadConfigOptions<Config>): void {
-  if (typeof options.schema?.['~standard']?.validate !== 'function')
-    throw new InvalidInputError('schema', 'must be a Standard Schema, such as z.object({ … }) of zod');
-  if (typeof (options.watch ?? false) !== 'boolean')
-    throw new InvalidInputError('watch', 'must be true or false');
-  if (typeof options.fallback !== 'function' && !isRecord(options.fallback ?? {}))
-    throw new InvalidInputError('fallback', 'must be an object or a function, such as fallbackFile(path)');
+/** Merges the two objects, either of which may have any option. */
+function readConfigOptions<Config>(
+  source: WatchSource,
+  wanted: LoadConfigOptions<Config>,
+  options: PollOptions | undefined,
+): LoadConfigOptions<Config> {
+  // The reader would only warn of these.
+  const given = { ...wanted, ...options };
   for (const name of ['onChange', 'onEvent', 'onError'] as const) {
-    if (options[name] !== undefined && typeof options[name] !== 'function')
+    if (given[name] !== undefined && typeof given[name] !== 'function')
       throw new InvalidInputError(name, 'must be a function');
   }
+  const all = {
+    ...readOptions('loadConfig', wanted, configOptions, source),
+    ...readOptions('loadConfig', options, configOptions, source),
+  };
+  if (typeof all.schema?.['~standard']?.validate !== 'function')
+    throw new InvalidInputError('schema', 'must be a Standard Schema, such as z.object({ … }) of zod');
+  if (typeof all.fallback !== 'function' && !isRecord(all.fallback ?? {}))
+    throw new InvalidInputError('fallback', 'must be an object or a function, such as fallbackFile(path)');
+  return all;
 }

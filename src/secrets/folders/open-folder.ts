@@ -1,6 +1,5 @@
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { Kv1 } from '../kv/kv1.ts';
@@ -37,7 +36,6 @@ export async function openFolder(
   options: CallOptions,
   prefix = '',
 ): Promise<Folder> {
-  checkOptions(options, { rejects: ['wrapTtl'] });
   const { signal, timeoutMs } = options;
   const mount = asFolder(`${prefix}mount`, place.mount);
   const path = asFolder(`${prefix}path`, place.path ?? '');

@@ -1,8 +1,9 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import type { Requester } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
-import { concurrencyOf, isPathSpecificError, type WalkOptions } from '../kv/walk-folders.ts';
+import { concurrencyOf, isPathSpecificError, type WalkOptions, walkOptions } from '../kv/walk-folders.ts';
 import { mapInOrder } from '../map-in-order.ts';
 import type { SecretData } from '../routes.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
@@ -42,8 +43,9 @@ export async function listFolder(
   path = '',
   options: WalkOptions = {},
 ): Promise<readonly string[]> {
-  concurrencyOf(options);
-  return await pathsIn(await openFolder(clientOf(vault), { mount, path }, options), options);
+  const own = readOptions('listFolder', options, walkOptions, vault);
+  concurrencyOf(own);
+  return await pathsIn(await openFolder(clientOf(vault), { mount, path }, own), own);
 }
 
 /**
@@ -65,11 +67,12 @@ export async function* readFolder<Data extends object = SecretData>(
   path = '',
   options: ReadFolderOptions = {},
 ): AsyncGenerator<FolderSecret<Data>, void, undefined> {
-  const { signal, timeoutMs, onError, onProgress } = options;
-  const concurrency = concurrencyOf(options);
-  const folder = await openFolder(clientOf(vault), { mount, path }, options);
+  const own = readOptions('readFolder', options, walkOptions, vault);
+  const { signal, timeoutMs, onError, onProgress } = own;
+  const concurrency = concurrencyOf(own);
+  const folder = await openFolder(clientOf(vault), { mount, path }, own);
   const paths = await pathsIn(folder, {
-    ...options,
+    ...own,
     onProgress: ({ found }) => onProgress?.({ done: 0, total: found }),
   });
   const secrets = mapInOrder(paths, { concurrency, signal }, async (path, signal) => {

@@ -1,15 +1,15 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readPlan } from '../../core/options/read-plan.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
-import { withOptions } from '../../http/request/with-options.ts';
-import { asFolder, concurrencyOf, isPathSpecificError } from '../kv/walk-folders.ts';
+import { concurrencyOf, isPathSpecificError } from '../kv/walk-folders.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 import { mapInOrder } from '../map-in-order.ts';
 import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 import type { ReadFolderOptions } from './read-folder.ts';
+import { checkPlaces, copyPlan, movePlan } from './transfer-options.ts';
 import { type Transfer, transferSecret } from './transfer-secret.ts';
 
 export interface FolderPlace {
@@ -41,7 +41,7 @@ export interface MoveFolderOptions extends CopyFolderOptions {
 type RunOptions = Omit<ReadFolderOptions, 'onError'>;
 
 /** The target may be a session too. */
-type WithSession<Options> = Omit<Options, 'to'> & {
+export type WithSession<Options> = Omit<Options, 'to'> & {
   readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
 };
 
@@ -67,7 +67,7 @@ export async function copyFolder(
   plan: WithSession<CopyFolderOptions>,
   options?: RunOptions,
 ): Promise<FolderReport> {
-  return await transferFolder(vault, withOptions(plan, options), 'keep');
+  return await transferFolder(vault, readPlan('copyFolder', plan, options, copyPlan, vault), 'keep');
 }
 
 /**
@@ -100,7 +100,8 @@ export async function moveFolder(
   plan: WithSession<MoveFolderOptions>,
   options?: RunOptions,
 ): Promise<FolderReport> {
-  return await transferFolder(vault, withOptions(plan, options), plan?.purge === true ? 'purge' : 'delete');
+  const own = readPlan('moveFolder', plan, options, movePlan, vault);
+  return await transferFolder(vault, own, own.purge === true ? 'purge' : 'delete');
 }
 
 async function transferFolder(
@@ -176,13 +177,7 @@ async function prepare(
   options: WithSession<CopyFolderOptions>,
   source: Transfer['source'],
 ): Promise<Transfer> {
-  for (const side of ['from', 'to'] as const) {
-    if (typeof options?.[side]?.path !== 'string')
-      throw new InvalidInputError(side, 'must be { mount, path }; the path "" is the whole engine');
-    for (const part of ['mount', 'path'] as const) asFolder(`${side}.${part}`, options[side][part]);
-  }
-  for (const given of [options, options.from, options.to])
-    checkOptions(given, { rejects: ['planOnly', 'cas'] });
+  checkPlaces(source === 'keep' ? 'copyFolder' : 'moveFolder', options, vault);
   concurrencyOf(options);
   const call = { signal: options.signal, timeoutMs: options.timeoutMs };
   const other = clientOf(options.to.vault ?? vault, 'to.vault');

@@ -1,11 +1,20 @@
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { PermissionDeniedError } from '../../http/errors/error-from-response.ts';
 import { isPolicyDenial } from '../../http/errors/required-capability.ts';
-import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
+import { afterLastArgument } from '../../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { KvSecret, SecretData, SecretInput } from '../routes.ts';
 import { knownMount } from './known-versions.ts';
+import {
+  kv2DeleteOptions,
+  kv2ListOptions,
+  kv2ReadOptions,
+  kv2WriteOptions,
+  readKvOptions,
+} from './kv-options.ts';
 import { kvVersion, lookUpVersion } from './kv-version.ts';
 import { Kv1 } from './kv1.ts';
 import { Kv2, type Kv2WriteOptions } from './kv2.ts';
@@ -15,6 +24,9 @@ export interface AnyKvSecret<Data = SecretData> {
   readonly data: Data;
   readonly metadata?: KvSecret['metadata'];
 }
+
+/** The engine's own method rejects what its version cannot obey. */
+const writeOptions: OptionTable<Kv2WriteOptions> = { ...kv2WriteOptions, wrapTtl: 'protective undeclared' };
 
 /**
  * The operations that KV v1 and v2 have in common, from `vault.secrets(mount)`. Routes, capabilities and
@@ -43,13 +55,13 @@ export class AnyKv {
     options?: CallOptions,
     surplus?: unknown,
   ): Promise<AnyKvSecret<Data>> {
-    checkOptions(surplus, afterLastArgument);
-    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const [requester, mount] = [this.#requester, this.#mount];
+    const own = readKvOptions('secrets.get', options, kv2ReadOptions, requester);
+    readOptions('secrets.get', surplus as object, afterLastArgument, requester);
     const read = async (kv: Kv1 | Kv2): Promise<AnyKvSecret<Data>> =>
-      kv instanceof Kv2 ? await kv.get<Data>(path, options) : { data: await kv.read<Data>(path, options) };
-    const version = await kvVersion(requester, mount, options);
-    if (typeof version === 'number') return await this.#use(options, read);
+      kv instanceof Kv2 ? await kv.get<Data>(path, own) : { data: await kv.read<Data>(path, own) };
+    const version = await kvVersion(requester, mount, own);
+    if (typeof version === 'number') return await this.#use(own, read);
     try {
       const secret = await read(new Kv2(requester, mount));
       knownMount(requester, mount).version = 2;
@@ -58,12 +70,10 @@ export class AnyKv {
       // The version is unknown and the v2 read failed, but a KV v1 engine may still have the secret.
       if (!isDeniedOrUnsupported(error) && !isVaultError(error, 'NOT_FOUND')) throw error;
       const again =
-        version === 'denied'
-          ? knownMount(requester, mount).version
-          : await kvVersion(requester, mount, options);
+        version === 'denied' ? knownMount(requester, mount).version : await kvVersion(requester, mount, own);
       if (again !== 1 && !(again === 'unanswered' && knownMount(requester, mount).busy))
         throw this.#withAssumedVersion(error);
-      return await this.#use(options, read);
+      return await this.#use(own, read);
     }
   }
 
@@ -72,33 +82,33 @@ export class AnyKv {
    * `cas`.
    */
   async write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<void> {
-    await this.#use<unknown>(options, kv => kv.write(path, data, options));
+    const own = readKvOptions('secrets.write', options, writeOptions, this.#requester);
+    await this.#use<unknown>(own, kv => kv.write(path, data, own));
   }
 
   /**
    * Deletes a secret, as `vault kv delete` does: permanently in version 1, and only its newest version in
    * version 2.
    */
-  delete(path: string, options?: CallOptions): Promise<void> {
-    return this.#use(options, kv => kv.delete(path, options));
+  async delete(path: string, options?: CallOptions): Promise<void> {
+    const own = readKvOptions('secrets.delete', options, kv2DeleteOptions, this.#requester);
+    await this.#use(own, kv => kv.delete(path, own));
   }
 
   /** Returns the names of secrets and folders; folders end in a slash. */
-  list(path?: string, options?: CallOptions): Promise<readonly string[]> {
-    return this.#use(options, kv => kv.list(path, options));
+  async list(path?: string, options?: CallOptions): Promise<readonly string[]> {
+    const own = readKvOptions('secrets.list', options, kv2ListOptions, this.#requester);
+    return await this.#use(own, kv => kv.list(path, own));
   }
 
   /**
    * Runs a call on the right KV version. It waits for the version lookup with the usual retries, because a
    * guess could write to the wrong path, or miss a secret.
    */
-  async #use<Result>(
-    options: CallOptions | undefined,
-    call: (kv: Kv1 | Kv2) => Promise<Result>,
-  ): Promise<Result> {
+  async #use<Result>(options: CallOptions, call: (kv: Kv1 | Kv2) => Promise<Result>): Promise<Result> {
     const [requester, mount] = [this.#requester, this.#mount];
     const lookUp = () =>
-      lookUpVersion(requester, mount, { signal: options?.signal, timeoutMs: options?.timeoutMs });
+      lookUpVersion(requester, mount, { signal: options.signal, timeoutMs: options.timeoutMs });
     const quick = await kvVersion(requester, mount, options);
     if ((quick === 'unanswered' ? await lookUp() : quick) === 1) {
       try {

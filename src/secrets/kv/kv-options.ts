@@ -70,8 +70,8 @@ export function readKvOptions<Options extends object>(
   table: NoInfer<OptionTable<Options>>,
   client?: object,
 ): Options {
-  const { options: nested, cas } = propertiesOf(given);
-  if (nested !== undefined && propertiesOf(nested).cas !== undefined && cas === undefined)
+  const nested = given && propertiesOf(given).options;
+  if (nested && propertiesOf(nested).cas !== undefined && propertiesOf(given).cas === undefined)
     throw new InvalidInputError(
       'options.cas',
       'has no effect here; pass { cas } without "options" around it',

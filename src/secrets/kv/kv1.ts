@@ -1,11 +1,20 @@
 import { checkStorable } from '../../core/check-storable.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { type ResponseError, UnsupportedByServerError } from '../../http/errors/error-from-response.ts';
 import type { Call } from '../../http/request/call.ts';
-import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
+import { afterLastArgument } from '../../http/request/call-options.ts';
 import { listKeys } from '../../http/response/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData, SecretInput } from '../routes.ts';
+import {
+  kv1ReadOptions,
+  kv1WriteOptions,
+  kvPurgeOptions,
+  kvReading,
+  readKvCall,
+  readKvOptions,
+} from './kv-options.ts';
 import { requireVersion } from './kv-version.ts';
 
 /**
@@ -36,9 +45,9 @@ export class Kv1 {
    */
   read<Data extends object = SecretData>(path: string, options?: CallOptions): Promise<Data>;
   async read<Data extends object>(path: string, options?: CallOptions, surplus?: unknown): Promise<Data> {
-    checkOptions(surplus, afterLastArgument);
-    checkOptions(options, { kv: true, rejects: ['wrapTtl', 'version'] });
-    const call = { ...this.#at(path, options), needs: ['data'] };
+    const own = readKvOptions('kv1.read', options, kv1ReadOptions, this.#requester);
+    readOptions('kv1.read', surplus as object, afterLastArgument, this.#requester);
+    const call = { ...own, methodName: 'kv1.read', params: { kv1: this.#mount, path }, needs: ['data'] };
     return (await explainWrongVersion(this.#requester.request('GET /{+kv1}/{+path}', call))).data as Data;
   }
 
@@ -47,12 +56,12 @@ export class Kv1 {
    * Retries: yes.
    */
   async write(path: string, data: SecretInput, options?: CallOptions): Promise<void> {
-    checkOptions(options, { kv: true, rejects: ['cas'] });
+    const own = readKvCall('kv1.write', options, kv1WriteOptions, this.#requester);
     if (typeof data !== 'object' || data === null || Array.isArray(data)) {
       throw new InvalidInputError('data', 'must be an object of names and values');
     }
     checkStorable('data', data, false);
-    const call = { ...this.#at(path, options), body: data, repeat: 'safe' } as const;
+    const call = { ...this.#at(path, own), body: data, repeat: 'safe' } as const;
     await this.#check('POST /{+kv1}/{+path}', path, call);
     await explainWrongVersion(this.#requester.request('POST /{+kv1}/{+path}', call));
   }
@@ -62,8 +71,8 @@ export class Kv1 {
    * Retries: yes.
    */
   async delete(path: string, options?: CallOptions): Promise<void> {
-    checkOptions(options, { kv: true, rejects: ['cas', 'version', 'versions'] });
-    const call = { ...this.#at(path, options), repeat: 'safe' } as const;
+    const own = readKvCall('kv1.delete', options, kvPurgeOptions, this.#requester);
+    const call = { ...this.#at(path, own), repeat: 'safe' } as const;
     await this.#check('DELETE /{+kv1}/{+path}', path, call);
     await explainWrongVersion(this.#requester.request('DELETE /{+kv1}/{+path}', call));
   }
@@ -73,8 +82,7 @@ export class Kv1 {
    * Permissions: list. Retries: yes.
    */
   async list(path = '', options?: CallOptions): Promise<readonly string[]> {
-    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
-    const call = this.#at(path, options);
+    const call = this.#at(path, readKvCall('kv1.list', options, kvReading, this.#requester));
     if (path === '' || path === '/')
       return await explainWrongVersion(listKeys(this.#requester.request('LIST /{+kv1}', call)));
     await this.#check('LIST /{+kv1}/{+path}', path, call);
@@ -89,10 +97,7 @@ export class Kv1 {
     if (kv2Prefixes.test(path)) await requireVersion(this.#requester, this.#mount, 1, { ...call, route });
   }
 
-  #at(
-    path: string,
-    options: CallOptions | undefined,
-  ): CallOptions & { params: { kv1: string; path: string } } {
+  #at(path: string, options: CallOptions): CallOptions & { params: { kv1: string; path: string } } {
     return { ...options, params: { kv1: this.#mount, path } };
   }
 }

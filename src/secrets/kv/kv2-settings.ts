@@ -1,4 +1,6 @@
+import type { OptionTable } from '../../core/options/table.ts';
 import { withoutFields } from '../../core/without-fields.ts';
+import { writing } from '../../http/request/call-options.ts';
 import { warnOfUnsupportedFields } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { Kv2Metadata, Kv2MetadataRequest } from '../routes.ts';
@@ -15,6 +17,8 @@ export type MetadataOptions = [
     readonly isCasOptional?: boolean;
   },
 ][0];
+
+export const metadataOptions: OptionTable<MetadataOptions> = { ...writing, isCasOptional: 'undeclared' };
 
 const readOnlyFields: readonly (keyof Kv2Metadata)[] = [
   'created_time',

@@ -2,6 +2,8 @@ import { checkInteger } from '../../core/check-number.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { stringifyJson } from '../../core/json.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { withoutFields } from '../../core/without-fields.ts';
 import {
   credentialParameters,
   describeRequest,
@@ -14,7 +16,8 @@ import {
 } from '../../http/errors/error-from-response.ts';
 import { redact } from '../../http/errors/redact.ts';
 import type { Call, Reply } from '../../http/request/call.ts';
-import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
+import { afterLastArgument, readCall, writing } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import { type ListOptions, listPages } from '../../http/response/list-keys.ts';
 import type { PageQuery } from '../../http/response/paginate.ts';
 import type { CallArguments, CallOf, CallOptions, KnownRoute, ReplyOf, Requester } from '../../routes.ts';
@@ -33,8 +36,24 @@ import { unlessMissing } from '../unless-missing.ts';
 import { CallTimer } from './call-timer.ts';
 import type { Evidence, LostWrite } from './find-lost-write.ts';
 import { knownMount, recordWrite } from './known-versions.ts';
+import {
+  kv2DeleteOptions,
+  kv2ListOptions,
+  kv2ReadOptions,
+  kv2WriteOptions,
+  kvPurgeOptions,
+  kvReading,
+  readKvCall,
+  readKvOptions,
+} from './kv-options.ts';
 import { requireVersion } from './kv-version.ts';
-import { type MetadataInput, type MetadataOptions, metadataBody, warnOfIgnoredCas } from './kv2-settings.ts';
+import {
+  type MetadataInput,
+  type MetadataOptions,
+  metadataBody,
+  metadataOptions,
+  warnOfIgnoredCas,
+} from './kv2-settings.ts';
 import { findLostResponse, writeBody } from './kv2-write.ts';
 
 /**
@@ -102,8 +121,9 @@ export class Kv2 {
     options?: Kv2ReadOptions,
     surplus?: unknown,
   ): Promise<KvSecret<Data>> {
-    checkOptions(surplus, afterLastArgument);
-    const { secret, reply } = await this.#load<Data>(path, options);
+    const own = readKvOptions('kv.get', options, kv2ReadOptions, this.#requester);
+    readOptions('kv.get', surplus as object, afterLastArgument, this.#requester);
+    const { secret, reply } = await this.#load<Data>(path, own, 'kv.get');
     if (secret.data !== null) return secret as KvSecret<Data>;
     const { version, destroyed, deletion_time } = secret.metadata;
     const reason = destroyed ? 'is destroyed' : `was deleted at ${deletion_time}; undelete restores it`;
@@ -134,8 +154,9 @@ export class Kv2 {
     options?: Kv2ReadOptions,
     surplus?: unknown,
   ): Promise<Kv2Secret<Data>> {
-    checkOptions(surplus, afterLastArgument);
-    return (await this.#load<Data>(path, options)).secret;
+    const own = readKvOptions('kv.read', options, kv2ReadOptions, this.#requester);
+    readOptions('kv.read', surplus as object, afterLastArgument, this.#requester);
+    return (await this.#load<Data>(path, own, 'kv.read')).secret;
   }
 
   /**
@@ -195,8 +216,7 @@ export class Kv2 {
     path: string,
     options?: CallOptions & { readonly versions?: readonly number[] | undefined },
   ): Promise<void> {
-    checkOptions(options, { kv: true, obeys: ['versions'], rejects: ['cas', 'version'] });
-    const { versions, ...rest } = options ?? {};
+    const { versions, ...rest } = readKvCall('kv.delete', options, kv2DeleteOptions, this.#requester);
     if (versions === undefined) {
       await this.#request('DELETE /{+kv2}/data/{+path}', this.#at(path, rest));
       return;
@@ -212,7 +232,7 @@ export class Kv2 {
   /** Restores deleted versions. Request: `POST /{kv2}/undelete/{path}`. Permissions: update. Retries: yes. */
   async undelete(path: string, versions: readonly number[], options?: CallOptions): Promise<void> {
     const call = {
-      ...this.#at(path, options),
+      ...this.#at(path, readCall('kv.undelete', options, writing, this.#requester)),
       body: { versions: versionNumbers(versions) },
       repeat: 'safe',
     } as const;
@@ -222,7 +242,7 @@ export class Kv2 {
   /** Deletes versions permanently. Request: `POST /{kv2}/destroy/{path}`. Permissions: update. Retries: yes. */
   async destroy(path: string, versions: readonly number[], options?: CallOptions): Promise<void> {
     const call = {
-      ...this.#at(path, options),
+      ...this.#at(path, readCall('kv.destroy', options, writing, this.#requester)),
       body: { versions: versionNumbers(versions) },
       repeat: 'safe',
     } as const;
@@ -234,9 +254,8 @@ export class Kv2 {
    * Permissions: read. Retries: yes.
    */
   async readMetadata(path: string, options?: CallOptions): Promise<Kv2Metadata> {
-    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
     const route = 'GET /{+kv2}/metadata/{+path}';
-    const call = this.#at(path, options);
+    const call = this.#at(path, readKvCall('kv.readMetadata', options, kvReading, this.#requester));
     return await this.#read(this.#requester.request(route, call), { ...call, route }, 'versions');
   }
 
@@ -250,12 +269,18 @@ export class Kv2 {
     metadata: MetadataInput<Kv2MetadataRequest>,
     options?: MetadataOptions,
   ): Promise<void> {
+    const { isCasOptional, ...rest } = readCall(
+      'kv.writeMetadata',
+      options,
+      metadataOptions,
+      this.#requester,
+    );
+    checkRequest('kv.writeMetadata', metadata, '{ max_versions, custom_metadata }');
     // After a lost response, a retry would fail the `metadata_cas` check.
     const repeat = metadata.metadata_cas === undefined ? 'safe' : 'unsent';
-    const call = { ...this.#at(path, options), body: metadataBody(metadata), repeat } as const;
+    const call = { ...this.#at(path, rest), body: metadataBody(metadata), repeat } as const;
     await this.#request('POST /{+kv2}/metadata/{+path}', call);
-    if (!options?.isCasOptional)
-      await warnOfIgnoredCas(this.#requester, 'kv.writeMetadata', metadata, options);
+    if (!isCasOptional) await warnOfIgnoredCas(this.#requester, 'kv.writeMetadata', metadata, rest);
   }
 
   /**
@@ -263,9 +288,8 @@ export class Kv2 {
    * Retries: yes.
    */
   async deleteMetadata(path: string, options?: CallOptions): Promise<void> {
-    checkOptions(options, { kv: true, rejects: ['cas', 'version', 'versions'] });
     await this.#request('DELETE /{+kv2}/metadata/{+path}', {
-      ...this.#at(path, options),
+      ...this.#at(path, readKvCall('kv.deleteMetadata', options, kvPurgeOptions, this.#requester)),
       repeat: 'safe',
     });
   }
@@ -284,8 +308,7 @@ export class Kv2 {
    * ```
    */
   async list(path = '', options: ListOptions = {}): Promise<readonly string[]> {
-    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
-    const { after, limit, ...rest } = options;
+    const { after, limit, ...rest } = readKvCall('kv.list', options, kv2ListOptions, this.#requester);
     const call = this.#at(path, rest);
     const requestPage = (query: PageQuery) =>
       path === '' || path === '/'
@@ -296,30 +319,33 @@ export class Kv2 {
 
   /** Returns the settings of the engine. Request: `GET /{kv2}/config`. Permissions: read. Retries: yes. */
   async readConfig(options?: CallOptions): Promise<Kv2Config> {
-    checkOptions(options, { kv: true, rejects: ['wrapTtl'] });
+    const own = readKvCall('kv.readConfig', options, kvReading, this.#requester);
     const route = 'GET /{+kv2}/config';
-    const call = { ...options, params: { kv2: this.#mount } };
+    const call = { ...own, params: { kv2: this.#mount } };
     return await this.#read(this.#requester.request(route, call), { ...call, route }, 'max_versions');
   }
 
   /** Changes the settings of the engine. Request: `POST /{kv2}/config`. Permissions: update. Retries: yes. */
   async writeConfig(config: Kv2ConfigRequest, options?: CallOptions): Promise<void> {
-    const call = { ...options, params: { kv2: this.#mount }, body: config, repeat: 'safe' } as const;
+    const own = readCall('kv.writeConfig', options, writing, this.#requester);
+    checkRequest('kv.writeConfig', config ?? {}, '{ max_versions, cas_required }');
+    const call = { ...own, params: { kv2: this.#mount }, body: config, repeat: 'safe' } as const;
     await this.#request('POST /{+kv2}/config', call);
-    await warnOfIgnoredCas(this.#requester, 'kv.writeConfig', config, options);
+    await warnOfIgnoredCas(this.#requester, 'kv.writeConfig', config, own);
   }
 
   async #load<Data>(
     path: string,
-    options: (Kv2ReadOptions & Pick<Call, 'fromLeader'>) | undefined,
+    options: Kv2ReadOptions & Pick<Call, 'fromLeader'>,
+    methodName?: string,
   ): Promise<{ readonly secret: Kv2Secret<Data>; readonly reply: Reply }> {
-    checkOptions(options, { kv: true, obeys: ['version'], rejects: ['wrapTtl'] });
-    const version = options?.version;
+    const { version } = options;
     const params = { kv2: this.#mount, path };
     // This is a single object literal, because an object that is spread into another is slow to read, enough
     // to double the time of a request.
     const reply = await this.#requester.send({
-      ...options,
+      ...(version === undefined ? options : withoutFields(options, ['version'])),
+      methodName,
       route: readRoute,
       params,
       query: version === undefined ? undefined : { version: versionNumber('version', version) },
@@ -338,10 +364,7 @@ export class Kv2 {
     throw new NotFoundError('NOT_FOUND', fields, 'no such secret or version');
   }
 
-  #at(
-    path: string,
-    options: CallOptions | undefined,
-  ): CallOptions & { params: { kv2: string; path: string } } {
+  #at(path: string, options: CallOptions): CallOptions & { params: { kv2: string; path: string } } {
     return { ...options, params: { kv2: this.#mount, path } };
   }
 
@@ -351,9 +374,9 @@ export class Kv2 {
     data: SecretInput,
     options: Kv2WriteOptions | undefined,
   ): Promise<Kv2VersionInfo> {
-    checkOptions(options, { kv: true, obeys: ['cas'], rejects: ['wrapTtl'] });
-    const { cas, ...rest } = options ?? {};
-    const write: LostWrite = { data, cas, kind: route.startsWith('PATCH') ? 'patch' : 'write' };
+    const kind = route.startsWith('PATCH') ? 'patch' : 'write';
+    const { cas, ...rest } = readKvCall(`kv.${kind}`, options, kv2WriteOptions, this.#requester);
+    const write: LostWrite = { data, cas, kind };
     const call = { ...this.#at(path, rest), body: writeBody(write) };
     await this.#check({ ...call, route });
     const known = knownMount(this.#requester, this.#mount);
@@ -458,6 +481,6 @@ function versionNumber(where: string, value: unknown): number {
 
 function versionNumbers(values: readonly number[]): readonly number[] {
   if (!Array.isArray(values) || values.length === 0)
-    throw new InvalidInputError('versions', 'must contain at least one version');
+    throw new InvalidInputError('versions', 'must contain at least one version, in an array such as [2]');
   return values.map((value, index) => versionNumber(`versions[${index}]`, value));
 }

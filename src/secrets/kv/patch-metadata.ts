@@ -1,5 +1,7 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readCall, writing } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { Kv2MetadataRequest } from '../routes.ts';
 import { requireVersion } from './kv-version.ts';
@@ -30,10 +32,12 @@ export async function patchMetadata(
   options?: CallOptions,
 ): Promise<void> {
   const vault = clientOf(source);
+  const own = readCall('patchMetadata', options, writing, vault);
   if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
     throw new InvalidInputError('patch', 'must be an object of settings');
+  checkRequest('patchMetadata', patch, '{ max_versions, custom_metadata }');
   const call = {
-    ...options,
+    ...own,
     route: 'PATCH /{+kv2}/metadata/{+path}',
     params: { kv2: mount, path },
     body: metadataBody(patch),
@@ -41,5 +45,5 @@ export async function patchMetadata(
   } as const;
   await requireVersion(vault, mount, 2, call);
   await vault.send(call);
-  await warnOfIgnoredCas(vault, 'patchMetadata', patch, options);
+  await warnOfIgnoredCas(vault, 'patchMetadata', patch, own);
 }

@@ -1,6 +1,8 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope } from '../../core/envelope.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import { readCall, readingUnwrapped } from '../../http/request/call-options.ts';
 import type { Requester } from '../../routes.ts';
 import type { Kv2VersionInfo } from '../routes.ts';
 import { requireVersion } from './kv-version.ts';
@@ -21,6 +23,12 @@ export interface SubkeysOptions extends Kv2ReadOptions {
   readonly depth?: number | undefined;
 }
 
+const subkeysOptions: OptionTable<SubkeysOptions> = {
+  version: 'protective value',
+  depth: 'value',
+  ...readingUnwrapped,
+};
+
 /**
  * Returns the field names of a secret in a KV version 2 engine, without their values. Throws `NOT_FOUND` if
  * it is missing or deleted.
@@ -36,11 +44,12 @@ export async function readSubkeys(
   source: ClientOrSession<Requester>,
   mount: string,
   path: string,
-  { version = 0, depth = 0, ...options }: SubkeysOptions = {},
+  options: SubkeysOptions = {},
 ): Promise<SecretSubkeys> {
   const vault = clientOf(source);
+  const { version = 0, depth = 0, ...rest } = readCall('readSubkeys', options, subkeysOptions, vault);
   const call = {
-    ...options,
+    ...rest,
     route: 'GET /{+kv2}/subkeys/{+path}',
     params: { kv2: mount, path },
     query: {

@@ -1,6 +1,7 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions } from '../../routes.ts';
@@ -22,6 +23,15 @@ export interface WalkOptions extends CallOptions {
     | ((progress: { readonly folders: number; readonly found: number; readonly done?: number }) => void)
     | undefined;
 }
+
+export const walkOptions: OptionTable<WalkOptions> = {
+  concurrency: 'value',
+  onError: 'callback',
+  onProgress: 'callback',
+  signal: 'value',
+  timeoutMs: 'value',
+  wrapTtl: cannot.wrap,
+};
 
 /** Validates the path of a folder, and returns it with a trailing slash, or `''` for the root. */
 export function asFolder(where: string, path: string): string {

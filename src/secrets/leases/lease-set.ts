@@ -2,9 +2,15 @@ import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { checkIdentity } from '../../core/options/identity.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
+import { warnOnce } from '../../core/warn-once.ts';
+import { readingUnwrapped } from '../../http/request/call-options.ts';
 import { checkRenewalFraction } from '../../renewal/plan.ts';
 import type { CallOptions } from '../../routes.ts';
+import { checkListener } from '../check-listener.ts';
 import type { SecretData } from '../routes.ts';
 import type { IssuedLease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
@@ -41,6 +47,24 @@ export interface LeaseSetOptions {
   readonly onEvent?: ((event: LeaseEvent) => void) | undefined;
 }
 
+const leaseSetOptions: OptionTable<LeaseSetOptions> = {
+  increment: 'value',
+  renewalFraction: 'value',
+  revokeAfterMs: 'value',
+  staticRoleIntervalMs: 'value',
+  concurrency: 'value',
+  signal: 'value',
+  onEvent: 'callback',
+  wrapTtl: cannot.wrap,
+};
+
+const issueOptions: OptionTable<CallOptions> = { ...readingUnwrapped, planOnly: cannot.plan };
+
+const closeOptions: OptionTable<{ readonly revoke?: boolean | undefined }> = {
+  revoke: 'protective flag',
+  planOnly: cannot.plan,
+};
+
 /**
  * Keeps dynamic credentials valid, such as database users. It renews each lease after 60 to 73 percent of its
  * TTL. When a lease cannot be renewed any more, it requests new credentials before the old ones expire. It
@@ -70,14 +94,14 @@ export class LeaseSet implements AsyncDisposable {
   readonly #keeper: LeaseKeeper;
 
   constructor(source: LeaseClient | LeaseHolder, options: LeaseSetOptions = {}) {
-    const { concurrency = 8, increment, revokeAfterMs, staticRoleIntervalMs, signal, onEvent } = options;
-    checkOptions(options, { rejects: ['wrapTtl'] });
+    const own = readOptions('LeaseSet', options, leaseSetOptions, source);
+    const { concurrency = 8, increment, revokeAfterMs, staticRoleIntervalMs, signal, onEvent } = own;
     checkInteger('concurrency', concurrency, { min: 1 });
     if (revokeAfterMs !== undefined)
       checkNumber('revokeAfterMs', revokeAfterMs, { min: 0, unit: 'milliseconds' });
     const incrementMs =
       increment === undefined ? undefined : checkNumber('increment', durationMs(increment, 'increment'));
-    const renewalFraction = checkRenewalFraction(options.renewalFraction);
+    const renewalFraction = checkRenewalFraction(own.renewalFraction);
     this.#keeper = new LeaseKeeper(source, {
       concurrency,
       incrementMs,
@@ -101,7 +125,7 @@ export class LeaseSet implements AsyncDisposable {
 
   /** Calls `listener` for every event. Returns a function that unsubscribes it. */
   onEvent(listener: (event: LeaseEvent) => void): () => void {
-    return this.#keeper.feed.listen(listener);
+    return this.#keeper.feed.listen(checkListener(listener));
   }
 
   /**
@@ -120,7 +144,8 @@ export class LeaseSet implements AsyncDisposable {
     options: CallOptions = {},
   ): Promise<IssuedLease<Data>> {
     if (this.#keeper.closed) throw closedError();
-    checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
+    const call = readOptions('leases.issue', options, issueOptions, this.#keeper.vault);
+    warnOfNamespace(call, this.#keeper.vault);
     const { name, issue } =
       typeof what === 'string'
         ? { name: what, issue: this.#reading<Data>(what) }
@@ -131,7 +156,7 @@ export class LeaseSet implements AsyncDisposable {
         'must be a path or a function, which is passed as { name, issue }',
       );
     // A failure of the first request is the caller's to handle.
-    const first = await requestCredentials(this.#keeper, issue, options);
+    const first = await requestCredentials(this.#keeper, issue, call);
     const isStatic = isStaticResponse(name, first.response);
     if (isStatic) first.binding.release();
     const lease = isStatic
@@ -145,7 +170,7 @@ export class LeaseSet implements AsyncDisposable {
     // The token may have changed during the request.
     lease.followToken();
     try {
-      if (!lease.usable) await lease.ready(options);
+      if (!lease.usable) await lease.ready({ signal: call.signal, timeoutMs: call.timeoutMs });
     } catch (error) {
       void lease.revoke();
       throw error;
@@ -158,8 +183,8 @@ export class LeaseSet implements AsyncDisposable {
    * s, the remaining ones are left to expire, with a `revoke-failed` event for each. May be called more than
    * once.
    */
-  close(options: { readonly revoke?: boolean | undefined } = {}): Promise<void> {
-    return this.#keeper.close(options);
+  async close(options: { readonly revoke?: boolean | undefined } = {}): Promise<void> {
+    await this.#keeper.close(readOptions('leases.close', options, closeOptions, this.#keeper.vault));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -170,6 +195,7 @@ export class LeaseSet implements AsyncDisposable {
     return async call => {
       const reply = await this.#keeper.vault.send({
         ...call,
+        methodName: 'leases.issue',
         route: 'GET /{+path}',
         params: { path },
         // Reading a static role creates nothing, but a standby may still have its previous password.
@@ -178,6 +204,15 @@ export class LeaseSet implements AsyncDisposable {
       return reply.body as Envelope<Data>;
     };
   }
+}
+
+/** The option is still passed on, because without it even the first credentials would be the wrong ones. */
+function warnOfNamespace(call: object, vault: LeaseClient): void {
+  const { namespace } = propertiesOf(call);
+  const advice = typeof namespace === 'string' ? checkIdentity('namespace', namespace, vault) : undefined;
+  if (advice === undefined) return;
+  const message = `leases.issue: "namespace" has no effect on renewals and later credentials; ${advice}`;
+  warnOnce(message, message, 'INPUT', 'options');
 }
 
 function checkStaticRoleInterval(value: unknown): number | undefined {

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultErrorCode } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { PendingApproval } from '../../http/errors/approval-pending.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
@@ -141,6 +142,19 @@ export interface CallOrigin {
 
 /** @internal */
 export type ReadyOptions = NonNullable<Parameters<RenewingLease['ready']>[0]> & CallOrigin;
+
+/** @internal */
+export const readyOptions: OptionTable<ReadyOptions> = {
+  timeoutMs: 'value',
+  signal: 'value',
+  verify: 'flag',
+  isBackground: 'undeclared',
+};
+
+/** @internal */
+export const listenerOptions: OptionTable<NonNullable<Parameters<RenewingLease['onChange']>[1]>> = {
+  onError: 'callback',
+};
 
 /** An event of a lease, for logs and metrics. It has the path of the credentials, never the credentials. */
 export interface LeaseEvent {

@@ -3,6 +3,7 @@ import { inForeground } from '../../core/background.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { blockedMsOf } from '../../core/timeout-clock.ts';
 import { classifyLogin, classifyRenewal } from '../../renewal/classify-failure.ts';
@@ -18,7 +19,15 @@ import {
 import { step } from '../../renewal/step.ts';
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
 import { CallerFallback, fallbackPatienceMs, type InContext } from '../caller-fallback.ts';
-import type { CallOrigin, IssuedLease, LeaseIssue, ReadyOptions, RenewingLease } from './lease.ts';
+import {
+  type CallOrigin,
+  type IssuedLease,
+  type LeaseIssue,
+  listenerOptions,
+  type ReadyOptions,
+  type RenewingLease,
+  readyOptions,
+} from './lease.ts';
 import type { HostedLease, LeaseHost } from './lease-host.ts';
 import {
   type Issuance,
@@ -98,7 +107,8 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     listener: (data: Data) => void | Promise<void>,
     options?: Parameters<RenewingLease['onChange']>[1],
   ): () => void {
-    return this.#versions.listen(listener, options?.onError);
+    const { onError } = readOptions('lease.onChange', options, listenerOptions, this.#host.vault);
+    return this.#versions.listen(listener, onError);
   }
 
   hold(): () => void {
@@ -109,7 +119,9 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     return options?.isBackground ? this.#ready(options) : this.#callers.during(() => this.#ready(options));
   }
 
-  async #ready({ signal, timeoutMs = 30_000, verify, isBackground }: ReadyOptions): Promise<Data> {
+  async #ready(options: ReadyOptions): Promise<Data> {
+    const own = readOptions('lease.ready', options, readyOptions, this.#host.vault);
+    const { signal, timeoutMs = 30_000, verify, isBackground } = own;
     const { clock } = this.#host.vault;
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
     const fallbackUntilMs = clock.monotonicMs() + fallbackPatienceMs;

@@ -2,6 +2,7 @@ import { captureContext } from '#platform';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
@@ -11,13 +12,15 @@ import { Operation } from '../../renewal/operation.ts';
 import { never } from '../../renewal/state.ts';
 import { noBinding } from '../../renewal/token-follower.ts';
 import { CallerFallback } from '../caller-fallback.ts';
-import type {
-  CallOrigin,
-  IssuedLease,
-  LeaseEvent,
-  LeaseIssue,
-  ReadyOptions,
-  RenewingLease,
+import {
+  type CallOrigin,
+  type IssuedLease,
+  type LeaseEvent,
+  type LeaseIssue,
+  listenerOptions,
+  type ReadyOptions,
+  type RenewingLease,
+  readyOptions,
 } from './lease.ts';
 import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
 import { type LeaseVersion, LeaseVersions } from './lease-versions.ts';
@@ -109,7 +112,8 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     listener: (data: Data) => void | Promise<void>,
     options?: Parameters<RenewingLease['onChange']>[1],
   ): () => void {
-    return this.#versions.listen(listener, options?.onError);
+    const { onError } = readOptions('lease.onChange', options, listenerOptions, this.#host.vault);
+    return this.#versions.listen(listener, onError);
   }
 
   hold(): () => void {
@@ -120,7 +124,9 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     return options?.isBackground ? this.#ready(options) : this.#callers.during(() => this.#ready(options));
   }
 
-  async #ready({ signal, timeoutMs = 30_000, verify }: ReadyOptions): Promise<Data> {
+  async #ready(options: ReadyOptions): Promise<Data> {
+    const own = readOptions('lease.ready', options, readyOptions, this.#host.vault);
+    const { signal, timeoutMs = 30_000, verify } = own;
     let leftMs = checkTimeLimit('timeoutMs', timeoutMs);
     if (verify) this.#isVerifying = true;
     for (;;) {

@@ -6,9 +6,9 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { abortable } from '../../core/wait.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { CallerFallback, type Send } from '../caller-fallback.ts';
+import { checkListener } from '../check-listener.ts';
 import { isPastDeadline } from '../deadline.ts';
 import { WatchReport } from './watch-report.ts';
 import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';
@@ -44,7 +44,6 @@ export class Poller {
     if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
     if (signal && typeof signal.addEventListener !== 'function')
       throw new InvalidInputError('signal', 'must be an AbortSignal');
-    checkOptions(options, { rejects: ['wrapTtl', 'version'] });
     const session = 'vault' in source ? source : sessionOf<{ vault: unknown; signal: AbortSignal }>(source);
     this.#signals = [signal, session?.signal].flatMap(each => each ?? []);
     this.#where = where;
@@ -101,7 +100,7 @@ export class Poller {
     const { feed } = this.report;
     return {
       events: feed,
-      onEvent: listener => feed.listen(listener),
+      onEvent: listener => feed.listen(checkListener(listener)),
       health: () => this.report.health(this.closed),
       check: () => inForeground(this.#callers.during(() => this.#inContext(() => this.#enqueue(check)))),
       close: () => this.#close(),

@@ -1,6 +1,8 @@
 import { captureContext } from '#platform';
 import { inForeground } from '../../core/background.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { Send } from '../caller-fallback.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { asFolder } from '../kv/walk-folders.ts';
@@ -8,7 +10,7 @@ import type { SecretData } from '../routes.ts';
 import { Poller } from './poller.ts';
 import { SecretChanges } from './secret-changes.ts';
 import { secretReader } from './secret-reader.ts';
-import type { PollOptions, WatchHandle, WatchSource } from './watch-types.ts';
+import { type PollOptions, pollOptions, type WatchHandle, type WatchSource } from './watch-types.ts';
 
 export interface WatchSecretOptions extends PollOptions {
   /** Whether to report only the newest version if several were written between two polls. */
@@ -34,6 +36,17 @@ interface WatchedSecret<Data> {
   readonly path: string;
   readonly onChange: Listener<Data>;
 }
+
+type WatchPlan = WatchedSecret<SecretData> & WatchSecretOptions;
+
+/** Either object may have any of these, because the two are merged. */
+const watchOptions: OptionTable<WatchPlan> = {
+  latestOnly: 'flag',
+  ...pollOptions,
+  mount: 'value',
+  path: 'value',
+  onChange: 'callback',
+};
 
 /**
  * Reads a KV secret, then calls `onChange` once for each change, in order, with `undefined` for a deletion.
@@ -75,20 +88,19 @@ export function watchSecret<Data extends object = SecretData>(
   onChange: Listener<Data>,
   options?: WatchSecretOptions,
 ): Promise<SecretWatch<Data> & WatchHandle>;
-export function watchSecret(
+export async function watchSecret(
   source: WatchSource,
   what: WatchedSecret<SecretData> | string,
   ...rest: readonly unknown[]
 ): Promise<SecretWatch & WatchHandle> {
-  if (typeof what === 'object') return watch(source, { ...what, ...(rest[0] as WatchSecretOptions) });
+  const read = (given: unknown): WatchPlan =>
+    readOptions('watchSecret', given as WatchPlan, watchOptions, source);
+  if (typeof what === 'object') return await watch(source, { ...read(what), ...read(rest[0]) });
   const [path, onChange, options] = rest as [string, Listener<SecretData>, WatchSecretOptions?];
-  return watch(source, { ...options, mount: what, path, onChange });
+  return await watch(source, { ...read(options), mount: what, path, onChange });
 }
 
-async function watch(
-  source: WatchSource,
-  options: WatchedSecret<SecretData> & WatchSecretOptions,
-): Promise<SecretWatch & WatchHandle> {
+async function watch(source: WatchSource, options: WatchPlan): Promise<SecretWatch & WatchHandle> {
   const { mount, path, onChange, latestOnly = false } = options;
   const poller = new Poller('watchSecret', source, options);
   if (asFolder('path', path) === '') throw new InvalidInputError('path', 'must not be empty');

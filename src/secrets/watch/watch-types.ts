@@ -1,5 +1,6 @@
 import type { Random } from '../../core/clock.ts';
 import type { VaultErrorCode } from '../../core/errors.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { LeaderReader } from '../leader-reader.ts';
 
@@ -25,6 +26,16 @@ export interface PollOptions extends CallOptions {
    */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
+
+export const pollOptions: OptionTable<PollOptions> = {
+  intervalMs: 'value',
+  onEvent: 'callback',
+  onError: 'callback',
+  signal: 'value',
+  timeoutMs: 'value',
+  version: cannot.selectVersion,
+  wrapTtl: cannot.wrap,
+};
 
 export type UntimedWatchEvent =
   /** `current` has changed. */
