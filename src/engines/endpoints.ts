@@ -1,8 +1,11 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope, KeyList } from '../core/envelope.ts';
+import { isPlain } from '../core/options/form.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { AnyTable, OptionTable } from '../core/options/table.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
 import type { Call } from '../http/request/call.ts';
-import { checkOptions } from '../http/request/check-options.ts';
+import { readCall } from '../http/request/call-options.ts';
 import { readBeforeWrite } from '../http/request/read-before-write.ts';
 import { type ListOptions, listKeys, listPages } from '../http/response/list-keys.ts';
 import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
@@ -22,6 +25,28 @@ export class Endpoints {
     this.#params = params;
   }
 
+  /**
+   * Reads the options of a method. Its table must reject `wrapTtl`, unless the method only calls {@link set}.
+   *
+   * @internal
+   */
+  readCall<Options extends CallOptions>(
+    methodName: string,
+    given: Options | undefined,
+    table: NoInfer<OptionTable<Options>>,
+  ): Options & { readonly methodName: string } {
+    return readCall(methodName, given, table, this.#vault);
+  }
+
+  /**
+   * Reports the other fields of an argument from which a method picks a few.
+   *
+   * @internal
+   */
+  checkPicked(methodName: string, given: unknown, table: AnyTable): void {
+    if (isPlain(given)) readOptions<object>(methodName, given, table, this.#vault);
+  }
+
   /** Returns the method and the real path, for a message. */
   describe(route: string, params: Call['params']): string {
     return describeRequest({ route, params: { ...this.#params, ...params } });
@@ -32,7 +57,6 @@ export class Endpoints {
     route: string,
     parts: Parts = {},
   ): Promise<Partial<Envelope<Data | null>> & { readonly status: number; readonly errors?: unknown }> {
-    checkOptions(parts, { rejects: ['wrapTtl'] });
     const { status, body } = await this.#vault.send({
       ...parts,
       route,
@@ -68,7 +92,7 @@ export class Endpoints {
     options: CallOptions | undefined,
   ): Promise<Data | 'missing' | 'unknown'> {
     const found = await readBeforeWrite(
-      { ...options, params },
+      { ...options, params, methodName: undefined },
       async call => (await unlessMissing(this.data<Data>(route, call))) ?? ('missing' as const),
     );
     return found ?? 'unknown';
@@ -98,8 +122,8 @@ export class Endpoints {
   }
 
   /** Returns all names of a list that OpenBao may paginate. */
-  listPages(route: string, options?: ListOptions): Promise<readonly string[]> {
-    return listPages(this.#vault, query => this.#keys(route, { ...options, query }), options, route);
+  listPages(route: string, { after, limit, ...parts }: ListOptions): Promise<readonly string[]> {
+    return listPages(this.#vault, query => this.#keys(route, { ...parts, query }), { after, limit }, route);
   }
 
   async #keys(route: string, parts?: Parts): Promise<Envelope<KeyList>> {

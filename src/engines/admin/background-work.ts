@@ -1,8 +1,8 @@
 import { checkTimeLimit } from '../../core/check-number.ts';
 import type { Clock } from '../../core/clock.ts';
 import { notify } from '../../core/notify.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { PollOptions } from '../../core/poll.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 
 /**
  * The options for waiting on work that the server does in the background. The work continues if you stop
@@ -21,13 +21,20 @@ export interface BackgroundWorkOptions {
     | undefined;
 }
 
+export const backgroundWorkOptions: OptionTable<BackgroundWorkOptions> = {
+  signal: 'value',
+  timeoutMs: 'value',
+  onProgress: 'callback',
+  planOnly: cannot.plan,
+  cas: cannot.checkAndSet,
+};
+
 /** Returns the options for polling. It validates them, so call it before the work starts. */
 export function pollOptions(
   clock: Clock,
   where: string,
   options: BackgroundWorkOptions,
 ): Omit<PollOptions<unknown>, 'missing'> {
-  checkOptions(options, { rejects: ['planOnly', 'cas'] });
   const { signal, timeoutMs = 600_000, onProgress } = options;
   const startMs = clock.monotonicMs();
   return {

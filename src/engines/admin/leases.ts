@@ -1,8 +1,9 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import { readingUnwrapped, writing } from '../../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { asFolder, type WalkOptions, walkFolders } from '../../secrets/kv/walk-folders.ts';
+import { asFolder, type WalkOptions, walkFolders, walkOptions } from '../../secrets/kv/walk-folders.ts';
 import { LeasesApi } from '../../sys/leases.ts';
 import { Endpoints } from '../endpoints.ts';
 
@@ -16,6 +17,11 @@ export interface IrrevocableLease {
 export interface IrrevocableOptions extends CallOptions {
   readonly include_child_namespaces?: boolean | undefined;
 }
+
+const irrevocableOptions: OptionTable<IrrevocableOptions> = {
+  ...readingUnwrapped,
+  include_child_namespaces: 'flag',
+};
 
 /**
  * Returns the methods of `vault.sys.leases`, and those for finding and cleaning up leases.
@@ -45,7 +51,7 @@ export class Leases extends LeasesApi {
    */
   async list(prefix = '', options?: WalkOptions): Promise<readonly string[]> {
     const ids: string[] = [];
-    for await (const id of this.#walk(prefix, options)) ids.push(id);
+    for await (const id of this.#walk('leases.list', prefix, options)) ids.push(id);
     return ids.sort();
   }
 
@@ -55,7 +61,7 @@ export class Leases extends LeasesApi {
    */
   async count(prefix = '', options?: WalkOptions): Promise<number> {
     let count = 0;
-    for await (const _ of this.#walk(prefix, options)) count++;
+    for await (const _ of this.#walk('leases.count', prefix, options)) count++;
     return count;
   }
 
@@ -64,16 +70,18 @@ export class Leases extends LeasesApi {
    *
    * Request: `GET /sys/leases`. Permissions: read and sudo. Retries: yes.
    */
-  async listIrrevocable({
-    include_child_namespaces,
-    limit,
-    ...options
-  }: IrrevocableOptions & { readonly limit?: number | undefined } = {}): Promise<
-    readonly IrrevocableLease[]
-  > {
+  async listIrrevocable(
+    options: IrrevocableOptions & { readonly limit?: number | undefined } = {},
+  ): Promise<readonly IrrevocableLease[]> {
+    const table = { ...irrevocableOptions, limit: 'value' } as const;
+    const { include_child_namespaces, limit, ...own } = this.#endpoints.readCall(
+      'leases.listIrrevocable',
+      options,
+      table,
+    );
     if (limit !== undefined) checkInteger('limit', limit, { min: 1 });
     const query = { type: 'irrevocable', include_child_namespaces, limit: limit ?? 'none' };
-    return await this.#endpoints.field('leases', 'GET /sys/leases', { ...options, query });
+    return await this.#endpoints.field('leases', 'GET /sys/leases', { ...own, query });
   }
 
   /**
@@ -81,12 +89,17 @@ export class Leases extends LeasesApi {
    *
    * Request: `GET /sys/leases/count`. Permissions: read. Retries: yes.
    */
-  countIrrevocable({ include_child_namespaces, ...options }: IrrevocableOptions = {}): Promise<{
+  async countIrrevocable(options: IrrevocableOptions = {}): Promise<{
     readonly lease_count: number;
     readonly counts: Readonly<Record<string, number>>;
   }> {
+    const { include_child_namespaces, ...own } = this.#endpoints.readCall(
+      'leases.countIrrevocable',
+      options,
+      irrevocableOptions,
+    );
     const query = { type: 'irrevocable', include_child_namespaces };
-    return this.#endpoints.data('GET /sys/leases/count', { ...options, query });
+    return await this.#endpoints.data('GET /sys/leases/count', { ...own, query });
   }
 
   /**
@@ -95,8 +108,9 @@ export class Leases extends LeasesApi {
    *
    * Request: `POST /sys/leases/revoke-force/{prefix}`. Permissions: update and sudo. Retries: yes.
    */
-  revokeForce(prefix: string, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set('POST /sys/leases/revoke-force/{+prefix}', { ...options, params: { prefix } });
+  async revokeForce(prefix: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('leases.revokeForce', options, writing);
+    await this.#endpoints.set('POST /sys/leases/revoke-force/{+prefix}', { ...own, params: { prefix } });
   }
 
   /**
@@ -105,15 +119,17 @@ export class Leases extends LeasesApi {
    *
    * Request: `POST /sys/leases/tidy`. Permissions: update. Retries: yes.
    */
-  tidy(options?: CallOptions): Promise<void> {
-    return this.#endpoints.set('POST /sys/leases/tidy', options);
+  async tidy(options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('leases.tidy', options, writing);
+    await this.#endpoints.set('POST /sys/leases/tidy', own);
   }
 
-  #walk(start: string, options: WalkOptions = {}): AsyncIterable<string> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    return walkFolders(asFolder('prefix', start), options, (prefix, call) =>
+  #walk(methodName: string, start: string, options: WalkOptions | undefined): AsyncIterable<string> {
+    const own = this.#endpoints.readCall(methodName, options, walkOptions);
+    return walkFolders(asFolder('prefix', start), own, (prefix, call) =>
       this.#endpoints.list(prefix === '' ? 'LIST /sys/leases/lookup' : 'LIST /sys/leases/lookup/{+prefix}', {
         ...call,
+        methodName,
         params: { prefix },
       }),
     );

@@ -2,12 +2,14 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import { ResponseError, UnsupportedByServerError } from '../../http/errors/error-from-response.ts';
+import { readingUnwrapped, writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';
 import { Endpoints } from '../endpoints.ts';
 import { writable } from '../write-back.ts';
-import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
+import { type BackgroundWorkOptions, backgroundWorkOptions, pollOptions } from './background-work.ts';
 
 export interface Namespace {
   readonly id: string;
@@ -51,14 +53,16 @@ export class Namespaces {
    *
    * Request: `POST /sys/namespaces/{name}`. Permissions: update. Retries: only if nothing was sent.
    */
-  create(
+  async create(
     name: string,
     request: { readonly custom_metadata?: Readonly<Record<string, string>> | null | undefined } = {},
     options?: CallOptions,
   ): Promise<Namespace> {
-    return supported(
+    const own = this.#endpoints.readCall('namespaces.create', options, writingUnwrapped);
+    checkRequest(own.methodName, request ?? {}, '{ custom_metadata }');
+    return await supported(
       this.#endpoints.data('POST /sys/namespaces/{name}', {
-        ...at(name, options),
+        ...at(name, own),
         body: settingsOf(request),
       }),
     );
@@ -69,8 +73,9 @@ export class Namespaces {
    *
    * Request: `GET /sys/namespaces/{name}`. Permissions: read. Retries: yes.
    */
-  read(name: string, options?: CallOptions): Promise<Namespace> {
-    return supported(this.#endpoints.data('GET /sys/namespaces/{name}', at(name, options)));
+  async read(name: string, options?: CallOptions): Promise<Namespace> {
+    const own = this.#endpoints.readCall('namespaces.read', options, readingUnwrapped);
+    return await supported(this.#endpoints.data('GET /sys/namespaces/{name}', at(name, own)));
   }
 
   /**
@@ -78,8 +83,9 @@ export class Namespaces {
    *
    * Request: `LIST /sys/namespaces`. Permissions: list. Retries: yes.
    */
-  list(options?: CallOptions): Promise<readonly string[]> {
-    return supported(this.#endpoints.list('LIST /sys/namespaces', options));
+  async list(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('namespaces.list', options, readingUnwrapped);
+    return await supported(this.#endpoints.list('LIST /sys/namespaces', own));
   }
 
   /**
@@ -87,14 +93,16 @@ export class Namespaces {
    *
    * Request: `PATCH /sys/namespaces/{name}`. Permissions: patch. Retries: yes.
    */
-  patch(
+  async patch(
     name: string,
     change: { readonly custom_metadata: Readonly<Record<string, string | null>> | null },
     options?: CallOptions,
   ): Promise<Namespace> {
-    return supported(
+    const own = this.#endpoints.readCall('namespaces.patch', options, writingUnwrapped);
+    checkRequest(own.methodName, change ?? {}, '{ custom_metadata }');
+    return await supported(
       this.#endpoints.data('PATCH /sys/namespaces/{name}', {
-        ...at(name, options),
+        ...at(name, own),
         body: settingsOf(change),
         repeat: 'safe',
       }),
@@ -108,10 +116,10 @@ export class Namespaces {
    * Request: `DELETE /sys/namespaces/{name}`, then `GET`. Permissions: delete and read. Retries: yes.
    */
   async delete(name: string, options: BackgroundWorkOptions = {}): Promise<void> {
-    const polling = pollOptions(this.#vault.clock, 'namespaces.delete', options);
-    await supported(
-      this.#endpoints.set('DELETE /sys/namespaces/{name}', at(name, { signal: options.signal })),
-    );
+    const own = this.#endpoints.readCall('namespaces.delete', options, backgroundWorkOptions);
+    const polling = pollOptions(this.#vault.clock, own.methodName, own);
+    const call = { signal: own.signal, methodName: own.methodName };
+    await supported(this.#endpoints.set('DELETE /sys/namespaces/{name}', at(name, call)));
     await pollUntil(
       signal => unlessMissing(this.read(name, { signal })),
       found => found === undefined,
@@ -129,7 +137,8 @@ export class Namespaces {
    * Request: `POST /sys/namespaces/api-lock/lock/{name}`. Permissions: update. Retries: never.
    */
   async lock(name: string, options?: CallOptions): Promise<Secret> {
-    const call = { ...at(name, options), repeat: 'never' } as const;
+    const own = this.#endpoints.readCall('namespaces.lock', options, writingUnwrapped);
+    const call = { ...at(name, own), repeat: 'never' } as const;
     return new Secret(
       await supported(this.#endpoints.field('unlock_key', 'POST /sys/namespaces/api-lock/lock/{name}', call)),
     );
@@ -141,9 +150,10 @@ export class Namespaces {
    * Request: `POST /sys/namespaces/api-lock/unlock/{name}`. Permissions: update. Retries: only if nothing was sent.
    */
   async unlock(name: string, key?: string | Secret, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('namespaces.unlock', options, writingUnwrapped);
     const body = key === undefined ? {} : { unlock_key: new Secret(credentialText('key', key)) };
     await supported(
-      this.#endpoints.send('POST /sys/namespaces/api-lock/unlock/{name}', { ...at(name, options), body }),
+      this.#endpoints.send('POST /sys/namespaces/api-lock/unlock/{name}', { ...at(name, own), body }),
     );
   }
 }
@@ -153,7 +163,7 @@ function settingsOf(request: object): object {
 }
 
 /** Accepts a name with a trailing slash, as `list` returns it. */
-function at(name: string, options: CallOptions | undefined): CallOptions & { params: { name: string } } {
+function at(name: string, options: CallOptions): CallOptions & { params: { name: string } } {
   return { ...options, params: { name: typeof name === 'string' ? name.replace(/\/$/, '') : name } };
 }
 

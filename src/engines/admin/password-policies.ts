@@ -1,7 +1,9 @@
 import { checkInteger } from '../../core/check-number.ts';
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
+import { readingUnwrapped, writing } from '../../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 
@@ -11,6 +13,12 @@ export interface PasswordRules {
   /** Passwords use the characters of all rules, and at least `minChars` (default 0) of each. */
   readonly rules: readonly { readonly charset: string; readonly minChars?: number | undefined }[];
 }
+
+const policyFields: OptionTable<PasswordRules> = { length: 'value', rules: 'value' };
+const ruleFields: OptionTable<PasswordRules['rules'][number]> = {
+  charset: 'value',
+  minChars: 'protective value',
+};
 
 /**
  * Returns the methods for password policies, which define how the server generates passwords.
@@ -39,21 +47,28 @@ export class PasswordPolicies {
    * Request: `POST /sys/policies/password/{name}`. Permissions: update. Retries: yes.
    */
   async write(name: string, policy: PasswordRules | string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('passwordPolicies.write', options, writing);
     const body = { policy: typeof policy === 'string' ? policy.replace(/^\ufeff/, '') : render(policy) };
-    await this.#endpoints.set('POST /sys/policies/password/{name}', { ...options, params: { name }, body });
+    if (typeof policy !== 'string') {
+      this.#endpoints.checkPicked(own.methodName, policy, policyFields);
+      for (const rule of policy.rules) this.#endpoints.checkPicked(own.methodName, rule, ruleFields);
+    }
+    await this.#endpoints.set('POST /sys/policies/password/{name}', { ...own, params: { name }, body });
   }
 
   /** Returns the HCL of a policy. Request: `GET /sys/policies/password/{name}`. Permissions: read. Retries: yes. */
-  read(name: string, options?: CallOptions): Promise<string> {
-    return this.#endpoints.field('policy', 'GET /sys/policies/password/{name}', {
-      ...options,
+  async read(name: string, options?: CallOptions): Promise<string> {
+    const own = this.#endpoints.readCall('passwordPolicies.read', options, readingUnwrapped);
+    return await this.#endpoints.field('policy', 'GET /sys/policies/password/{name}', {
+      ...own,
       params: { name },
     });
   }
 
   /** Returns the names of all policies. Request: `LIST /sys/policies/password`. Permissions: list. Retries: yes. */
-  list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.list('LIST /sys/policies/password', options);
+  async list(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('passwordPolicies.list', options, readingUnwrapped);
+    return await this.#endpoints.list('LIST /sys/policies/password', own);
   }
 
   /**
@@ -61,8 +76,9 @@ export class PasswordPolicies {
    *
    * Request: `DELETE /sys/policies/password/{name}`. Permissions: delete. Retries: yes.
    */
-  delete(name: string, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set('DELETE /sys/policies/password/{name}', { ...options, params: { name } });
+  async delete(name: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('passwordPolicies.delete', options, writing);
+    await this.#endpoints.set('DELETE /sys/policies/password/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -71,7 +87,8 @@ export class PasswordPolicies {
    * Request: `GET /sys/policies/password/{name}/generate`. Permissions: read. Retries: yes.
    */
   async generate(name: string, options?: CallOptions): Promise<Secret> {
-    const call = { ...options, params: { name } };
+    const own = this.#endpoints.readCall('passwordPolicies.generate', options, readingUnwrapped);
+    const call = { ...own, params: { name } };
     return new Secret(
       await this.#endpoints.field('password', 'GET /sys/policies/password/{name}/generate', call),
     );

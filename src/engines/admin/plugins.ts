@@ -1,7 +1,12 @@
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
 import { warnOnce } from '../../core/warn-once.ts';
+import type { Call } from '../../http/request/call.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
+import { findLimit } from '../../http/request/check-limits.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import { recordName } from '../../http/request/record-name.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
@@ -30,6 +35,22 @@ export interface PluginRequest extends PluginRef {
   /** Vault only: the plugin runtime for `oci_image`. */
   readonly runtime?: string | undefined;
 }
+
+/** The request that has registered a plugin also refers to it. */
+const refFields: OptionTable<PluginRequest> = {
+  type: 'value',
+  name: 'value',
+  version: 'value',
+  command: 'unused',
+  sha256: 'unused',
+  args: 'unused',
+  env: 'unused',
+  oci_image: 'unused',
+  runtime: 'unused',
+};
+
+/** A mount calls it `plugin_version`. */
+const versionNames = ['version', 'plugin_version'];
 
 export interface PluginSummary extends PluginRef {
   readonly builtin: boolean;
@@ -68,8 +89,9 @@ export class Plugins {
    *
    * Request: `GET /sys/plugins/catalog`. Permissions: read. Retries: yes.
    */
-  list(options?: CallOptions): Promise<readonly PluginSummary[]> {
-    return this.#endpoints.field('detailed', 'GET /sys/plugins/catalog', options);
+  async list(options?: CallOptions): Promise<readonly PluginSummary[]> {
+    const own = this.#endpoints.readCall('plugins.list', options, readingUnwrapped);
+    return await this.#endpoints.field('detailed', 'GET /sys/plugins/catalog', own);
   }
 
   /**
@@ -78,7 +100,8 @@ export class Plugins {
    * Request: `GET /sys/plugins/catalog/{type}/{name}`. Permissions: read and sudo. Retries: yes.
    */
   async read(plugin: PluginRef, options?: CallOptions): Promise<PluginInfo> {
-    const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
+    const own = this.#endpoints.readCall('plugins.read', options, readingUnwrapped);
+    const call = { ...own, ...this.#at(own.methodName, plugin) };
     return await this.#endpoints.data('GET /sys/plugins/catalog/{type}/{+name}', call);
   }
 
@@ -89,26 +112,22 @@ export class Plugins {
    * Request: `POST /sys/plugins/catalog/{type}/{name}`. Permissions: update and sudo. Retries: yes.
    */
   async register(plugin: WithNulls<PluginRequest, 'args'>, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('plugins.register', options, writing);
     const params = paramsOf(plugin);
+    checkRequest(own.methodName, plugin, '{ type, name, command, sha256 }');
     const { type, name, ...body } = plugin;
     if (!/^[0-9a-f]{64}$/i.test(body.sha256))
       throw new InvalidInputError(
         'sha256',
         'must be 64 hex digits, without the file name that sha256sum prints',
       );
-    await this.#endpoints.set('POST /sys/plugins/catalog/{type}/{+name}', { ...options, params, body });
+    await this.#endpoints.set('POST /sys/plugins/catalog/{type}/{+name}', { ...own, params, body });
     if (wasRead(plugin, ['builtin']) && plugin.env === undefined) {
       const message =
         'plugins.register: a read does not return "env", so the entry now has none; pass "env" again, or [] if it needs none';
       warnOnce(message, message);
     }
-    await this.#endpoints.warnIfDropped(
-      'plugins.register',
-      'openbao',
-      ['oci_image', 'runtime'],
-      body,
-      options,
-    );
+    await this.#endpoints.warnIfDropped('plugins.register', 'openbao', ['oci_image', 'runtime'], body, own);
   }
 
   /**
@@ -117,7 +136,14 @@ export class Plugins {
    * Request: `DELETE /sys/plugins/catalog/{type}/{name}`. Permissions: delete and sudo. Retries: yes.
    */
   async deregister(plugin: PluginRef, options?: CallOptions): Promise<void> {
-    const call = { ...options, params: paramsOf(plugin), query: { version: plugin.version } };
+    const lost = findLimit(plugin, versionNames) ?? findLimit(options, versionNames);
+    if (lost !== undefined && !plugin?.version)
+      throw new InvalidInputError(
+        lost,
+        'has no effect here, so the entry without a version would be removed; pass { type, name, version }',
+      );
+    const own = this.#endpoints.readCall('plugins.deregister', options, writing);
+    const call = { ...own, ...this.#at(own.methodName, plugin) };
     await this.#endpoints.set('DELETE /sys/plugins/catalog/{type}/{+name}', call);
   }
 
@@ -132,7 +158,15 @@ export class Plugins {
     },
     options?: CallOptions,
   ): Promise<void> {
-    await this.#endpoints.send('POST /sys/plugins/reload/backend', { ...options, body: request });
+    const own = this.#endpoints.readCall('plugins.reload', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ plugin } or { mounts }');
+    await this.#endpoints.send('POST /sys/plugins/reload/backend', { ...own, body: request });
+  }
+
+  #at(methodName: string, plugin: PluginRef): Pick<Call, 'params' | 'query'> {
+    const params = paramsOf(plugin);
+    if (!wasRead(plugin, ['builtin'])) this.#endpoints.checkPicked(methodName, plugin, refFields);
+    return { params, query: { version: plugin.version } };
   }
 }
 

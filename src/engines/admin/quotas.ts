@@ -2,6 +2,8 @@ import { checkNumber } from '../../core/check-number.ts';
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import { isRequested, warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
@@ -72,15 +74,17 @@ export class Quotas {
    * Request: `POST /sys/quotas/rate-limit/{name}`. Permissions: update. Retries: yes.
    */
   async writeRateLimit(name: string, limit: RateLimitRequest, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('quotas.writeRateLimit', options, writing);
     checkNumber('rate', limit?.rate);
     if (typeof limit.path !== 'string')
       throw new InvalidInputError('path', 'must be the path to limit, or "" for the whole server');
+    checkRequest(own.methodName, limit, '{ path, rate }');
     for (const field of ['interval', 'block_interval'] as const) {
       if (durationMs(limit[field] ?? 0, field) % 1000 !== 0)
         throw new InvalidInputError(field, 'must be whole seconds');
     }
     await this.#endpoints.set('POST /sys/quotas/rate-limit/{name}', {
-      ...options,
+      ...own,
       params: { name },
       body: limit,
     });
@@ -91,13 +95,15 @@ export class Quotas {
    *
    * Request: `GET /sys/quotas/rate-limit/{name}`. Permissions: read. Retries: yes.
    */
-  readRateLimit(name: string, options?: CallOptions): Promise<RateLimit> {
-    return this.#endpoints.data('GET /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
+  async readRateLimit(name: string, options?: CallOptions): Promise<RateLimit> {
+    const own = this.#endpoints.readCall('quotas.readRateLimit', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /sys/quotas/rate-limit/{name}', { ...own, params: { name } });
   }
 
   /** Returns the names of all limits. Request: `LIST /sys/quotas/rate-limit`. Permissions: list. Retries: yes. */
-  listRateLimits(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.list('LIST /sys/quotas/rate-limit', options);
+  async listRateLimits(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('quotas.listRateLimits', options, readingUnwrapped);
+    return await this.#endpoints.list('LIST /sys/quotas/rate-limit', own);
   }
 
   /**
@@ -105,8 +111,9 @@ export class Quotas {
    *
    * Request: `DELETE /sys/quotas/rate-limit/{name}`. Permissions: delete. Retries: yes.
    */
-  deleteRateLimit(name: string, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set('DELETE /sys/quotas/rate-limit/{name}', { ...options, params: { name } });
+  async deleteRateLimit(name: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('quotas.deleteRateLimit', options, writing);
+    await this.#endpoints.set('DELETE /sys/quotas/rate-limit/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -114,8 +121,9 @@ export class Quotas {
    *
    * Request: `GET /sys/quotas/config`. Permissions: read. Retries: yes.
    */
-  readConfig(options?: CallOptions): Promise<QuotaConfig> {
-    return this.#endpoints.data('GET /sys/quotas/config', options);
+  async readConfig(options?: CallOptions): Promise<QuotaConfig> {
+    const own = this.#endpoints.readCall('quotas.readConfig', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /sys/quotas/config', own);
   }
 
   /**
@@ -125,10 +133,12 @@ export class Quotas {
    * Request: `GET`, then `POST /sys/quotas/config`. Permissions: read and update. Retries: yes.
    */
   async configure(change: Partial<QuotaConfig>, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('quotas.configure', options, writingUnwrapped);
+    checkRequest(own.methodName, change ?? {}, '{ rate_limit_exempt_paths }');
     const given = Object.entries({ ...change }).filter(([, value]) => value !== undefined);
-    const stored = await this.readConfig(options);
+    const stored = await this.readConfig(own);
     const body = { ...stored, ...Object.fromEntries(given) };
-    await this.#endpoints.set('POST /sys/quotas/config', { ...options, body });
+    await this.#endpoints.set('POST /sys/quotas/config', { ...own, body });
     const field = 'absolute_rate_limit_exempt_paths';
     if (isRequested(body[field]) && !(field in stored))
       warnOfNoEffect('quotas.configure', field, 'use "rate_limit_exempt_paths"', 'on this server');

@@ -1,16 +1,26 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { readPlan } from '../../core/options/read-plan.ts';
+import { type OptionTable, wrongForm } from '../../core/options/table.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { withOptions } from '../../http/request/with-options.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
 import { Endpoints } from '../endpoints.ts';
-import { type BackgroundWorkOptions, pollOptions } from './background-work.ts';
+import { type BackgroundWorkOptions, backgroundWorkOptions, pollOptions } from './background-work.ts';
 
 export interface RemountOptions extends BackgroundWorkOptions {
   /** The path of a secrets engine, or `auth/` and the path of an auth method. */
   readonly from: string;
   readonly to: string;
 }
+
+const remountOptions: OptionTable<RemountOptions> = {
+  from: 'value',
+  to: 'value',
+  ...backgroundWorkOptions,
+  [wrongForm]: () => {
+    throw new InvalidInputError('from', 'must be in an object; call remount(vault, { from, to })');
+  },
+};
 
 /**
  * Moves a secrets engine or an auth method to another path with its data, and waits until that is done. The
@@ -32,8 +42,8 @@ export async function remount(
   waiting?: Omit<RemountOptions, 'from' | 'to'>,
 ): Promise<void> {
   const client = clientOf(vault);
-  const options = withOptions(plan, waiting);
-  const body = { from: options?.from, to: options?.to };
+  const options = readPlan('remount', plan, waiting, remountOptions, client);
+  const body = { from: options.from, to: options.to };
   for (const [name, path] of Object.entries(body)) {
     if (typeof path !== 'string' || path === '')
       throw new InvalidInputError(name, 'must be a path such as "secret" or "auth/approle"');
@@ -41,7 +51,11 @@ export async function remount(
   // Only the active node knows the status, and only in its memory.
   const endpoints = new Endpoints(client.withReads('leader'));
   const polling = pollOptions(client.clock, 'remount', options);
-  const id = await endpoints.field('migration_id', 'POST /sys/remount', { body, signal: options.signal });
+  const id = await endpoints.field('migration_id', 'POST /sys/remount', {
+    body,
+    signal: options.signal,
+    methodName: 'remount',
+  });
   const status = await pollUntil(
     signal => readStatus(endpoints, id, signal),
     status => status !== 'in-progress',

@@ -1,9 +1,12 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { isRecord, isSame } from '../../core/json.ts';
+import { formOf } from '../../core/options/form.ts';
+import { normalize } from '../../core/options/names.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { revealIfSecret } from '../../core/secret.ts';
 import { warnOnce } from '../../core/warn-once.ts';
 import { withoutFields } from '../../core/without-fields.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Stored = Fields | 'missing' | 'unknown';
@@ -13,6 +16,17 @@ const readNames = ['connection_details', 'root_credentials_rotate_statements'];
 
 /** A read masks the password of a URL, and percent-encodes a connection string that is no URL. */
 const alteredByRead = /^[^/]*\/\/[^/:]*:xxxxx@|^\w+=\S*%20|%7B%7B(?:username|password)/;
+
+/** The fields of `DatabaseConnectionInput` that have several words. */
+const ownFields =
+  /^(?:plugin(?:name|version)|connectionurl|allowedroles|verifyconnection|rootrotationstatements|passwordpolicy|usernametemplate)$/;
+
+/** Reports our own fields in camelCase. Any other goes to the plugin, which may spell its fields that way. */
+export function checkConnection(methodName: string, request: Fields): void {
+  const own = Object.entries(request).filter(([name]) => ownFields.test(normalize(name)));
+  const fields = formOf(request) === undefined ? Object.fromEntries(own) : request;
+  checkRequest(methodName, fields, '{ plugin_name, connection_url }');
+}
 
 /**
  * Returns the body that writes a connection, which may have been spread from a read. Servers merge it into the

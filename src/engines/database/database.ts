@@ -3,19 +3,22 @@ import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { isRecord } from '../../core/json.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { WithSecrets } from '../../core/secret.ts';
 import { linkSession, sessionOf } from '../../core/session-link.ts';
 import { warnOnce } from '../../core/warn-once.ts';
 import { withoutFields } from '../../core/without-fields.ts';
-import { findLimit } from '../../http/request/check-limits.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRole } from '../../http/request/check-request.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import type { ListOptions } from '../../http/response/list-keys.ts';
+import { listOptions } from '../../http/response/list-keys.ts';
 import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import type { LeaseIssue } from '../../secrets/leases/lease.ts';
 import { Endpoints } from '../endpoints.ts';
 import { wasRead } from '../write-back.ts';
-import { connectionBody } from './connection-body.ts';
+import { checkConnection, connectionBody } from './connection-body.ts';
 import type {
   DatabaseConnection,
   DatabaseConnectionInput,
@@ -27,6 +30,14 @@ import type {
   DatabaseStaticRoleInput,
 } from './database-types.ts';
 import { roleWithSameUser } from './role-with-same-user.ts';
+
+const setOnRole = { ignored: 'set "default_ttl" and "max_ttl" on the role' };
+const credentialsOptions: OptionTable<CallOptions> = {
+  ...readingUnwrapped,
+  ttl: setOnRole,
+  default_ttl: setOnRole,
+  max_ttl: setOnRole,
+};
 
 /**
  * Returns the methods of a database engine, which creates database users with a lease and rotates the
@@ -65,13 +76,10 @@ export class Database {
     role: string,
     options?: CallOptions,
   ): Promise<Envelope<Data>> {
-    const dropped = findLimit(options, ['ttl', 'default_ttl', 'max_ttl']);
-    if (dropped !== undefined) {
-      const message = `database.credentials: "${dropped}" has no effect; set "default_ttl" and "max_ttl" on the role`;
-      warnOnce(message, message);
-    }
+    const own = this.#endpoints.readCall('database.credentials', options, credentialsOptions);
     const { status: _, ...envelope } = await this.#endpoints.send('GET /{+database}/creds/{name}', {
-      ...uncached(options ?? {}),
+      ...uncached(own),
+      returnsWarnings: true,
       params: { name: role },
       repeat: 'unsent',
       needs: ['lease_id', 'data.username'],
@@ -96,9 +104,13 @@ export class Database {
    *
    * Request: `GET /{database}/static-creds/{name}`. Permissions: read. Retries: yes.
    */
-  staticCredentials<Data = DatabaseStaticCredentials>(role: string, options?: CallOptions): Promise<Data> {
-    return this.#endpoints.data('GET /{+database}/static-creds/{name}', {
-      ...options,
+  async staticCredentials<Data = DatabaseStaticCredentials>(
+    role: string,
+    options?: CallOptions,
+  ): Promise<Data> {
+    const own = this.#endpoints.readCall('database.staticCredentials', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /{+database}/static-creds/{name}', {
+      ...own,
       params: { name: role },
     });
   }
@@ -119,11 +131,14 @@ export class Database {
       | DatabaseConnection,
     options?: CallOptions,
   ): Promise<void> {
-    const body = await connectionBody(checked('connection', connection), () =>
-      this.#endpoints.check('GET /{+database}/config/{name}', { name }, options),
+    const own = this.#endpoints.readCall('database.writeConnection', options, writingUnwrapped);
+    const fields = checked('connection', connection);
+    checkConnection(own.methodName, fields);
+    const body = await connectionBody(fields, () =>
+      this.#endpoints.check('GET /{+database}/config/{name}', { name }, own),
     );
     await this.#endpoints.send('POST /{+database}/config/{name}', {
-      ...options,
+      ...own,
       params: { name },
       body,
       repeat: 'unsent',
@@ -135,8 +150,9 @@ export class Database {
    *
    * Request: `GET /{database}/config/{name}`. Permissions: read. Retries: yes.
    */
-  readConnection(name: string, options?: CallOptions): Promise<DatabaseConnection> {
-    return this.#endpoints.data('GET /{+database}/config/{name}', { ...options, params: { name } });
+  async readConnection(name: string, options?: CallOptions): Promise<DatabaseConnection> {
+    const own = this.#endpoints.readCall('database.readConnection', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /{+database}/config/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -144,8 +160,9 @@ export class Database {
    *
    * Request: `LIST /{database}/config`. Permissions: list. Retries: yes.
    */
-  listConnections(options?: ListOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+database}/config', options);
+  async listConnections(options?: ListOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('database.listConnections', options, listOptions);
+    return await this.#endpoints.listPages('LIST /{+database}/config', own);
   }
 
   /**
@@ -155,7 +172,8 @@ export class Database {
    * Request: `DELETE /{database}/config/{name}`. Permissions: delete. Retries: yes.
    */
   async deleteConnection(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('DELETE /{+database}/config/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('database.deleteConnection', options, writing);
+    await this.#endpoints.set('DELETE /{+database}/config/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -164,7 +182,8 @@ export class Database {
    * Request: `POST /{database}/reset/{name}`. Permissions: update. Retries: yes.
    */
   async resetConnection(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('POST /{+database}/reset/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('database.resetConnection', options, writing);
+    await this.#endpoints.set('POST /{+database}/reset/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -174,8 +193,9 @@ export class Database {
    * Request: `POST /{database}/rotate-root/{name}`. Permissions: update. Retries: only if nothing was sent.
    */
   async rotateRoot(connection: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('database.rotateRoot', options, writingUnwrapped);
     await this.#endpoints.send('POST /{+database}/rotate-root/{name}', {
-      ...options,
+      ...own,
       params: { name: connection },
       repeat: 'unsent',
     });
@@ -187,11 +207,10 @@ export class Database {
    * Request: `POST /{database}/roles/{name}`. Permissions: create, or update if it exists. Retries: yes.
    */
   async writeRole(name: string, role: DatabaseRoleInput, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('POST /{+database}/roles/{name}', {
-      ...options,
-      params: { name },
-      body: checked('role', role),
-    });
+    const own = this.#endpoints.readCall('database.writeRole', options, writing);
+    const body = checked('role', role);
+    checkRole(own.methodName, body, '{ db_name, creation_statements }');
+    await this.#endpoints.set('POST /{+database}/roles/{name}', { ...own, params: { name }, body });
   }
 
   /**
@@ -199,8 +218,9 @@ export class Database {
    *
    * Request: `GET /{database}/roles/{name}`. Permissions: read. Retries: yes.
    */
-  readRole(name: string, options?: CallOptions): Promise<DatabaseRole> {
-    return this.#endpoints.data('GET /{+database}/roles/{name}', { ...options, params: { name } });
+  async readRole(name: string, options?: CallOptions): Promise<DatabaseRole> {
+    const own = this.#endpoints.readCall('database.readRole', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /{+database}/roles/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -208,8 +228,9 @@ export class Database {
    *
    * Request: `LIST /{database}/roles`. Permissions: list. Retries: yes.
    */
-  listRoles(options?: ListOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+database}/roles', options);
+  async listRoles(options?: ListOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('database.listRoles', options, listOptions);
+    return await this.#endpoints.listPages('LIST /{+database}/roles', own);
   }
 
   /**
@@ -218,7 +239,8 @@ export class Database {
    * Request: `DELETE /{database}/roles/{name}`. Permissions: delete. Retries: yes.
    */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('DELETE /{+database}/roles/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('database.deleteRole', options, writing);
+    await this.#endpoints.set('DELETE /{+database}/roles/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -230,12 +252,14 @@ export class Database {
    * nothing was sent.
    */
   async writeStaticRole(name: string, role: DatabaseStaticRoleInput, options?: CallOptions): Promise<void> {
-    const method = 'database.writeStaticRole';
+    const own = this.#endpoints.readCall('database.writeStaticRole', options, writingUnwrapped);
+    const method = own.methodName;
     const readOnly = ['last_vault_rotation'];
     const body = withoutFields(checked('role', role), readOnly);
-    const other = wasRead(role, readOnly) && (await roleWithSameUser(this.#endpoints, name, role, options));
+    checkRole(method, body, '{ db_name, username, rotation_period }');
+    const other = wasRead(role, readOnly) && (await roleWithSameUser(this.#endpoints, name, role, own));
     await this.#endpoints.send('POST /{+database}/static-roles/{name}', {
-      ...options,
+      ...own,
       params: { name },
       body,
       repeat: 'unsent',
@@ -246,7 +270,7 @@ export class Database {
     }
     if (role.rotation_window && !role.rotation_schedule)
       warnOfNoEffect(method, 'rotation_window', 'pass it together with "rotation_schedule"');
-    await this.#endpoints.warnIfDropped(method, 'openbao', ['rotation_schedule'], role, options);
+    await this.#endpoints.warnIfDropped(method, 'openbao', ['rotation_schedule'], role, own);
   }
 
   /**
@@ -254,8 +278,9 @@ export class Database {
    *
    * Request: `GET /{database}/static-roles/{name}`. Permissions: read. Retries: yes.
    */
-  readStaticRole(name: string, options?: CallOptions): Promise<DatabaseStaticRole> {
-    return this.#endpoints.data('GET /{+database}/static-roles/{name}', { ...options, params: { name } });
+  async readStaticRole(name: string, options?: CallOptions): Promise<DatabaseStaticRole> {
+    const own = this.#endpoints.readCall('database.readStaticRole', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /{+database}/static-roles/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -263,8 +288,9 @@ export class Database {
    *
    * Request: `LIST /{database}/static-roles`. Permissions: list. Retries: yes.
    */
-  listStaticRoles(options?: ListOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+database}/static-roles', options);
+  async listStaticRoles(options?: ListOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('database.listStaticRoles', options, listOptions);
+    return await this.#endpoints.listPages('LIST /{+database}/static-roles', own);
   }
 
   /**
@@ -273,7 +299,8 @@ export class Database {
    * Request: `DELETE /{database}/static-roles/{name}`. Permissions: delete. Retries: yes.
    */
   async deleteStaticRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('DELETE /{+database}/static-roles/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('database.deleteStaticRole', options, writing);
+    await this.#endpoints.set('DELETE /{+database}/static-roles/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -282,8 +309,9 @@ export class Database {
    * Request: `POST /{database}/rotate-role/{name}`. Permissions: update. Retries: only if nothing was sent.
    */
   async rotateStaticRole(name: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('database.rotateStaticRole', options, writingUnwrapped);
     await this.#endpoints.send('POST /{+database}/rotate-role/{name}', {
-      ...options,
+      ...own,
       params: { name },
       repeat: 'unsent',
     });

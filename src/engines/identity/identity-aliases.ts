@@ -2,12 +2,16 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { credentialText } from '../../core/secret.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { WithNulls } from '../write-back.ts';
 import { aliasBody } from './identity-bodies.ts';
 import { IdentityRecords } from './identity-records.ts';
 import type { Entity, Group, GroupAliasRequest, IdentityAlias } from './identity-types.ts';
+
+const example = '{ name, mount_accessor, canonical_id }';
 
 /**
  * The methods of `identity(vault).entityAliases` and `.groupAliases`. In the routes, `{kind}` is `entity` or
@@ -38,24 +42,29 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     request: Request | (GroupAliasRequest & WithNulls<Request, 'custom_metadata'>),
     options?: CallOptions,
   ): Promise<string> {
+    const own = this.#endpoints.readCall(`${this.#kind}Aliases.write`, options, writingUnwrapped);
     // Without `canonical_id`, the server would create a new owner.
     credentialText('canonical_id', request?.canonical_id);
-    const owner = await this.#owners.lookup(request, options);
+    checkRequest(own.methodName, request, example);
+    const owner = await this.#owners.lookup(
+      { name: request.name, mount_accessor: request.mount_accessor },
+      own,
+    );
     const aliases = owner === undefined ? [] : 'aliases' in owner ? owner.aliases : [owner.alias];
     const id =
       aliases.find(alias => alias.mount_accessor === request.mount_accessor)?.id ??
-      (await this.#renamed(request, options));
+      (await this.#renamed(request, own));
     if (this.#kind === 'group' && owner?.id !== request.canonical_id) {
       if (owner !== undefined)
         throw aliasConflictError('name', `is the alias of the group "${owner.name}"`, id);
-      await this.#expectNoAlias(request.canonical_id, options);
+      await this.#expectNoAlias(request.canonical_id, own);
     }
     if (id === undefined)
       return await this.#endpoints.field('id', `POST /identity/${this.#kind}-alias`, {
-        ...options,
+        ...own,
         body: aliasBody(this.#kind, request),
       });
-    await this.update(id, request, options);
+    await this.#update(id, request, own);
     return id;
   }
 
@@ -69,8 +78,14 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
     request: Request | (GroupAliasRequest & WithNulls<Request, 'custom_metadata'>),
     options?: CallOptions,
   ): Promise<void> {
+    const own = this.#endpoints.readCall(`${this.#kind}Aliases.update`, options, writing);
+    checkRequest(own.methodName, request ?? {}, example);
+    await this.#update(id, request, own);
+  }
+
+  async #update(id: string, request: GroupAliasRequest, own: CallOptions): Promise<void> {
     await this.#endpoints.set(`POST /identity/${this.#kind}-alias/id/{id}`, {
-      ...options,
+      ...own,
       params: { id },
       body: aliasBody(this.#kind, request),
     });
@@ -79,7 +94,7 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
       'openbao',
       ['external_id', 'issuer'],
       request,
-      options,
+      own,
     );
   }
 
@@ -88,13 +103,18 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
    *
    * Request: `GET /identity/{kind}-alias/id/{id}`. Permissions: read. Retries: yes.
    */
-  read(id: string, options?: CallOptions): Promise<IdentityAlias> {
-    return this.#endpoints.data(`GET /identity/${this.#kind}-alias/id/{id}`, { ...options, params: { id } });
+  async read(id: string, options?: CallOptions): Promise<IdentityAlias> {
+    const own = this.#endpoints.readCall(`${this.#kind}Aliases.read`, options, readingUnwrapped);
+    return await this.#endpoints.data(`GET /identity/${this.#kind}-alias/id/{id}`, {
+      ...own,
+      params: { id },
+    });
   }
 
   /** Returns the ids of all aliases. Request: `LIST /identity/{kind}-alias/id`. Permissions: list. Retries: yes. */
-  list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.list(`LIST /identity/${this.#kind}-alias/id`, options);
+  async list(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall(`${this.#kind}Aliases.list`, options, readingUnwrapped);
+    return await this.#endpoints.list(`LIST /identity/${this.#kind}-alias/id`, own);
   }
 
   /**
@@ -102,9 +122,10 @@ export class IdentityAliases<Request extends GroupAliasRequest> {
    *
    * Request: `DELETE /identity/{kind}-alias/id/{id}`. Permissions: delete. Retries: yes.
    */
-  delete(id: string, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set(`DELETE /identity/${this.#kind}-alias/id/{id}`, {
-      ...options,
+  async delete(id: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall(`${this.#kind}Aliases.delete`, options, writing);
+    await this.#endpoints.set(`DELETE /identity/${this.#kind}-alias/id/{id}`, {
+      ...own,
       params: { id },
     });
   }

@@ -1,5 +1,5 @@
 import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
-import { writable } from '../write-back.ts';
+import { wasRead, writable } from '../write-back.ts';
 import type { Group, IdentityRef } from './identity-types.ts';
 
 const readOnly = ['creation_time', 'last_update_time', 'namespace_id'];
@@ -15,6 +15,11 @@ const ofRecords = [
 ];
 const memberLists = ['member_entity_ids', 'member_group_ids'] as const;
 const ofAliases = ['mount_path', 'mount_type', 'local', 'merged_from_canonical_ids'];
+
+/** Returns whether a record or an alias is the result of a read. */
+export function isStored(record: unknown): boolean {
+  return wasRead(record, readOnly);
+}
 
 /**
  * Returns the body that writes an entity or a group. Servers prefer an entity's `id` in the body to the name in

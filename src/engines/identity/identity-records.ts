@@ -1,11 +1,39 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { type AnyTable, type OptionTable, otherKeys } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { withoutFields } from '../../core/without-fields.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import { recordName } from '../../http/request/record-name.ts';
+import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { WithNulls } from '../write-back.ts';
-import { recordBody, warnOfExternalMembers } from './identity-bodies.ts';
-import type { AliasName, IdentityRef } from './identity-types.ts';
+import { isStored, recordBody, warnOfExternalMembers } from './identity-bodies.ts';
+import type { AliasName, EntityAliasRequest, IdentityRef } from './identity-types.ts';
+
+const inRequest = { ignored: 'pass it to write, as the second argument' };
+
+/** A reference may be any record of the caller's, so only the fields that would mean something to a server are reported. */
+const refFields: AnyTable = {
+  policies: inRequest,
+  metadata: inRequest,
+  disabled: inRequest,
+  member_entity_ids: inRequest,
+  member_group_ids: inRequest,
+  namespace: { ignored: 'use a client from withNamespace(namespace)' },
+  [otherKeys]: 'pass',
+};
+
+/** The request that has written an alias also finds it. */
+const aliasFields: OptionTable<EntityAliasRequest> = {
+  name: 'value',
+  mount_accessor: 'value',
+  canonical_id: 'unused',
+  custom_metadata: 'unused',
+  external_id: 'unused',
+  issuer: 'unused',
+};
 
 /**
  * The methods of `identity(vault).entities` and `.groups`. In the routes, `{kind}` is `entity` or `group`.
@@ -13,10 +41,12 @@ import type { AliasName, IdentityRef } from './identity-types.ts';
 export class IdentityRecords<Stored, Request> {
   readonly #endpoints: Endpoints;
   readonly #kind: string;
+  readonly #name: string;
 
   constructor(endpoints: Endpoints, kind: 'entity' | 'group') {
     this.#endpoints = endpoints;
     this.#kind = kind;
+    this.#name = kind === 'entity' ? 'entities' : 'groups';
   }
 
   /**
@@ -34,14 +64,22 @@ export class IdentityRecords<Stored, Request> {
       | WithNulls<Request, 'metadata' | 'policies' | 'member_entity_ids' | 'member_group_ids'>,
     options?: CallOptions,
   ): Promise<Stored> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
-    const { by, params } = this.#at(ref);
+    const own = this.#endpoints.readCall(`${this.#name}.write`, options, writingUnwrapped);
+    checkRequest(own.methodName, request ?? {}, '{ policies, metadata }');
+    const { by, params } = this.#at(own.methodName, ref, request ?? {});
+    // Without a request, a changed copy of a read can only have been meant as one.
+    if (request === undefined && isStored(ref))
+      warnOfNoEffect(
+        own.methodName,
+        'ref',
+        'only its id is used, so pass the fields to set as the second argument',
+      );
     await this.#endpoints.set(`POST /identity/${this.#kind}/${by}`, {
-      ...options,
+      ...own,
       params,
       body: recordBody(ref, request ?? {}),
     });
-    const stored = await this.read(ref, options);
+    const stored = await this.read(typeof ref === 'object' ? { id: ref.id } : ref, own);
     warnOfExternalMembers(request ?? {}, propertiesOf(stored));
     return stored;
   }
@@ -52,8 +90,9 @@ export class IdentityRecords<Stored, Request> {
    * Request: `GET /identity/{kind}/name/{name}` or `…/id/{id}`. Permissions: read. Retries: yes.
    */
   async read(ref: IdentityRef, options?: CallOptions): Promise<Stored> {
-    const { by, params } = this.#at(ref);
-    return await this.#endpoints.data(`GET /identity/${this.#kind}/${by}`, { ...options, params });
+    const own = this.#endpoints.readCall(`${this.#name}.read`, options, readingUnwrapped);
+    const { by, params } = this.#at(own.methodName, ref);
+    return await this.#endpoints.data(`GET /identity/${this.#kind}/${by}`, { ...own, params });
   }
 
   /**
@@ -61,9 +100,12 @@ export class IdentityRecords<Stored, Request> {
    *
    * Request: `POST /identity/{kind}/id/{id}`. Permissions: update. Retries: yes.
    */
-  rename(record: { readonly id: string }, name: string, options?: CallOptions): Promise<void> {
-    return this.#endpoints.set(`POST /identity/${this.#kind}/id/{id}`, {
-      ...options,
+  async rename(record: { readonly id: string }, name: string, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall(`${this.#name}.rename`, options, writing);
+    if (name === undefined) throw new InvalidInputError('name', 'is missing; call rename({ id }, name)');
+    this.#checkRef(own.methodName, record);
+    await this.#endpoints.set(`POST /identity/${this.#kind}/id/{id}`, {
+      ...own,
       params: { id: record?.id },
       body: { name },
     });
@@ -75,9 +117,11 @@ export class IdentityRecords<Stored, Request> {
    * Request: `POST /identity/lookup/{kind}`. Permissions: update. Retries: yes.
    */
   async lookup(alias: AliasName, options?: CallOptions): Promise<Stored | undefined> {
+    const own = this.#endpoints.readCall(`${this.#name}.lookup`, options, writingUnwrapped);
+    if (!isStored(alias)) this.#endpoints.checkPicked(own.methodName, alias, aliasFields);
     const body = { alias_name: alias?.name, alias_mount_accessor: alias?.mount_accessor };
     const { data } = await this.#endpoints.send<Stored>(`POST /identity/lookup/${this.#kind}`, {
-      ...options,
+      ...own,
       body,
       repeat: 'safe',
     });
@@ -85,8 +129,9 @@ export class IdentityRecords<Stored, Request> {
   }
 
   /** Returns all names. Request: `LIST /identity/{kind}/name`. Permissions: list. Retries: yes. */
-  list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.list(`LIST /identity/${this.#kind}/name`, options);
+  async list(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall(`${this.#name}.list`, options, readingUnwrapped);
+    return await this.#endpoints.list(`LIST /identity/${this.#kind}/name`, own);
   }
 
   /**
@@ -95,11 +140,25 @@ export class IdentityRecords<Stored, Request> {
    * Request: `DELETE /identity/{kind}/name/{name}` or `…/id/{id}`. Permissions: delete. Retries: yes.
    */
   async delete(ref: IdentityRef, options?: CallOptions): Promise<void> {
-    const { by, params } = this.#at(ref);
-    await this.#endpoints.set(`DELETE /identity/${this.#kind}/${by}`, { ...options, params });
+    const own = this.#endpoints.readCall(`${this.#name}.delete`, options, writing);
+    const { by, params } = this.#at(own.methodName, ref);
+    await this.#endpoints.set(`DELETE /identity/${this.#kind}/${by}`, { ...own, params });
   }
 
-  #at(ref: IdentityRef): { readonly by: string; readonly params: Readonly<Record<string, string>> } {
+  /** @param request - A field that it has too is not lost. */
+  #checkRef(methodName: string, ref: IdentityRef, request?: object): void {
+    if (typeof ref !== 'object' || ref === null || isStored(ref)) return;
+    if (ref.id === undefined)
+      throw new InvalidInputError('id', 'is missing; pass { id }, or a name as a string');
+    this.#endpoints.checkPicked(methodName, withoutFields(ref, Object.keys(request ?? {})), refFields);
+  }
+
+  #at(
+    methodName: string,
+    ref: IdentityRef,
+    request?: object,
+  ): { readonly by: string; readonly params: Readonly<Record<string, string>> } {
+    this.#checkRef(methodName, ref, request);
     return typeof ref === 'object' && ref !== null
       ? { by: 'id/{id}', params: { id: ref.id } }
       : {

@@ -1,4 +1,6 @@
 import type { ClientOrSession } from '../../core/client-of.ts';
+import { writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { IdentityAliases } from './identity-aliases.ts';
@@ -49,6 +51,8 @@ export class Identity {
    * Request: `POST /identity/entity/merge`. Permissions: update. Retries: only if nothing was sent.
    */
   async mergeEntities(request: MergeEntitiesRequest, options?: CallOptions): Promise<void> {
-    await this.#endpoints.send('POST /identity/entity/merge', { ...options, body: request });
+    const own = this.#endpoints.readCall('identity.mergeEntities', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ from_entity_ids, to_entity_id }');
+    await this.#endpoints.send('POST /identity/entity/merge', { ...own, body: request });
   }
 }

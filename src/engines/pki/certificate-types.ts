@@ -1,7 +1,8 @@
-import type { VaultErrorCode } from '../../core/errors.ts';
+import { InvalidInputError, type VaultErrorCode } from '../../core/errors.ts';
+import { cannot, type OptionTable, wrongForm } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { CallOptions } from '../../routes.ts';
-import type { SessionOptions } from '../../session/session-options.ts';
+import { type SessionOptions, sessionOptions } from '../../session/session-options.ts';
 import type { CertificateRequest } from './pki-types.ts';
 
 export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'identity' | 'renewalFraction'> {
@@ -18,6 +19,24 @@ export interface CertificateOptions extends Pick<SessionOptions, 'backoff' | 'id
   /** Stops the renewals when it fires, and the wait for the first certificate. */
   readonly signal?: AbortSignal | undefined;
 }
+
+export const certificateOptions: OptionTable<CertificateOptions> = {
+  role: 'value',
+  request: 'value',
+  mount: 'value',
+  openWithinMs: 'value',
+  operationMs: 'value',
+  backoff: sessionOptions.backoff,
+  identity: 'value',
+  renewalFraction: 'value',
+  onEvent: 'callback',
+  signal: 'value',
+  wrapTtl: cannot.wrap,
+  planOnly: cannot.plan,
+  [wrongForm]: () => {
+    throw new InvalidInputError('role', 'must be in an object; call certificate(session, { role, request })');
+  },
+};
 
 /** One certificate with its key, as PEM. Safe to log. */
 export interface CertificateVersion {

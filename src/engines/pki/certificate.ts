@@ -5,14 +5,15 @@ import { clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
 import { loginFailure } from '../../core/login-failure.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import type { Session } from '../../session/session.ts';
-import type { CertificateHandle, CertificateOptions } from './certificate-types.ts';
+import { type CertificateHandle, type CertificateOptions, certificateOptions } from './certificate-types.ts';
 import { LiveCertificate } from './live-certificate.ts';
 
 const outages: readonly VaultErrorCode[] = [
@@ -51,10 +52,10 @@ export async function certificate(
   options: CertificateOptions,
 ): Promise<CertificateHandle> {
   const vault = clientOf<VaultClient>(source, 'session');
-  checkCertificateOptions(options);
-  const { signal, openWithinMs = 30_000 } = options;
+  const own = readCertificateOptions(options, vault);
+  const { signal, openWithinMs = 30_000 } = own;
   checkTimeLimit('openWithinMs', openWithinMs);
-  const live = new LiveCertificate(vault, sessionOf<Session>(source), options);
+  const live = new LiveCertificate(vault, sessionOf<Session>(source), own);
   let last: VaultError | undefined;
   try {
     const first = live.obtain(error => {
@@ -81,11 +82,11 @@ export async function certificate(
   }
 }
 
-function checkCertificateOptions(options: CertificateOptions): void {
-  checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
-  if (typeof options?.role !== 'string')
-    throw new InvalidInputError('role', 'must be the name of a PKI role');
-  checkLimits(certificateLimits, options.request, options);
+function readCertificateOptions(given: CertificateOptions, vault: VaultClient): CertificateOptions {
+  checkLimits(certificateLimits, given?.request, given);
+  const options = readOptions('certificate', given, certificateOptions, vault);
+  if (typeof options.role !== 'string') throw new InvalidInputError('role', 'must be the name of a PKI role');
+  checkRequest('certificate', options.request, '{ role, request: { common_name } }');
   for (const name of ['format', 'not_after']) {
     if (propertiesOf(options.request)[name] === undefined) continue;
     throw new InvalidInputError(
@@ -93,4 +94,5 @@ function checkCertificateOptions(options: CertificateOptions): void {
       'cannot be set for a certificate that renews itself; leave it out',
     );
   }
+  return options;
 }

@@ -22,9 +22,6 @@ export function issueCall(params: Call['params'], request: PkiIssueRequest): Iss
 
 /** Validates a request, and returns it in the form that servers accept. */
 export function certificateBody(request: CertificateRequest): CertificateRequest {
-  if (typeof request !== 'object' || request === null || Array.isArray(request)) {
-    throw new InvalidInputError('request', 'must be an object such as { common_name: "app.example.com" }');
-  }
   checkTtl(request.ttl);
   return { ...request, alt_names: joinNames('alt_names', request.alt_names) };
 }

@@ -8,6 +8,8 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { loginFailure } from '../../core/login-failure.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { priorityController } from '../../core/priority.ts';
 import { sessionOf } from '../../core/session-link.ts';
@@ -25,6 +27,7 @@ import { noBinding, type TokenBinding, TokenFollower } from '../../renewal/token
 import { isBeingReplaced, ReplacementWait } from '../../renewal/wait-for-replacement.ts';
 import type { CallOptions } from '../../routes.ts';
 import { CallerFallback, fallbackPatienceMs } from '../../secrets/caller-fallback.ts';
+import { listenerOptions } from '../../secrets/leases/lease.ts';
 import type { Session } from '../../session/session.ts';
 import { renewalConfig } from '../../session/session-options.ts';
 import type {
@@ -48,6 +51,9 @@ const minLifetimeMs = 1000;
 
 /** These delays are shorter than after a denied login, because there is no lockout to wait for. */
 const deniedBackoff = { minMs: 1000, maxMs: 30_000 };
+
+const readyOptions: OptionTable<CallOptions> = { signal: 'value', timeoutMs: 'value' };
+const renewOptions: OptionTable<Pick<CallOptions, 'signal'>> = { signal: 'value', planOnly: cannot.plan };
 
 /** Runs the state machine of `renewal/` for one certificate, with a "login" issuing a new certificate. */
 export class LiveCertificate implements CertificateHandle {
@@ -91,7 +97,12 @@ export class LiveCertificate implements CertificateHandle {
       { operationMs, backoff, identity, renewalFraction, deniedBackoff },
       vault.random,
     );
-    this.#call = { ...issueCall({ pki: mount, role }, request), timeoutMs: operationMs };
+    this.#call = {
+      ...issueCall({ pki: mount, role }, request),
+      timeoutMs: operationMs,
+      methodName: 'certificate',
+      returnsWarnings: true,
+    };
     this.#time = new ElapsedTime(vault.clock);
     this.#held = new HeldCertificates(vault.clock, this.#time);
     if (onEvent) this.#feed.listen(onEvent);
@@ -118,10 +129,8 @@ export class LiveCertificate implements CertificateHandle {
     return this.#feed.listen(listener);
   }
 
-  onChange(
-    listener: (version: CertificateVersion) => unknown,
-    { onError = warn }: ListenerOptions = {},
-  ): () => void {
+  onChange(listener: (version: CertificateVersion) => unknown, options?: ListenerOptions): () => void {
+    const { onError = warn } = readOptions('certificate.onChange', options, listenerOptions, this.#vault);
     return this.#held.listen(listener, onError);
   }
 
@@ -139,7 +148,13 @@ export class LiveCertificate implements CertificateHandle {
     return this.#callers.during(() => this.#ready(options));
   }
 
-  async #ready({ signal, timeoutMs = 30_000 }: CallOptions): Promise<CertificateVersion> {
+  async #ready(options: CallOptions): Promise<CertificateVersion> {
+    const { signal, timeoutMs = 30_000 } = readOptions(
+      'certificate.ready',
+      options,
+      readyOptions,
+      this.#vault,
+    );
     checkTimeLimit('timeoutMs', timeoutMs);
     this.#catchUp();
     if (this.#state.closed) throw closedError();
@@ -177,8 +192,9 @@ export class LiveCertificate implements CertificateHandle {
     throw new VaultError('TIMEOUT', message, { retryable: true, cause });
   }
 
-  renew({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<CertificateVersion> {
-    return this.#callers
+  async renew(options?: Pick<CallOptions, 'signal'>): Promise<CertificateVersion> {
+    const { signal } = readOptions('certificate.renew', options, renewOptions, this.#vault);
+    return await this.#callers
       .during(() => this.obtain(() => false, signal))
       .catch((error: unknown) => {
         throw withAwaitedNode(error, this.awaitedNode);

@@ -1,16 +1,20 @@
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope, KeyList } from '../../core/envelope.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { AnyTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { IfExact } from '../../core/type-options.ts';
 import type { Call } from '../../http/request/call.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
 import { certificateLimits, checkLimits } from '../../http/request/check-limits.ts';
+import { checkRequest, checkRole } from '../../http/request/check-request.ts';
 import { uncached } from '../../http/request/uncached.ts';
-import { listPages } from '../../http/response/list-keys.ts';
+import { type ListOptions, listOptions, listPages } from '../../http/response/list-keys.ts';
 import type { PageQuery } from '../../http/response/paginate.ts';
 import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
+import { wasRead } from '../write-back.ts';
 import { certificateWarnings, type RequestedNames } from './certificate-warnings.ts';
 import { certificateBody, issueCall, signedFields } from './issue-call.ts';
 import type {
@@ -26,6 +30,8 @@ import type {
 
 /** Servers always return these. By default they are optional, because stubs of earlier releases lack them. */
 type RootNames = Readonly<Record<'issuer_name' | 'key_id' | 'key_name', string>>;
+
+const revokedFields: AnyTable = { serial_number: 'value', certificate: 'value', private_key: 'unused' };
 
 /**
  * Returns the methods of a PKI engine, which issues, signs and revokes X.509 certificates. For a certificate
@@ -58,8 +64,10 @@ export class Pki {
    */
   async issue(role: string, request: PkiIssueRequest, options?: CallOptions): Promise<IssuedCertificate> {
     checkLimits(certificateLimits, request, options);
+    const own = this.#endpoints.readCall('pki.issue', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ common_name }');
     const call = issueCall({ role }, request);
-    return await this.#certify(call.body, { ...options, ...call });
+    return await this.#certify(call.body, { ...own, ...call });
   }
 
   /**
@@ -72,9 +80,11 @@ export class Pki {
    */
   async sign(role: string, request: PkiSignRequest, options?: CallOptions): Promise<SignedCertificate> {
     checkLimits(certificateLimits, request, options);
+    const own = this.#endpoints.readCall('pki.sign', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ csr }');
     const body = { ...certificateBody(request), csr: onlyBlock('csr', 'CERTIFICATE REQUEST', request.csr) };
     return await this.#certify(body, {
-      ...options,
+      ...own,
       route: 'POST /{+pki}/sign/{role}',
       params: { role },
       body,
@@ -94,6 +104,7 @@ export class Pki {
     which: { readonly serial_number: string } | { readonly certificate: string },
     options?: CallOptions,
   ): Promise<{ readonly revocation_time: number } | undefined> {
+    const own = this.#endpoints.readCall('pki.revoke', options, writingUnwrapped);
     if (typeof which !== 'object' || which === null) {
       throw new InvalidInputError('which', 'must be { serial_number } or { certificate }');
     }
@@ -102,8 +113,10 @@ export class Pki {
       'certificate' in which
         ? { certificate: onlyBlock('certificate', 'CERTIFICATE', which.certificate) }
         : { serial_number: withColons(which.serial_number) };
+    if (!wasRead(which, ['issuing_ca', 'revocation_time']))
+      this.#endpoints.checkPicked(own.methodName, which, revokedFields);
     const response = await this.#endpoints.send<{ revocation_time: number }>('POST /{+pki}/revoke', {
-      ...options,
+      ...own,
       body,
       repeat: 'safe',
     });
@@ -118,7 +131,8 @@ export class Pki {
    * @throws {@link NotFoundError} if the server does not store it.
    */
   async readCertificate(serialNumber: string, options?: CallOptions): Promise<StoredCertificate> {
-    return await this.#stored(withColons(serialNumber), options);
+    const own = this.#endpoints.readCall('pki.readCertificate', options, readingUnwrapped);
+    return await this.#stored(withColons(serialNumber), own);
   }
 
   /**
@@ -126,14 +140,19 @@ export class Pki {
    *
    * Request: `LIST /{pki}/certs`. Permissions: list. Retries: yes.
    */
-  listCertificates(options?: CallOptions): Promise<readonly string[]> {
-    const page = async ({ after, limit }: PageQuery): Promise<Envelope<KeyList>> => {
+  async listCertificates(options?: CallOptions): Promise<readonly string[]> {
+    const { after, limit, ...own } = this.#endpoints.readCall<ListOptions>(
+      'pki.listCertificates',
+      options,
+      listOptions,
+    );
+    const page = async (part: PageQuery): Promise<Envelope<KeyList>> => {
       // OpenBao returns serial numbers with colons, but compares `after` with stored names, which have
       // hyphens.
-      const query = { after: after?.replaceAll(':', '-'), limit };
-      return (await this.#endpoints.send('LIST /{+pki}/certs', { ...options, query })) as Envelope<KeyList>;
+      const query = { after: part.after?.replaceAll(':', '-'), limit: part.limit };
+      return (await this.#endpoints.send('LIST /{+pki}/certs', { ...own, query })) as Envelope<KeyList>;
     };
-    return listPages(this.#vault, page, options);
+    return await listPages(this.#vault, page, { after, limit });
   }
 
   /**
@@ -142,7 +161,8 @@ export class Pki {
    * Request: `GET /{pki}/cert/ca`. Permissions: none. Retries: yes.
    */
   async readCa(options?: CallOptions): Promise<string> {
-    return (await this.#stored('ca', options)).certificate;
+    const own = this.#endpoints.readCall('pki.readCa', options, readingUnwrapped);
+    return (await this.#stored('ca', own)).certificate;
   }
 
   /**
@@ -151,7 +171,8 @@ export class Pki {
    * Request: `GET /{pki}/cert/ca_chain`. Permissions: none. Retries: yes.
    */
   async readCaChain(options?: CallOptions): Promise<string> {
-    return (await this.#stored('ca_chain', options)).certificate;
+    const own = this.#endpoints.readCall('pki.readCaChain', options, readingUnwrapped);
+    return (await this.#stored('ca_chain', own)).certificate;
   }
 
   /**
@@ -160,7 +181,8 @@ export class Pki {
    * Request: `GET /{pki}/cert/crl`. Permissions: none. Retries: yes.
    */
   async readCrl(options?: CallOptions): Promise<string> {
-    return (await this.#stored('crl', options)).certificate;
+    const own = this.#endpoints.readCall('pki.readCrl', options, readingUnwrapped);
+    return (await this.#stored('crl', own)).certificate;
   }
 
   /**
@@ -173,9 +195,11 @@ export class Pki {
     options?: CallOptions,
   ): Promise<SignedCertificate & { readonly issuer_id: string } & IfExact<RootNames, Partial<RootNames>>> {
     checkLimits(certificateLimits, request, options);
+    const own = this.#endpoints.readCall('pki.generateRoot', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ common_name }');
     const body = certificateBody(request);
     const route = 'POST /{+pki}/root/generate/internal';
-    return await this.#certify({}, { ...options, route, body, needs: signedFields });
+    return await this.#certify({}, { ...own, route, body, needs: signedFields });
   }
 
   /**
@@ -184,24 +208,28 @@ export class Pki {
    * Request: `POST /{pki}/roles/{name}`. Permissions: update. Retries: yes.
    */
   async writeRole(name: string, role: PkiRoleInput, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('pki.writeRole', options, writing);
+    checkRole(own.methodName, role ?? {}, '{ allowed_domains, max_ttl }');
     // Servers return this field with every role, and report it as ignored when the role is written back.
     const body =
       'allow_token_displayname' in propertiesOf(role)
         ? { ...role, allow_token_displayname: undefined }
         : role;
-    await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...options, params: { name }, body });
+    await this.#endpoints.set('POST /{+pki}/roles/{name}', { ...own, params: { name }, body });
     if (role?.no_store === true && role.generate_lease === true)
       warnOfNoEffect('pki.writeRole', 'generate_lease', 'a role with "no_store" creates no leases');
   }
 
   /** Returns a role, or throws `NOT_FOUND`. Request: `GET /{pki}/roles/{name}`. Permissions: read. Retries: yes. */
-  readRole(name: string, options?: CallOptions): Promise<PkiRole> {
-    return this.#endpoints.data('GET /{+pki}/roles/{name}', { ...options, params: { name } });
+  async readRole(name: string, options?: CallOptions): Promise<PkiRole> {
+    const own = this.#endpoints.readCall('pki.readRole', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /{+pki}/roles/{name}', { ...own, params: { name } });
   }
 
   /** Returns the names of the roles. Request: `LIST /{pki}/roles`. Permissions: list. Retries: yes. */
-  listRoles(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+pki}/roles', options);
+  async listRoles(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('pki.listRoles', options, listOptions);
+    return await this.#endpoints.listPages('LIST /{+pki}/roles', own);
   }
 
   /**
@@ -210,20 +238,21 @@ export class Pki {
    * Request: `DELETE /{pki}/roles/{name}`. Permissions: delete. Retries: yes.
    */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('DELETE /{+pki}/roles/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('pki.deleteRole', options, writing);
+    await this.#endpoints.set('DELETE /{+pki}/roles/{name}', { ...own, params: { name } });
   }
 
   async #certify<Data extends SignedCertificate>(
     names: RequestedNames,
     { route, ...parts }: Call,
   ): Promise<Data> {
-    const response = await this.#endpoints.send<Data>(route, uncached(parts));
+    const response = await this.#endpoints.send<Data>(route, uncached({ ...parts, returnsWarnings: true }));
     const data = response.data as Data;
     const warnings = certificateWarnings(names, data.certificate, response.warnings);
     return warnings.length > 0 ? { ...data, warnings } : data;
   }
 
-  #stored(serial: string, options: CallOptions | undefined): Promise<StoredCertificate> {
+  #stored(serial: string, options: CallOptions): Promise<StoredCertificate> {
     return this.#endpoints.data('GET /{+pki}/cert/{serial}', {
       ...options,
       params: { serial },

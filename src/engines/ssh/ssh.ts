@@ -1,6 +1,9 @@
 import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
 import { checkLimits, sshLimits } from '../../http/request/check-limits.ts';
+import { checkRequest, checkRole } from '../../http/request/check-request.ts';
+import { listOptions } from '../../http/response/list-keys.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
 import { checkTtl, joinNames } from '../pki/issue-call.ts';
@@ -43,6 +46,8 @@ export class Ssh {
       );
     }
     checkLimits(sshLimits, request, options);
+    const own = this.#endpoints.readCall('ssh.sign', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ public_key }');
     checkTtl(request.ttl);
     const body = {
       ...request,
@@ -50,7 +55,7 @@ export class Ssh {
       valid_principals: joinNames('valid_principals', request.valid_principals),
     };
     return await this.#endpoints.data('POST /{+ssh}/sign/{role}', {
-      ...options,
+      ...own,
       params: { role },
       body,
       needs: ['data.signed_key'],
@@ -64,9 +69,11 @@ export class Ssh {
    *
    * Request: `POST /{ssh}/config/ca`. Permissions: update. Retries: only if nothing was sent.
    */
-  generateCa(request: SshCaRequest = {}, options?: CallOptions): Promise<string> {
-    return this.#endpoints.field('public_key', 'POST /{+ssh}/config/ca', {
-      ...options,
+  async generateCa(request: SshCaRequest = {}, options?: CallOptions): Promise<string> {
+    const own = this.#endpoints.readCall('ssh.generateCa', options, writingUnwrapped);
+    checkRequest(own.methodName, request ?? {}, '{ key_type }');
+    return await this.#endpoints.field('public_key', 'POST /{+ssh}/config/ca', {
+      ...own,
       body: { ...request, generate_signing_key: true },
     });
   }
@@ -76,8 +83,9 @@ export class Ssh {
    *
    * Request: `GET /{ssh}/config/ca`. Permissions: read. Retries: yes.
    */
-  readCa(options?: CallOptions): Promise<string> {
-    return this.#endpoints.field('public_key', 'GET /{+ssh}/config/ca', options);
+  async readCa(options?: CallOptions): Promise<string> {
+    const own = this.#endpoints.readCall('ssh.readCa', options, readingUnwrapped);
+    return await this.#endpoints.field('public_key', 'GET /{+ssh}/config/ca', own);
   }
 
   /**
@@ -86,23 +94,27 @@ export class Ssh {
    * Request: `POST /{ssh}/roles/{name}`. Permissions: update. Retries: yes.
    */
   async writeRole(name: string, role: SshRoleInput, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('ssh.writeRole', options, writing);
+    checkRole(own.methodName, role ?? {}, '{ allowed_users, ttl }');
     const body = roleBody(role);
-    await this.#endpoints.set('POST /{+ssh}/roles/{name}', { ...options, params: { name }, body });
-    await this.#endpoints.warnIfDropped('ssh.writeRole', 'vault', openBaoFields, body, options);
+    await this.#endpoints.set('POST /{+ssh}/roles/{name}', { ...own, params: { name }, body });
+    await this.#endpoints.warnIfDropped('ssh.writeRole', 'vault', openBaoFields, body, own);
   }
 
   /** Returns a role, or throws `NOT_FOUND`. Request: `GET /{ssh}/roles/{name}`. Permissions: read. Retries: yes. */
   async readRole(name: string, options?: CallOptions): Promise<SshRole> {
+    const own = this.#endpoints.readCall('ssh.readRole', options, readingUnwrapped);
     const role = await this.#endpoints.data<SshRole>('GET /{+ssh}/roles/{name}', {
-      ...options,
+      ...own,
       params: { name },
     });
     return role.key_type === 'otp' ? { ...noCertificates(), ...role } : role;
   }
 
   /** Returns the names of the roles. Request: `LIST /{ssh}/roles`. Permissions: list. Retries: yes. */
-  listRoles(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+ssh}/roles', options);
+  async listRoles(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('ssh.listRoles', options, listOptions);
+    return await this.#endpoints.listPages('LIST /{+ssh}/roles', own);
   }
 
   /**
@@ -111,6 +123,7 @@ export class Ssh {
    * Request: `DELETE /{ssh}/roles/{name}`. Permissions: delete. Retries: yes.
    */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.set('DELETE /{+ssh}/roles/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('ssh.deleteRole', options, writing);
+    await this.#endpoints.set('DELETE /{+ssh}/roles/{name}', { ...own, params: { name } });
   }
 }

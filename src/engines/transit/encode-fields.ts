@@ -1,7 +1,11 @@
 import { toBase64 } from '../../core/bytes.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { isPlain } from '../../core/options/form.ts';
+import { nearestName, respell } from '../../core/options/names.ts';
+import type { AnyTable, Rule } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
+import { warnOfNoEffect } from '../../http/response/unsupported-fields.ts';
 import type { Operation } from './operations.ts';
 
 export type Fields = Record<string, unknown>;
@@ -17,10 +21,43 @@ export function encodeOptions(options: object, known: readonly string[]): Fields
     if (known.includes(name)) fields[name] = encodeField(name, value, name);
     // The options of `encrypt` and `sign` may be reused for `decrypt` and `verify`, which ignore
     // `key_version` because the value contains its own version.
-    else if (name !== 'key_version')
-      throw new InvalidInputError(name, `is not an option of this call; it takes ${known.join(', ')}`);
+    else if (name !== 'key_version') {
+      const nearest = nearestName(name, known);
+      const advice = nearest === undefined ? `it takes ${known.join(', ')}` : `did you mean "${nearest}"?`;
+      throw new InvalidInputError(name, `is not an option of this call; ${advice}`);
+    }
   }
   return fields;
+}
+
+/** Returns the rules for the argument of `verify` or `verifyHmac`. A field that the options have too is not lost. */
+export function signedFields({ required, perItem, shared }: Operation<unknown>, options: object): AnyTable {
+  const table: Record<string, Rule> = { key_version: 'unused' };
+  for (const name of [...required, ...perItem]) table[name] = 'value';
+  for (const name of shared)
+    table[name] = name in options ? 'unused' : { ignored: 'pass it with the options of the call' };
+  return table;
+}
+
+/**
+ * Warns if an item of a batch has its `context` or `associated_data` in another spelling. That is no error, because
+ * items may have any fields, and stored values may have been encrypted without it.
+ *
+ * @param seen - The keys of earlier items, which need no second check.
+ */
+export function warnOfMisspeltFields(
+  { methodName, perItem }: Operation<unknown>,
+  item: unknown,
+  seen: Set<string>,
+): void {
+  if (!isPlain(item)) return;
+  for (const key in item) {
+    if (seen.has(key) || item[key] === undefined) continue;
+    seen.add(key);
+    const name = respell(key, perItem);
+    if (name !== undefined && name !== 'key_version' && item[name] === undefined)
+      warnOfNoEffect(`${methodName}Many`, key, `the field of an item is called "${name}"`);
+  }
 }
 
 /**

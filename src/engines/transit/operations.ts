@@ -1,8 +1,21 @@
 import { fromBase64 } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import type { CallOptions } from '../../routes.ts';
+import {
+  decryptOptions,
+  encryptOptions,
+  hmacOptions,
+  rewrapOptions,
+  signOptions,
+  verifyHmacOptions,
+  verifyOptions,
+} from './transit-options.ts';
 
 /** What a single call and a batch need to know about an endpoint. */
 export interface Operation<Value> {
+  readonly methodName: string;
+  readonly options: OptionTable<CallOptions>;
   readonly route: string;
   /** The fields that every item must have. An item that is not an object stands for the first. */
   readonly required: readonly [string, ...string[]];
@@ -42,6 +55,8 @@ export function bytesOf(result: unknown): Uint8Array {
 const isTrue = (result: unknown): boolean => result === true;
 
 export const encrypt: Operation<string> = {
+  methodName: 'transit.encrypt',
+  options: encryptOptions,
   route: 'POST /{+transit}/encrypt/{name}',
   required: ['plaintext'],
   perItem: ['context', 'associated_data', 'key_version'],
@@ -51,6 +66,8 @@ export const encrypt: Operation<string> = {
 };
 
 export const decrypt: Operation<Uint8Array> = {
+  methodName: 'transit.decrypt',
+  options: decryptOptions,
   route: 'POST /{+transit}/decrypt/{name}',
   required: ['ciphertext'],
   perItem: ['context', 'associated_data'],
@@ -60,6 +77,8 @@ export const decrypt: Operation<Uint8Array> = {
 };
 
 export const rewrap: Operation<string> = {
+  methodName: 'transit.rewrap',
+  options: rewrapOptions,
   route: 'POST /{+transit}/rewrap/{name}',
   required: ['ciphertext'],
   perItem: ['context', 'key_version'],
@@ -69,6 +88,8 @@ export const rewrap: Operation<string> = {
 };
 
 export const sign: Operation<string> = {
+  methodName: 'transit.sign',
+  options: signOptions,
   route: 'POST /{+transit}/sign/{name}',
   required: ['input'],
   perItem: ['context'],
@@ -85,6 +106,8 @@ export const sign: Operation<string> = {
 };
 
 export const verify: Operation<boolean> = {
+  methodName: 'transit.verify',
+  options: verifyOptions,
   route: 'POST /{+transit}/verify/{name}',
   required: ['input', 'signature'],
   perItem: ['context'],
@@ -94,6 +117,8 @@ export const verify: Operation<boolean> = {
 };
 
 export const hmac: Operation<string> = {
+  methodName: 'transit.hmac',
+  options: hmacOptions,
   route: 'POST /{+transit}/hmac/{name}',
   required: ['input'],
   perItem: [],
@@ -103,6 +128,8 @@ export const hmac: Operation<string> = {
 };
 
 export const verifyHmac: Operation<boolean> = {
+  methodName: 'transit.verifyHmac',
+  options: verifyHmacOptions,
   route: 'POST /{+transit}/verify/{name}',
   required: ['input', 'hmac'],
   perItem: [],

@@ -5,10 +5,11 @@ import { abortedError } from '../../core/on-abort.ts';
 import type { CallOptions } from '../../routes.ts';
 import { mapInOrder } from '../../secrets/map-in-order.ts';
 import type { Endpoints } from '../endpoints.ts';
-import { encodeItem, encodeOptions, type Fields } from './encode-fields.ts';
+import { encodeItem, encodeOptions, type Fields, warnOfMisspeltFields } from './encode-fields.ts';
 import type { Operation } from './operations.ts';
 import { sendBatch } from './send-batch.ts';
 import { splitBatches } from './split-batches.ts';
+import { batchOptions } from './transit-options.ts';
 import type { TransitBatchOptions, TransitItems, TransitResults } from './transit-types.ts';
 
 /** Sends any number of items in batches, and yields their results in order. */
@@ -19,7 +20,9 @@ export async function* runBatches<Item, Value>(
   items: TransitItems<Item>,
   options: TransitBatchOptions<Item> & CallOptions = {},
 ): TransitResults<Item, Value> {
-  const { batchSize = 250, concurrency = 4, onError, onProgress, signal, timeoutMs, ...rest } = options;
+  const table = { ...operation.options, ...batchOptions };
+  const { methodName, ...own } = endpoints.readCall(`${operation.methodName}Many`, options, table);
+  const { batchSize = 250, concurrency = 4, onError, onProgress, signal, timeoutMs, ...rest } = own;
   const { route, perItem, shared } = operation;
   checkItems(items);
   checkInteger('batchSize', batchSize, { min: 1 });
@@ -31,15 +34,20 @@ export async function* runBatches<Item, Value>(
     ...operation.also?.(rest),
   };
 
-  const batches = splitBatches(items, batchSize, (item, index) => ({
-    ...defaults,
-    ...encodeItem(operation, item, `items[${index}].`),
-  }));
+  const seen = new Set([...operation.required, ...Object.keys(defaults)]);
+  const batches = splitBatches(items, batchSize, (item, index) => {
+    warnOfMisspeltFields(operation, item, seen);
+    return { ...defaults, ...encodeItem(operation, item, `items[${index}].`) };
+  });
   const responses = mapInOrder(batches, { concurrency, signal }, async (batch, signal) => {
     const sendable = batch.flatMap(({ fields }) => (fields ? [fields] : []));
     return {
       batch,
-      results: await sendBatch(endpoints, { route, params: { name }, body, signal, timeoutMs }, sendable),
+      results: await sendBatch(
+        endpoints,
+        { route, params: { name }, body, signal, timeoutMs, methodName },
+        sendable,
+      ),
     };
   });
   const request = endpoints.describe(route, { name });

@@ -1,10 +1,27 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
+import { readingUnwrapped, writing, writingUnwrapped } from '../../http/request/call-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
+import { listOptions } from '../../http/response/list-keys.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import { configureBody, createBody, warnOfKeptSettings } from './key-settings.ts';
 import type { TransitKey, TransitKeyConfig, TransitKeyRequest } from './key-types.ts';
+
+const wholeKey = {
+  rejected: 'this call would delete every version of the key; use keys.trim to remove old ones',
+};
+const deleteOptions: OptionTable<CallOptions> = {
+  ...writingUnwrapped,
+  version: wholeKey,
+  versions: wholeKey,
+};
+const restoreOptions: OptionTable<CallOptions & { readonly force?: boolean }> = {
+  ...writingUnwrapped,
+  force: 'flag',
+};
 
 /** Creates, rotates and deletes the keys of a transit engine. It is available as `transit(vault).keys`. */
 export class TransitKeys {
@@ -23,9 +40,11 @@ export class TransitKeys {
    * changed.
    */
   async create(name: string, request: TransitKeyRequest = {}, options?: CallOptions): Promise<TransitKey> {
+    const own = this.#endpoints.readCall('transit.keys.create', options, writingUnwrapped);
+    checkRequest(own.methodName, request, '{ type }');
     const route = 'POST /{+transit}/keys/{name}';
     const key = await this.#endpoints.data<TransitKey>(route, {
-      ...options,
+      ...own,
       params: { name },
       body: createBody(request),
       repeat: 'safe',
@@ -47,13 +66,15 @@ export class TransitKeys {
    *
    * Request: `GET /{transit}/keys/{name}`. Permissions: read. Retries: yes.
    */
-  read(name: string, options?: CallOptions): Promise<TransitKey> {
-    return this.#endpoints.data('GET /{+transit}/keys/{name}', { ...options, params: { name } });
+  async read(name: string, options?: CallOptions): Promise<TransitKey> {
+    const own = this.#endpoints.readCall('transit.keys.read', options, readingUnwrapped);
+    return await this.#endpoints.data('GET /{+transit}/keys/{name}', { ...own, params: { name } });
   }
 
   /** Returns the names of all keys. Request: `LIST /{transit}/keys`. Permissions: list. Retries: yes. */
-  list(options?: CallOptions): Promise<readonly string[]> {
-    return this.#endpoints.listPages('LIST /{+transit}/keys', options);
+  async list(options?: CallOptions): Promise<readonly string[]> {
+    const own = this.#endpoints.readCall('transit.keys.list', options, listOptions);
+    return await this.#endpoints.listPages('LIST /{+transit}/keys', own);
   }
 
   /**
@@ -62,8 +83,10 @@ export class TransitKeys {
    * Request: `POST /{transit}/keys/{name}/config`. Permissions: update. Retries: yes.
    */
   async configure(name: string, config: TransitKeyConfig, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('transit.keys.configure', options, writing);
+    checkRequest(own.methodName, config ?? {}, '{ deletion_allowed }');
     const { data } = await this.#endpoints.send<TransitKey>('POST /{+transit}/keys/{name}/config', {
-      ...options,
+      ...own,
       params: { name },
       body: configureBody(config),
       wrapTtl: undefined,
@@ -78,8 +101,9 @@ export class TransitKeys {
    *
    * Request: `POST /{transit}/keys/{name}/rotate`. Permissions: update. Retries: only if nothing was sent.
    */
-  rotate(name: string, options?: CallOptions): Promise<TransitKey> {
-    return this.#endpoints.data('POST /{+transit}/keys/{name}/rotate', { ...options, params: { name } });
+  async rotate(name: string, options?: CallOptions): Promise<TransitKey> {
+    const own = this.#endpoints.readCall('transit.keys.rotate', options, writingUnwrapped);
+    return await this.#endpoints.data('POST /{+transit}/keys/{name}/rotate', { ...own, params: { name } });
   }
 
   /**
@@ -89,10 +113,11 @@ export class TransitKeys {
    * Request: `POST /{transit}/keys/{name}/trim`. Permissions: update. Retries: yes.
    */
   async trim(name: string, minAvailableVersion: number, options?: CallOptions): Promise<void> {
+    const own = this.#endpoints.readCall('transit.keys.trim', options, writing);
     const body = {
       min_available_version: checkInteger('minAvailableVersion', minAvailableVersion, { min: 1 }),
     };
-    await this.#endpoints.set('POST /{+transit}/keys/{name}/trim', { ...options, params: { name }, body });
+    await this.#endpoints.set('POST /{+transit}/keys/{name}/trim', { ...own, params: { name }, body });
   }
 
   /**
@@ -101,7 +126,8 @@ export class TransitKeys {
    * Request: `DELETE /{transit}/keys/{name}`. Permissions: delete. Retries: only if nothing was sent.
    */
   async delete(name: string, options?: CallOptions): Promise<void> {
-    await this.#endpoints.send('DELETE /{+transit}/keys/{name}', { ...options, params: { name } });
+    const own = this.#endpoints.readCall('transit.keys.delete', options, deleteOptions);
+    await this.#endpoints.send('DELETE /{+transit}/keys/{name}', { ...own, params: { name } });
   }
 
   /**
@@ -115,7 +141,8 @@ export class TransitKeys {
     type: 'encryption-key' | 'signing-key' | 'hmac-key' | 'public-key' | 'certificate-chain',
     options?: CallOptions,
   ): Promise<Readonly<Record<string, Secret>>> {
-    const call = { ...options, params: { name, type } };
+    const own = this.#endpoints.readCall('transit.keys.export', options, readingUnwrapped);
+    const call = { ...own, params: { name, type } };
     const keys = await this.#endpoints.field<Record<string, string>>(
       'keys',
       'GET /{+transit}/export/{type}/{name}',
@@ -131,9 +158,10 @@ export class TransitKeys {
    * Request: `GET /{transit}/backup/{name}`. Permissions: read. Retries: yes.
    */
   async backup(name: string, options?: CallOptions): Promise<Secret> {
+    const own = this.#endpoints.readCall('transit.keys.backup', options, readingUnwrapped);
     return new Secret(
       await this.#endpoints.field('backup', 'GET /{+transit}/backup/{name}', {
-        ...options,
+        ...own,
         params: { name },
       }),
     );
@@ -147,10 +175,11 @@ export class TransitKeys {
   async restore(
     name: string,
     backup: string | Secret,
-    { force, ...options }: CallOptions & { readonly force?: boolean | undefined } = {},
+    options: CallOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<void> {
+    const { force, ...own } = this.#endpoints.readCall('transit.keys.restore', options, restoreOptions);
     const text = credentialText('backup', typeof backup === 'string' ? backup.trim() : backup);
     const body = { backup: new Secret(text), force };
-    await this.#endpoints.send('POST /{+transit}/restore/{name}', { ...options, params: { name }, body });
+    await this.#endpoints.send('POST /{+transit}/restore/{name}', { ...own, params: { name }, body });
   }
 }

@@ -2,10 +2,11 @@ import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { Endpoints } from '../endpoints.ts';
-import { encodeItem, encodeOptions } from './encode-fields.ts';
+import { encodeItem, encodeOptions, signedFields } from './encode-fields.ts';
 import * as operations from './operations.ts';
 import { runBatches } from './run-batches.ts';
 import { TransitKeys } from './transit-keys.ts';
+import { dataKeyOptions } from './transit-options.ts';
 import type {
   DataKey,
   DataKeyOptions,
@@ -231,6 +232,7 @@ export class Transit {
    */
   async generateDataKey(name: string, options?: DataKeyOptions): Promise<DataKey> {
     const { plaintext, ciphertext } = await this.#dataKey(
+      'transit.generateDataKey',
       'POST /{+transit}/datakey/plaintext/{name}',
       name,
       options,
@@ -245,32 +247,61 @@ export class Transit {
    * Request: `POST /{transit}/datakey/wrapped/{name}`. Permissions: update. Retries: yes.
    */
   async generateWrappedDataKey(name: string, options?: DataKeyOptions): Promise<string> {
-    return (await this.#dataKey('POST /{+transit}/datakey/wrapped/{name}', name, options)).ciphertext;
+    return (
+      await this.#dataKey(
+        'transit.generateWrappedDataKey',
+        'POST /{+transit}/datakey/wrapped/{name}',
+        name,
+        options,
+      )
+    ).ciphertext;
   }
 
   #dataKey(
+    method: string,
     route: string,
     name: string,
-    { signal, timeoutMs, ...rest }: DataKeyOptions = {},
+    options: DataKeyOptions | undefined,
   ): Promise<{ readonly ciphertext: string; readonly plaintext?: string }> {
+    const { signal, timeoutMs, methodName, ...rest } = this.#endpoints.readCall(
+      method,
+      options,
+      dataKeyOptions,
+    );
     const body = encodeOptions(rest, ['bits', 'context', 'key_version']);
     const needs = ['data.ciphertext'];
-    return this.#endpoints.data(route, { signal, timeoutMs, params: { name }, body, needs, repeat: 'safe' });
+    return this.#endpoints.data(route, {
+      signal,
+      timeoutMs,
+      methodName,
+      params: { name },
+      body,
+      needs,
+      repeat: 'safe',
+    });
   }
 
   async #one<Value>(
     operation: operations.Operation<Value>,
     name: string,
     item: object,
-    { signal, timeoutMs, ...rest }: CallOptions = {},
+    options: CallOptions | undefined,
   ): Promise<Value> {
+    const { signal, timeoutMs, methodName, ...rest } = this.#endpoints.readCall(
+      operation.methodName,
+      options,
+      operation.options,
+    );
     const { route, perItem, shared, result, decode } = operation;
     const body = {
       ...encodeOptions(rest, [...perItem, ...shared]),
       ...operation.also?.(rest),
       ...encodeItem(operation, item),
     };
-    const call = { signal, timeoutMs, params: { name }, body, repeat: 'safe' } as const;
+    // An item with several fields is the caller's own object.
+    if (operation.required.length > 1)
+      this.#endpoints.checkPicked(methodName, item, signedFields(operation, rest));
+    const call = { signal, timeoutMs, methodName, params: { name }, body, repeat: 'safe' } as const;
     return decode(await this.#endpoints.field(result, route, call));
   }
 }

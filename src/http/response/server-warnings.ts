@@ -15,6 +15,16 @@ const routine: readonly RegExp[] = [
   /^This mount hasn't configured any authority information access/,
   // A token role that was read has both names. `shadowed-fields.ts` reports a value that is lost.
   /^Both '\w+' and deprecated '\w+' value supplied/,
+  // A PKI role may be written before its issuer, and may ask for leases.
+  /^Issuing Certificate was set to default, but no default/,
+  /^it is encouraged to disable generate_lease/,
+  // `pki.writeRole` reports the first itself, and the result of `pki.revoke` shows the second.
+  /^mutually exclusive values no_store=true and generate_lease=true/,
+  /^certificate with serial \S+ already expired/,
+  // A minimum version of 0 allows every version of a transit key, as 1 does.
+  /transit key numbering starts at 1/,
+  // Deleting a namespace is idempotent, and a root token unlocks one without its key.
+  /^requested namespace does not exist|^Namespace unlocked using sudo/,
 ];
 
 const capped = /value is capped accordingly/;
