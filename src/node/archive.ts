@@ -1,10 +1,12 @@
 /**
  * The Node entry point of `./raft/archive`. It has the same exports, but uses Node's native checksums by
  * default. The portable entry point cannot import them from `#platform`, because a browser that loads it
- * without a bundler cannot resolve that import.
+ * without a bundler cannot resolve that import. For the same reason only this one reads options with
+ * `readOptions`, whose warnings need `#warn`.
  */
 
-import { propertiesOf } from '../core/properties-of.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import * as portable from '../raft/archive/index.ts';
 import { writeArchive } from '../raft/archive/write-snapshot.ts';
 import { nativeChecksums } from './platform.ts';
@@ -12,28 +14,68 @@ import { nativeChecksums } from './platform.ts';
 // The functions below override the exports of the same name.
 export * from '../raft/archive/index.ts';
 
+const verifierOptions: OptionTable<portable.SnapshotReadOptions> = {
+  expectedSha256: 'protective value',
+  unsealKey: 'protective value',
+  maxArchiveBytes: 'protective value',
+  maxUnpackedBytes: 'protective value',
+  maxSmallMemberBytes: 'value',
+  hasher: 'value',
+  crc32: 'value',
+};
+
+const verifyOptions: OptionTable<portable.VerifySnapshotOptions> = {
+  ...verifierOptions,
+  signal: 'value',
+  onProgress: 'callback',
+};
+
+const inspectOptions: OptionTable<portable.InspectSnapshotOptions> = {
+  depth: 'value',
+  filter: 'value',
+  maxPrefixes: 'value',
+  ...verifyOptions,
+};
+
+const entriesOptions: OptionTable<portable.SnapshotEntriesOptions> = {
+  prefix: 'value',
+  maxValueBytes: 'value',
+  ...verifyOptions,
+};
+
+const writeOptions: OptionTable<portable.WriteSnapshotOptions> = {
+  flavor: 'value',
+  meta: 'value',
+  entries: 'value',
+  unsealKey: 'value',
+  modifiedAtMs: 'value',
+  nonce: 'value',
+};
+
 export const verifySnapshot: typeof portable.verifySnapshot = async (source, options = {}) =>
-  await portable.verifySnapshot(source, withNativeChecksums(options));
+  await portable.verifySnapshot(source, withNativeChecksums('verifySnapshot', options, verifyOptions));
 
 export const inspectSnapshot: typeof portable.inspectSnapshot = async (source, options = {}) =>
-  await portable.inspectSnapshot(source, withNativeChecksums(options));
+  await portable.inspectSnapshot(source, withNativeChecksums('inspectSnapshot', options, inspectOptions));
 
 export const snapshotEntries: typeof portable.snapshotEntries = (source, options = {}) =>
-  portable.snapshotEntries(source, withNativeChecksums(options));
+  portable.snapshotEntries(source, withNativeChecksums('snapshotEntries', options, entriesOptions));
 
 export const snapshotVerifier: typeof portable.snapshotVerifier = (options = {}) =>
-  portable.snapshotVerifier(withNativeChecksums(options));
+  portable.snapshotVerifier(withNativeChecksums('snapshotVerifier', options, verifierOptions));
 
 export const verifyThrough: typeof portable.verifyThrough = (options = {}) =>
-  portable.verifyThrough(withNativeChecksums(options));
+  portable.verifyThrough(withNativeChecksums('verifyThrough', options, verifierOptions));
 
 export const writeSnapshot: typeof portable.writeSnapshot = options =>
-  writeArchive(options, nativeChecksums.hasher);
+  writeArchive(readOptions('writeSnapshot', options, writeOptions), nativeChecksums.hasher);
 
-function withNativeChecksums<Options extends portable.SnapshotReadOptions>(options: Options): Options {
+function withNativeChecksums<Options extends portable.SnapshotReadOptions>(
+  where: string,
+  given: Options,
+  table: NoInfer<OptionTable<Options>>,
+): Options {
+  const options = readOptions(where, given, table);
   const { hasher = nativeChecksums.hasher, crc32 = nativeChecksums.crc32 } = options;
-  // A spread would drop inherited options, such as an `expectedSha256` that is a getter of a class.
-  return new Proxy({} as Options, {
-    get: (_, name) => (name === 'hasher' ? hasher : name === 'crc32' ? crc32 : propertiesOf(options)[name]),
-  });
+  return { ...options, hasher, crc32 };
 }

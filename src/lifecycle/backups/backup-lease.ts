@@ -3,6 +3,7 @@ import { leaderAmong } from '../../cluster/find-leader.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { sleep } from '../../core/wait.ts';
 import type { Kv2 } from '../../secrets/kv/kv2.ts';
 import type { SecretData } from '../../secrets/routes.ts';
@@ -15,6 +16,8 @@ export interface BackupLeasePlan {
   /** How long the lease lasts without a renewal before another process may take it over. Default 60,000. */
   readonly ttlMs?: number | undefined;
 }
+
+export const leaseOptions: OptionTable<BackupLeasePlan> = { mount: 'value', path: 'value', ttlMs: 'value' };
 
 /** A lease that this process holds. */
 export interface HeldLease {

@@ -1,5 +1,6 @@
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { SaveProgress } from '../snapshots/save-snapshot.ts';
-import type { BackupLeasePlan } from './backup-lease.ts';
+import { type BackupLeasePlan, leaseOptions } from './backup-lease.ts';
 import type { BackupManifest } from './backup-manifest.ts';
 import type { BackupRetention } from './backup-retention.ts';
 import type { BackupStore } from './backup-store.ts';
@@ -26,11 +27,31 @@ export type BackupPlan = BackupTimes & {
   readonly readBack?: boolean | undefined;
 };
 
+export const backupPlanOptions: OptionTable<BackupPlan> = {
+  store: 'value',
+  everyMs: 'value',
+  at: 'value',
+  jitterMs: 'value',
+  // `checkRetention` rejects an unknown rule.
+  keep: 'protective value',
+  lease: { nested: leaseOptions },
+  prefix: 'protective value',
+  readBack: 'flag',
+  planOnly: cannot.plan,
+};
+
 export interface BackupScheduleOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: BackupEvent) => void) | undefined;
   readonly onProgress?: ((progress: SaveProgress) => void) | undefined;
 }
+
+export const scheduleOptions: OptionTable<BackupScheduleOptions> = {
+  signal: 'value',
+  onEvent: 'callback',
+  onProgress: 'callback',
+  planOnly: cannot.plan,
+};
 
 export type BackupEvent = { readonly at?: Date } & (
   | { readonly type: 'planned'; readonly atMs: number }

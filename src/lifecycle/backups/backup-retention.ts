@@ -1,5 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { type BackupManifest, newestFirst } from './backup-manifest.ts';
 import { type BackupSeries, groupBySeries } from './backup-sources.ts';
 
@@ -59,6 +60,8 @@ export function chooseBackups(
   retention: BackupRetention,
 ): RetentionChoice {
   checkRetention(retention);
+  if (typeof manifests?.[Symbol.iterator] !== 'function')
+    throw new InvalidInputError('manifests', 'must be an array, such as (await listBackups(store)).backups');
   const keep = new Set(
     groupBySeries(manifests, Date.now()).flatMap(series => [...keptOfSeries(series, retention)]),
   );
@@ -107,7 +110,7 @@ function keptOf(
 
 /** Rejects unknown rules, invalid counts, and a policy that keeps nothing. */
 export function checkRetention(retention: BackupRetention): void {
-  for (const rule of Object.keys(retention) as Rule[]) {
+  for (const rule of Object.keys(propertiesOf(retention)) as Rule[]) {
     const count = retention[rule];
     if (!rules.includes(rule))
       throw new InvalidInputError(
@@ -117,7 +120,10 @@ export function checkRetention(retention: BackupRetention): void {
     if (count === undefined) continue;
     checkInteger(`keep.${rule}`, count, { min: 0 });
   }
-  if (!rules.some(rule => (retention[rule] ?? 0) > 0)) {
-    throw new InvalidInputError('keep', 'must keep something; to keep all backups, omit it');
+  if (!rules.some(rule => (retention?.[rule] ?? 0) > 0)) {
+    throw new InvalidInputError(
+      'keep',
+      'must keep something; to keep all backups, omit it. Example: { last: 4, daily: 7 }',
+    );
   }
 }

@@ -2,8 +2,15 @@ import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
-import type { BackupPlan, BackupSchedule, BackupScheduleOptions } from './backup-plan.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
+import {
+  type BackupPlan,
+  type BackupSchedule,
+  type BackupScheduleOptions,
+  backupPlanOptions,
+  scheduleOptions,
+} from './backup-plan.ts';
 import { checkRetention } from './backup-retention.ts';
 import { checkBackupStore } from './backup-store.ts';
 import { checkTimes } from './backup-times.ts';
@@ -50,12 +57,16 @@ export function backupSchedule(
   options: BackupScheduleOptions = {},
 ): BackupSchedule & Required<Pick<BackupSchedule, 'close'>> {
   const client = clientOf(vault);
-  checkTimes(plan);
+  checkTimes(plan ?? {});
   checkDurations(plan, 'jitterMs');
-  for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
-  if (plan.lease === undefined && 'lease' in options && options.lease !== undefined)
+  if (plan.lease === undefined && propertiesOf(options).lease !== undefined)
     throw new InvalidInputError('options.lease', 'has no effect here; put it into the plan');
+  // One object may serve as both arguments.
+  const both = options === plan ? { ...backupPlanOptions, ...scheduleOptions } : undefined;
+  // The schedule keeps the caller's plan, whose getters may follow a configuration that changes.
+  readOptions('backupSchedule', plan, both ?? backupPlanOptions, client);
+  const own = readOptions('backupSchedule', options, both ?? scheduleOptions, client);
   if (plan.keep !== undefined) checkRetention(plan.keep);
   checkBackupStore(plan.store, 'list');
-  return new RunningSchedule(client, plan, options);
+  return new RunningSchedule(client, plan, own);
 }

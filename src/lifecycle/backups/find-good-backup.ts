@@ -1,5 +1,6 @@
 import { VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { waitFor } from '../../core/wait.ts';
 import {
   type BackupManifest,
@@ -15,7 +16,7 @@ import { type Inventory, readInventory } from './list-backups.ts';
 import { checkOtherClusters, checkOtherSources } from './other-clusters.ts';
 import { recoverMembers } from './recover-members.ts';
 import { expectFileError } from './store-errors.ts';
-import { type VerifyBackupOptions, verifyBackup } from './verify-backup.ts';
+import { type VerifyBackupOptions, verifyBackup, verifyBackupOptions } from './verify-backup.ts';
 
 export interface FoundBackup {
   readonly manifest: BackupManifest;
@@ -64,7 +65,11 @@ export async function findGoodBackup(
     readonly prefix?: string | undefined;
   } = {},
 ): Promise<FoundBackup> {
-  const { clusterId, prefix, signal } = options;
+  const { clusterId, prefix, signal, unsealKey } = readOptions('findGoodBackup', options, {
+    clusterId: 'protective value',
+    prefix: 'protective value',
+    ...verifyBackupOptions,
+  });
   if (prefix !== undefined) checkPrefix(prefix);
   const inventory = await waitFor(readInventory(store), { signal, where: 'findGoodBackup' });
   const backups = inventory.backups.filter(manifest => isSelected(manifest, clusterId, prefix));
@@ -78,7 +83,7 @@ export async function findGoodBackup(
   const nowMs = Date.now();
   const futureDated = backups.filter(manifest => isDatedInFuture(manifest, nowMs));
   for (const manifest of [...backups.filter(one => !futureDated.includes(one)), ...futureDated]) {
-    const problem = await verifyBackup(store, manifest, options).then(
+    const problem = await verifyBackup(store, manifest, { signal, unsealKey }).then(
       verdict => (verdict.ok ? undefined : verdict.problems[0].message),
       (error: unknown) => {
         expectFileError(error);
@@ -103,14 +108,14 @@ export async function findGoodBackup(
     // An unseal key that verifies the snapshot already identifies the cluster. It does not rule out a
     // restored copy, which has the same key.
     const nextSteps = [
-      ...(options.unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
+      ...(unsealKey === undefined ? checkOtherClusters(manifest, backups) : []),
       ...checkOtherSources(
         manifest,
         await recoverMembers(store, related, { signal, where: 'findGoodBackup' }),
       ),
     ];
     const unknown = unreadable.find(({ vanished }) => !vanished);
-    if (unknown !== undefined && (clusterId ?? options.unsealKey) === undefined)
+    if (unknown !== undefined && (clusterId ?? unsealKey) === undefined)
       nextSteps.push(
         `this backup is of cluster ${manifest.clusterId}, and ${unknown.snapshot} cannot be read and may be of another. Check that it is the right cluster, or pass "clusterId"`,
       );

@@ -1,4 +1,5 @@
 import { concatBytes } from '../../core/bytes.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import {
   type BackupManifest,
   isSelected,
@@ -65,8 +66,9 @@ export async function listBackups(
   store: BackupStore,
   options: { readonly clusterId?: string | undefined } = {},
 ): Promise<BackupList> {
+  const { clusterId } = readOptions('listBackups', options, { clusterId: 'protective value' });
   const { backups, unverified, broken } = expectReadable(await readInventory(store));
-  return { backups: backups.filter(manifest => isSelected(manifest, options.clusterId)), unverified, broken };
+  return { backups: backups.filter(manifest => isSelected(manifest, clusterId)), unverified, broken };
 }
 
 /** Reads every manifest. One unreadable file does not stop it, but an outage of the store does. */

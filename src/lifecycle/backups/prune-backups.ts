@@ -1,7 +1,15 @@
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { formOf } from '../../core/options/form.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import {
+  type AnyTable,
+  misplacedIn,
+  type OptionTable,
+  otherKeys,
+  wrongForm,
+} from '../../core/options/table.ts';
 import {
   type BackupManifest,
   checkPrefix,
@@ -37,6 +45,26 @@ export interface PruneOptions {
   readonly onLeftAlone?: ((names: readonly string[]) => void) | undefined;
 }
 
+const pruneOptions: OptionTable<PruneOptions> = {
+  clusterId: 'protective value',
+  prefix: 'protective value',
+  planOnly: 'protective boolean',
+  nowMs: 'value',
+  unfinishedMs: 'protective value',
+  onLeftAlone: 'callback',
+  [wrongForm](given) {
+    const right = 'an object, such as { clusterId, prefix } or { planOnly: true }';
+    const form = given ? formOf(given) : undefined;
+    // These can stand for a filter or a dry run, without which more would be deleted.
+    if (form === 'a string' || form === 'a boolean' || form === 'a list' || form === 'a promise')
+      throw new InvalidInputError('options', `must be ${right}, but is ${form}`);
+    return `pass ${right}`;
+  },
+};
+
+/** `checkRetention` rejects every other key that is no rule. */
+const inRetention: AnyTable = { planOnly: misplacedIn('retention'), [otherKeys]: 'pass' };
+
 /**
  * Deletes the backups that the retention policy does not keep, and the unfinished writes of killed runs.
  * Returns the names of the deleted files.
@@ -62,14 +90,12 @@ export async function pruneBackups(
   retention: BackupRetention | undefined,
   options: PruneOptions = {},
 ): Promise<readonly string[]> {
-  checkDurations(options, 'nowMs', 'unfinishedMs');
-  checkOptions(retention, { argument: 'retention', misplaced: ['planOnly'] });
-  checkOptions(options, { obeys: ['planOnly'] });
-  if (typeof (options.planOnly ?? false) !== 'boolean')
-    throw new InvalidInputError('planOnly', 'must be true or false');
-  if (options.prefix !== undefined) checkPrefix(options.prefix);
+  if (typeof retention === 'object') readOptions<object>('pruneBackups', retention, inRetention);
+  const own = readOptions('pruneBackups', options, pruneOptions);
+  checkDurations(own, 'nowMs', 'unfinishedMs');
+  if (own.prefix !== undefined) checkPrefix(own.prefix);
   if (retention !== undefined) checkRetention(retention);
-  return await pruneStore(store, retention, options, undefined);
+  return await pruneStore(store, retention, own, undefined);
 }
 
 /**

@@ -1,9 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { globalState } from '../../core/global-state.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { waitFor } from '../../core/wait.ts';
 import { type BadSnapshot, SnapshotInvalidError } from '../../raft/archive/verdict.ts';
-import { type SaveSnapshotOptions, saveSnapshot } from '../snapshots/save-snapshot.ts';
+import { type SaveSnapshotOptions, saveSnapshot, saveSnapshotOptions } from '../snapshots/save-snapshot.ts';
 import type { SnapshotSink } from '../snapshots/snapshot-sink.ts';
 import {
   type BackupManifest,
@@ -30,6 +32,14 @@ export interface TakeBackupOptions extends SaveSnapshotOptions {
   readonly confirm?: (() => Promise<void>) | undefined;
 }
 
+const takeBackupOptions: OptionTable<TakeBackupOptions> = {
+  prefix: 'protective value',
+  readBack: 'flag',
+  ...saveSnapshotOptions,
+  fence: 'value',
+  confirm: 'protective callback',
+};
+
 /**
  * Takes one verified backup, and returns its manifest.
  *
@@ -52,17 +62,16 @@ export async function takeBackup(
   options: TakeBackupOptions = {},
 ): Promise<BackupManifest> {
   const vault = clientOf(client);
-  const { prefix = 'vault', readBack = true, fence } = options;
+  const own = readOptions('takeBackup', options, takeBackupOptions, vault);
+  const { prefix = 'vault', readBack = true, fence, confirm, ...saving } = own;
+  const { signal, unsealKey } = saving;
   checkBackupStore(store, 'list');
   checkPrefix(prefix);
   const takenAtMs = vault.clock.nowMs();
-  const stored = await waitFor(Promise.resolve(store.list()), {
-    signal: options.signal,
-    where: 'takeBackup',
-  });
+  const stored = await waitFor(Promise.resolve(store.list()), { signal, where: 'takeBackup' });
   using reserved = reserveName(store, stored, prefix, takenAtMs);
   const snapshot = reserved.name;
-  const saved = await saveSnapshot(vault, store.put(snapshot), options).catch(explainFullStore);
+  const saved = await saveSnapshot(vault, store.put(snapshot), saving).catch(explainFullStore);
   const { path: _, attempts: __, ...facts } = saved;
   const manifest: BackupManifest = {
     format: 1,
@@ -73,11 +82,11 @@ export async function takeBackup(
   };
   try {
     if (readBack) {
-      const verdict = await verifyBackup(store, manifest, options);
+      const verdict = await verifyBackup(store, manifest, { signal, unsealKey });
       if (!verdict.ok)
         throw new SnapshotInvalidError(verdict as BadSnapshot, `${snapshot}, read back from its store`);
     }
-    await options.confirm?.();
+    await confirm?.();
     await putBytes(store.put(manifestName(snapshot)), formatManifest(manifest), manifest).catch(
       explainFullStore,
     );

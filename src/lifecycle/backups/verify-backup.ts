@@ -1,5 +1,7 @@
 import { nativeChecksums } from '#platform';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { SnapshotVerdict } from '../../raft/archive/verdict.ts';
 import { verifySnapshot } from '../../raft/archive/verify-snapshot.ts';
 import type { BackupManifest } from './backup-manifest.ts';
@@ -13,6 +15,11 @@ export interface VerifyBackupOptions {
    */
   readonly unsealKey?: Uint8Array | undefined;
 }
+
+export const verifyBackupOptions: OptionTable<VerifyBackupOptions> = {
+  signal: 'value',
+  unsealKey: 'protective value',
+};
 
 /**
  * Reads a backup from its store, and verifies the whole archive and the SHA-256 in its manifest.
@@ -35,7 +42,7 @@ export async function verifyBackup(
   checkBackupStore(store, 'read');
   if (typeof manifest?.snapshot !== 'string')
     throw new InvalidInputError('manifest', 'must be a manifest from takeBackup or listBackups');
-  const { signal, unsealKey } = options;
+  const { signal, unsealKey } = readOptions('verifyBackup', options, verifyBackupOptions);
   const expected = { expectedSha256: manifest.sha256, unsealKey, signal };
   return await verifySnapshot(store.read(manifest.snapshot), { ...nativeChecksums, ...expected });
 }

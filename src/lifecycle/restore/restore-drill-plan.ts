@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { Clock } from '../../core/clock.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import type { SnapshotSource } from '../../raft/archive/snapshot-source.ts';
@@ -45,6 +46,17 @@ export interface RestoreDrillPlan<Key = string> {
   readonly canary: (node: VaultClient) => Promise<boolean>;
 }
 
+export const drillPlanOptions: OptionTable<RestoreDrillPlan<string | Secret>> = {
+  source: 'value',
+  start: 'callback',
+  shares: 'value',
+  // `joinNode` reads it as its `tls`.
+  join: 'value',
+  login: 'callback',
+  canary: 'callback',
+  planOnly: cannot.plan,
+};
+
 export type DrillStep =
   | 'verify'
   | 'start'
@@ -69,6 +81,17 @@ export interface RestoreDrillOptions {
   readonly allowAuditMismatch?: boolean | undefined;
   readonly clock?: Clock | undefined;
 }
+
+export const drillOptions: OptionTable<RestoreDrillOptions> = {
+  signal: 'value',
+  onStep: 'callback',
+  onProgress: 'callback',
+  timeoutMs: 'value',
+  allowVersionMismatch: 'strict flag',
+  allowAuditMismatch: 'strict flag',
+  clock: 'value',
+  planOnly: cannot.plan,
+};
 
 export interface RestoreDrillReport {
   readonly snapshot: {

@@ -5,13 +5,13 @@ import { isLeaderUnavailable, waitForLeader } from '../../cluster/find-leader.ts
 import { withUnfinished } from '../../cluster/interrupted.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { annotateError } from '../../core/annotate-error.ts';
+import { checkMethods } from '../../core/check-methods.ts';
 import { systemClock } from '../../core/clock.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import { openerOf } from '../../raft/archive/snapshot-source.ts';
 import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -23,12 +23,14 @@ import { otherProductWarning } from './check-version.ts';
 import { auditAdvice } from './describe-steps.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
 import { initializeDrillNode } from './initialize-drill-node.ts';
-import type {
-  DrillNode,
-  DrillStep,
-  RestoreDrillOptions,
-  RestoreDrillPlan,
-  RestoreDrillReport,
+import {
+  type DrillNode,
+  type DrillStep,
+  drillOptions,
+  drillPlanOptions,
+  type RestoreDrillOptions,
+  type RestoreDrillPlan,
+  type RestoreDrillReport,
 } from './restore-drill-plan.ts';
 import { notStarted } from './restore-options.ts';
 import { restoreSnapshot } from './restore-snapshot.ts';
@@ -72,15 +74,14 @@ export async function restoreDrill(
   plan: RestoreDrillPlan<string | Secret>,
   options: RestoreDrillOptions = {},
 ): Promise<RestoreDrillReport> {
-  checkDurations(options, 'timeoutMs');
-  for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
-  const own = copyOptions(
-    options,
-    ['timeoutMs', 'allowVersionMismatch', 'allowAuditMismatch', 'clock'],
-    ['onStep'],
-  );
-  return await reportSilence(options, notStarted, (signal, onProgress) =>
-    new Drill(plan, { ...own, signal, onProgress }).run(),
+  // One object may serve as both arguments.
+  const both = options === plan ? { ...drillPlanOptions, ...drillOptions } : undefined;
+  const ownPlan = readOptions(where, plan, both ?? drillPlanOptions);
+  const own = readOptions(where, options, both ?? drillOptions);
+  checkDurations(own, 'timeoutMs');
+  if (ownPlan.shares) checkMethods('shares', ownPlan.shares, ['map'], 'an array of key shares');
+  return await reportSilence(own, notStarted, (signal, onProgress) =>
+    new Drill(ownPlan, { ...own, signal, onProgress }).run(),
   );
 }
 

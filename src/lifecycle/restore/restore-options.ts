@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { notify } from '../../core/notify.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { Restart } from '../../seal/restart-node.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 
@@ -103,6 +104,22 @@ export interface RestoreSnapshotOptions {
    */
   readonly probe?: ((node: VaultClient) => Promise<boolean>) | undefined;
 }
+
+export const restoreOptions: OptionTable<RestoreSnapshotOptions> = {
+  restart: 'protective callback',
+  shares: 'value',
+  force: 'flag',
+  allowVersionMismatch: 'strict flag',
+  allowAuditMismatch: 'strict flag',
+  allowDowntime: 'strict flag',
+  unsealKey: 'protective value',
+  addresses: 'value',
+  probe: 'protective callback',
+  signal: 'value',
+  timeoutMs: 'value',
+  onProgress: 'callback',
+  planOnly: cannot.plan,
+};
 
 export const notStarted: RestoreProgress = {
   phase: 'verify',

@@ -4,9 +4,8 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { systemClock } from '../../core/clock.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { openerOf, type SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
@@ -16,7 +15,12 @@ import { otherProductWarning } from './check-version.ts';
 import { changesSeal } from './key-change.ts';
 import { prepareRestore } from './prepare-restore.ts';
 import { restoreKeyRecords } from './replaced-keys.ts';
-import { notStarted, type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
+import {
+  notStarted,
+  type RestoreSnapshotOptions,
+  reportProgress,
+  restoreOptions,
+} from './restore-options.ts';
 import type { RestoreReport } from './restore-report.ts';
 import type { Target } from './restore-target.ts';
 import { settleRestore, type Uploaded, withUnconfirmedSteps } from './settle-restore.ts';
@@ -54,25 +58,12 @@ export async function restoreSnapshot(
   options: RestoreSnapshotOptions = {},
 ): Promise<RestoreReport> {
   const vault = clientOf(client);
-  checkDurations(options, 'timeoutMs');
-  checkOptions(options, { rejects: ['planOnly'] });
-  if (options.restart !== undefined && typeof options.restart !== 'function')
+  if (options?.restart !== undefined && typeof options.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
-  const own = copyOptions(
-    options,
-    [
-      'force',
-      'allowVersionMismatch',
-      'allowAuditMismatch',
-      'allowDowntime',
-      'unsealKey',
-      'addresses',
-      'timeoutMs',
-    ],
-    ['restart', 'probe'],
-  );
-  return await withReusableShares(options.shares, shares =>
-    reportSilence(options, notStarted, (signal, onProgress) =>
+  const own = readOptions('restoreSnapshot', options, restoreOptions, vault);
+  checkDurations(own, 'timeoutMs');
+  return await withReusableShares(own.shares, shares =>
+    reportSilence(own, notStarted, (signal, onProgress) =>
       restore(vault, source, { ...own, shares, signal, onProgress }),
     ),
   );
@@ -95,7 +86,7 @@ async function restore(
   const { shares, difference } = uploaded;
   // Unless it is forced, the server decrypts the snapshot's checksums. Only that proves that its KMS key will unseal it.
   const provesKmsKey = restart !== undefined && shares.mark?.seal !== 'shamir';
-  const force = provesKmsKey ? false : options.force;
+  const force = !provesKmsKey && Boolean(options.force);
   const watcher = await send(uploaded, open, good, { ...options, force, provesKmsKey });
   const { state, nodes, nextSteps } = await settleRestore(uploaded, watcher, options);
   const { sha256, archiveBytes, meta, sealedSums } = good;

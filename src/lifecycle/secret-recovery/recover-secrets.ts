@@ -1,11 +1,9 @@
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readPlan } from '../../core/options/read-plan.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
-import { withOptions } from '../../http/request/with-options.ts';
 import { FolderIncompleteError, type LeftSecret } from '../../secrets/folders/folder-report.ts';
 import { concurrencyOf, isPathSpecificError } from '../../secrets/kv/walk-folders.ts';
 import type { LeaderReader } from '../../secrets/leader-reader.ts';
@@ -17,11 +15,12 @@ import type { SnapshotView } from '../snapshot-reader/snapshot-types.ts';
 import { accessOf, byCodePoint, openKv } from '../snapshot-reader/snapshot-view.ts';
 import type { StoredKv, StoredVersion } from '../snapshot-reader/stored-kv.ts';
 import { recoverSecret } from './recover-secret.ts';
-import type {
-  RecoveredSecret,
-  RecoverSecretsOptions,
-  RecoverSecretsReport,
-  RunOptions,
+import {
+  type RecoveredSecret,
+  type RecoverSecretsOptions,
+  type RecoverSecretsReport,
+  type RunOptions,
+  recoveryOptions,
 } from './recovery-types.ts';
 import { checkPlan, type Paths, type Selection, selectSecrets, targetOf } from './select-secrets.ts';
 import { differingSettings } from './settings.ts';
@@ -31,19 +30,6 @@ import {
   findEngine,
   type TargetEngine,
 } from './target-engine.ts';
-
-const planKeys = [
-  'mount',
-  'path',
-  'to',
-  'version',
-  'includeDeleted',
-  'overwrite',
-  'planOnly',
-  'signal',
-  'timeoutMs',
-  'concurrency',
-] as const;
 
 /**
  * Restores one secret or a folder from an opened snapshot, including settings and `custom_metadata`, and
@@ -79,7 +65,7 @@ export async function recoverSecrets(
   const access = accessOf(backup);
   const paths = checkPlan(plan);
   rejectMisplacedOptions(options);
-  const request = withOptions(copyOptions(plan, planKeys, ['onProgress']), options);
+  const request = readPlan('recoverSecrets', plan, options, recoveryOptions, client);
   return await reportSilence(request, { done: 0, total: 1 }, (signal, onProgress) =>
     recover(client, access, paths, { ...request, signal, onProgress }),
   );
@@ -128,7 +114,6 @@ async function recover(
  * Rejects plan fields in the last argument. Ignoring one would cause a write that the caller did not intend.
  */
 function rejectMisplacedOptions(options: object | undefined): void {
-  checkOptions(options, { rejects: ['wrapTtl'] });
   for (const name of ['planOnly', 'to', 'version', 'overwrite', 'includeDeleted']) {
     if (propertiesOf(options)[name])
       throw new InvalidInputError(name, 'has no effect here; pass it beside "mount" and "path"');

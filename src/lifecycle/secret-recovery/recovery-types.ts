@@ -1,3 +1,4 @@
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { FolderProgress, ReadFolderOptions } from '../../secrets/folders/read-folder.ts';
 import type { VersionChoice } from '../snapshot-reader/snapshot-types.ts';
 
@@ -24,6 +25,23 @@ export interface RecoverSecretsOptions extends RunOptions, VersionChoice {
   /** Performs a dry run, which returns the report and changes nothing. */
   readonly planOnly?: boolean | undefined;
 }
+
+export const recoveryOptions: OptionTable<RecoverSecretsOptions> = {
+  mount: 'value',
+  path: 'value',
+  // `checkPlan` rejects an unknown key in it.
+  to: 'protective value',
+  version: 'protective value',
+  includeDeleted: 'boolean',
+  overwrite: 'boolean',
+  planOnly: 'protective boolean',
+  signal: 'value',
+  timeoutMs: 'value',
+  concurrency: 'value',
+  onProgress: 'callback',
+  cas: cannot.checkAndSet,
+  wrapTtl: cannot.wrap,
+};
 
 export interface RecoveredSecret {
   /** The path in the snapshot, relative to its engine. */

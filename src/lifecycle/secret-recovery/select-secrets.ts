@@ -1,7 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { adviceOnUrlSyntax } from '../../http/errors/kv-path-advice.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound } from '../snapshot-reader/errors.ts';
 import { segmentsOf } from '../snapshot-reader/kv2-names.ts';
@@ -35,10 +34,6 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
       'path',
       'must name a secret, or a folder with a slash at its end; "" is the whole engine',
     );
-  checkOptions(plan, { obeys: ['planOnly'], rejects: ['cas', 'wrapTtl'] });
-  for (const name of ['planOnly', 'overwrite', 'includeDeleted'] as const)
-    if (typeof (plan[name] ?? false) !== 'boolean')
-      throw new InvalidInputError(name, 'must be true or false');
   const { to = {} } = plan;
   if (
     typeof to !== 'object' ||

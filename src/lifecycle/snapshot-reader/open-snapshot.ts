@@ -2,8 +2,9 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
-import { withOptions } from '../../http/request/with-options.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { readPlan } from '../../core/options/read-plan.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { openerOf, type SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import type { CeremonyListener } from '../../seal/ceremony-event.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
@@ -15,7 +16,13 @@ import { findNamespace, type Namespaces, openNamespaces } from './namespaces.ts'
 import { prove } from './prove.ts';
 import { type BlockCache, RecordReader } from './record-reader.ts';
 import { type AutoSeal, sealDecryptor } from './seals.ts';
-import type { OpenedSnapshot, ProveOptions, ReadOptions, SnapshotView } from './snapshot-types.ts';
+import {
+  type OpenedSnapshot,
+  type ProveOptions,
+  proveOptions,
+  type ReadOptions,
+  type SnapshotView,
+} from './snapshot-types.ts';
 import { byCodePoint, snapshotView } from './snapshot-view.ts';
 import { checkSealedChecksums, unlock } from './unlock.ts';
 
@@ -41,6 +48,19 @@ export interface OpenSnapshotOptions {
   readonly onProgress?: ((progress: { readonly done: number }) => void) | undefined;
   readonly clock?: Clock | undefined;
 }
+
+const openOptions: OptionTable<OpenSnapshotOptions> = {
+  shares: 'value',
+  seal: 'value',
+  namespaceShares: 'value',
+  expectedSha256: 'protective value',
+  signal: 'value',
+  onEvent: 'callback',
+  onProgress: 'callback',
+  clock: 'value',
+  planOnly: cannot.plan,
+  wrapTtl: cannot.wrap,
+};
 
 /**
  * Opens a raft snapshot offline with its key shares or its seal, to read KV secrets, mounts and policies. It
@@ -68,8 +88,7 @@ export async function openSnapshot(
   given: OpenSnapshotOptions,
   surplus?: object,
 ): Promise<OpenedSnapshot> {
-  const options = withOptions(given ?? {}, surplus);
-  for (const one of [options, surplus]) checkOptions(one, { rejects: ['planOnly', 'wrapTtl'] });
+  const options = readPlan(where, given, surplus, openOptions);
   const { shares, signal, expectedSha256, clock = systemClock } = options;
   if (shares === undefined && options.seal === undefined)
     throw new InvalidInputError('options', 'must have "shares", or "seal" for a cluster with auto-unseal');
@@ -127,7 +146,6 @@ function createHandle(
     options: ReadOptions | undefined,
     work: (reader: RecordReader, namespaces: Namespaces) => Promise<Result>,
   ): Promise<Result> {
-    checkOptions(options, { rejects: ['wrapTtl'] });
     for (const one of [signal, options?.signal]) if (one?.aborted) throw abortedError(one, where);
     if (keys === undefined) throw new InvalidInputError('backup', 'is closed; open the snapshot again');
     const either = eitherSignal(closed.signal, options?.signal);
@@ -158,7 +176,10 @@ function createHandle(
         const found = [...all.values()].map(({ path, keyring }) => ({ path, sealed: keyring === undefined }));
         return found.slice(1).sort((one, other) => byCodePoint(one.path, other.path));
       }),
-    prove: (options?: ProveOptions) => read(options, (reader, all) => prove(reader, all, options ?? {})),
+    async prove(options?: ProveOptions) {
+      const own = readOptions('backup.prove', options, proveOptions);
+      return await read(own, (reader, all) => prove(reader, all, own));
+    },
     close,
     [Symbol.asyncDispose]: async () => close(),
   });

@@ -1,3 +1,4 @@
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { AnyKvSecret } from '../../secrets/kv/any-kv.ts';
 import type { Kv2Metadata, SecretData } from '../../secrets/routes.ts';
@@ -5,6 +6,8 @@ import type { Kv2Metadata, SecretData } from '../../secrets/routes.ts';
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
 }
+
+export const viewOptions: OptionTable<ReadOptions> = { signal: 'value', wrapTtl: cannot.wrap };
 
 export interface VersionChoice {
   /** The version to read, in KV v2. The default is the newest. */
@@ -60,6 +63,8 @@ export interface ProveOptions extends ReadOptions {
   /** Reports the number of records that have been checked. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
 }
+
+export const proveOptions: OptionTable<ProveOptions> = { ...viewOptions, onProgress: 'callback' };
 
 /**
  * A snapshot that was opened with its keys. It holds no file open between calls, and does not keep the

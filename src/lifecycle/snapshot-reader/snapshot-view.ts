@@ -2,8 +2,11 @@ import manifest from '../../../package.json' with { type: 'json' };
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { globalState } from '../../core/global-state.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { adviceOnUrlSyntax } from '../../http/errors/kv-path-advice.ts';
-import { afterLastArgument, checkOptions } from '../../http/request/check-options.ts';
+import { afterLastArgument } from '../../http/request/call-options.ts';
+import { kvForm, kvSecretForm, readKvOptions } from '../../secrets/kv/kv-options.ts';
 import { asFolder } from '../../secrets/kv/walk-folders.ts';
 import { notFound, throwFirstError } from './errors.ts';
 import { decryptRecord } from './keyring.ts';
@@ -11,7 +14,13 @@ import { findMount, readMounts } from './mounts.ts';
 import type { UnsealedNamespace } from './namespaces.ts';
 import { readJson, readString } from './record-parsers.ts';
 import type { RecordReader } from './record-reader.ts';
-import type { ReadOptions, SnapshotSecrets, SnapshotView, VersionChoice } from './snapshot-types.ts';
+import {
+  type ReadOptions,
+  type SnapshotSecrets,
+  type SnapshotView,
+  type VersionChoice,
+  viewOptions,
+} from './snapshot-types.ts';
 import type { StoredKey, StoredKv } from './stored-kv.ts';
 import { storedKv1 } from './stored-kv1.ts';
 import { storedKv2 } from './stored-kv2.ts';
@@ -77,29 +86,44 @@ export async function openKv(
     : storedKv1(reader, namespace, mount);
 }
 
+const kvOptions: OptionTable<ReadOptions> = { ...viewOptions, ...kvForm };
+const getOptions: OptionTable<ReadOptions & VersionChoice> = {
+  version: 'protective value',
+  includeDeleted: 'strict flag',
+  ...viewOptions,
+  ...kvSecretForm,
+};
+const listOptions: OptionTable<NonNullable<Parameters<SnapshotSecrets['list']>[1]>> = {
+  after: 'value',
+  limit: 'value',
+  ...kvOptions,
+};
+
 function secretsOf(access: Access, mount: string): SnapshotSecrets {
-  const withKv = <Result>(
-    options: ReadOptions | undefined,
-    work: (kv: StoredKv, reader: RecordReader) => Promise<Result>,
-  ) =>
-    access(options, async (reader, namespace) => {
-      checkOptions(options, { kv: true });
-      return await work(await openKv(reader, namespace, mount), reader);
-    });
+  async function withKv<Options extends ReadOptions, Result>(
+    method: string,
+    given: Options | undefined,
+    table: NoInfer<OptionTable<Options>>,
+    work: (kv: StoredKv, options: Options, reader: RecordReader) => Promise<Result>,
+  ): Promise<Result> {
+    const options = readKvOptions(`backup.secrets.${method}`, given, table);
+    return await access(options, async (reader, namespace) =>
+      work(await openKv(reader, namespace, mount), options, reader),
+    );
+  }
   return {
-    get: <Data>(path: string, options?: ReadOptions & VersionChoice, surplus?: unknown) =>
-      withKv(options, async (kv, reader) => {
-        checkOptions(surplus, afterLastArgument);
-        checkInteger('version', options?.version ?? 0, { min: 0 });
-        const chosen = kv.choose(await findKey(kv, path), options ?? {});
+    get: <Data>(path: string, options?: ReadOptions & VersionChoice, surplus?: object) =>
+      withKv('get', options, getOptions, async (kv, choice, reader) => {
+        readOptions('backup.secrets.get', surplus, afterLastArgument);
+        checkInteger('version', choice.version ?? 0, { min: 0 });
+        const chosen = kv.choose(await findKey(kv, path), choice);
         if (typeof chosen === 'string') throw notFound(chosen);
         const { data } = await kv.decode(chosen.record, await reader.get(chosen.record));
         if (data === null) throw notFound('this version has no data');
         return { data: data as Data, ...(chosen.version && { metadata: chosen.version }) };
       }),
     list: (path = '', options) =>
-      withKv(options, async kv => {
-        const { after, limit } = options ?? {};
+      withKv('list', options, listOptions, async (kv, { after, limit }) => {
         if (limit !== undefined) checkInteger('limit', limit, { min: 1 });
         const names = await kv.list(asFolder('path', path));
         return names
@@ -108,7 +132,7 @@ function secretsOf(access: Access, mount: string): SnapshotSecrets {
           .slice(0, limit);
       }),
     readMetadata: (path, options) =>
-      withKv(options, async kv => {
+      withKv('readMetadata', options, kvOptions, async kv => {
         const { metadata } = await findKey(kv, path);
         if (metadata === undefined)
           throw new InvalidInputError('mount', 'is a KV engine of version 1, which has no metadata');
@@ -131,21 +155,24 @@ const unlisted = ['response-wrapping', 'control-group'];
 
 function policiesOf(access: Access): SnapshotView['policies'] {
   return {
-    list: options =>
-      access(options, async (reader, { prefix }) =>
+    list: async options =>
+      await access(readOptions('backup.policies.list', options, viewOptions), async (reader, { prefix }) =>
         (await reader.names(`${prefix}sys/policy/`)).filter(name => !unlisted.includes(name)),
       ),
-    read: (given, options) =>
-      access(options, async (reader, { prefix, keyring }) => {
-        const name = asFolder('name', given).slice(0, -1).trim().toLowerCase();
-        const record = `${prefix}sys/policy/${name}`;
-        const value = await reader.get(record);
-        if (value === undefined) throw notFound('no such policy');
-        return {
-          name,
-          policy: readString(record, readJson(record, await decryptRecord(keyring, record, value))['Raw']),
-        };
-      }),
+    read: async (given, options) =>
+      await access(
+        readOptions('backup.policies.read', options, viewOptions),
+        async (reader, { prefix, keyring }) => {
+          const name = asFolder('name', given).slice(0, -1).trim().toLowerCase();
+          const record = `${prefix}sys/policy/${name}`;
+          const value = await reader.get(record);
+          if (value === undefined) throw notFound('no such policy');
+          return {
+            name,
+            policy: readString(record, readJson(record, await decryptRecord(keyring, record, value))['Raw']),
+          };
+        },
+      ),
   };
 }
 

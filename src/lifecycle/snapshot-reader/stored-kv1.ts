@@ -1,4 +1,5 @@
-import { checkOptions } from '../../http/request/check-options.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { cannot } from '../../core/options/table.ts';
 import { damagedRecord } from './errors.ts';
 import { decryptRecord } from './keyring.ts';
 import type { StoredMount } from './mounts.ts';
@@ -19,8 +20,9 @@ export function storedKv1(
     find: async path => (await reader.get(base + path)) && { path },
     findAll: async folder => (await reader.names(base + folder)).map(name => ({ path: folder + name })),
     list: async folder => [...new Set((await reader.names(base + folder)).map(childOf))],
-    choose({ path }, choice) {
-      checkOptions(choice, { rejects: ['version'] });
+    choose({ path }, { version }) {
+      if (version !== undefined && version !== null)
+        throw new InvalidInputError('version', cannot.selectVersion.rejected);
       return { path, record: base + path };
     },
     async decode(record, value) {

@@ -8,12 +8,12 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { isShamir, sealTypeOf } from '../../cluster/seal-type.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { explainAbort } from '../../core/poll.ts';
 import { sleep, waitAtMost } from '../../core/wait.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import { SnapshotContents } from './snapshot-contents.ts';
@@ -57,6 +57,18 @@ export interface SaveSnapshotOptions {
    */
   readonly unsealKey?: Uint8Array | undefined;
 }
+
+export const saveSnapshotOptions: OptionTable<SaveSnapshotOptions> = {
+  signal: 'value',
+  onProgress: 'callback',
+  attempts: 'value',
+  leaderTimeoutMs: 'value',
+  idleTimeoutMs: 'value',
+  sinkTimeoutMs: 'value',
+  unsealKey: 'protective value',
+  planOnly: cannot.plan,
+  wrapTtl: cannot.wrap,
+};
 
 export interface SavedSnapshot extends SnapshotFacts {
   /** Where the snapshot was stored, if the sink reports a location. */
@@ -107,14 +119,10 @@ export async function saveSnapshot(
   options: SaveSnapshotOptions = {},
 ): Promise<SavedSnapshot> {
   const vault = clientOf(client);
-  checkDurations(options, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
-  checkOptions(options, { rejects: ['planOnly', 'wrapTtl'] });
-  return await reportSilence(options, { ...notStarted, attempt: 1 }, (signal, onProgress) =>
-    save(vault, sink, {
-      ...copyOptions(options, ['attempts', 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs', 'unsealKey']),
-      signal,
-      onProgress,
-    }),
+  const own = readOptions(where, options, saveSnapshotOptions, vault);
+  checkDurations(own, 'leaderTimeoutMs', 'idleTimeoutMs', 'sinkTimeoutMs');
+  return await reportSilence(own, { ...notStarted, attempt: 1 }, (signal, onProgress) =>
+    save(vault, sink, { ...own, signal, onProgress }),
   );
 }
 

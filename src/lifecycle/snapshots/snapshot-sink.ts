@@ -1,6 +1,7 @@
 import { checkMethods } from '../../core/check-methods.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
+import { formOf } from '../../core/options/form.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 
 /** The properties of a snapshot that was fully verified. */
@@ -109,6 +110,14 @@ function checkStream(stream: unknown): void {
   );
 }
 
+function checkSink(sink: SnapshotSink): void {
+  const expected = 'a snapshot sink, such as fileSink(path) or streamSink(stream)';
+  checkMethods('sink', sink, ['open'], expected);
+  // The file streams of Node.js have an `open` method too.
+  if (formOf(sink) === 'a stream' && 'fd' in sink)
+    throw new InvalidInputError('sink', `must be ${expected}, but is a file stream`);
+}
+
 /**
  * Combines several sinks into one. If any sink fails to write a chunk, all of them discard the snapshot. If
  * one fails to commit the verified snapshot, the others keep their copies, and the error says where those
@@ -116,8 +125,7 @@ function checkStream(stream: unknown): void {
  */
 export function combineSinks(sinks: readonly SnapshotSink[]): SnapshotSink {
   if (sinks.length === 0) throw new InvalidInputError('sink', 'must have at least one sink');
-  for (const sink of sinks)
-    checkMethods('sink', sink, ['open'], 'a snapshot sink, such as fileSink(path) or streamSink(stream)');
+  for (const sink of sinks) checkSink(sink);
   const [only] = sinks;
   if (sinks.length === 1 && only !== undefined) return only;
   return {

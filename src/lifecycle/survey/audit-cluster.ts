@@ -1,4 +1,5 @@
-import { checkAuditOptions, checkSurvey, endOf } from './audit-options.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { auditOptions, checkAuditOptions, checkSurvey, endOf } from './audit-options.ts';
 import { type Check, runCheck } from './check.ts';
 import { auditChecks } from './checks/audit-devices.ts';
 import { configurationChecks } from './checks/configuration.ts';
@@ -39,16 +40,17 @@ import { printableLines, severities, Verdict } from './verdict.ts';
  */
 export function auditCluster(survey: ClusterSurvey, options: AuditOptions = {}): readonly Finding[] {
   checkSurvey('survey', survey);
+  const own = readOptions('auditCluster', options, auditOptions);
   const checks = allChecks();
   const limits = checkAuditOptions(
-    options,
+    own,
     checks.map(({ id }) => id),
   );
   const cli = survey.product === 'vault' ? 'vault' : 'bao';
   const findings = checks.map(check => {
     const verdict = new Verdict();
-    runCheck(check, { survey, options, limits, verdict });
-    return applyIgnore(verdict.toFinding(check, cli), options, new Date(survey.at));
+    runCheck(check, { survey, options: own, limits, verdict });
+    return applyIgnore(verdict.toFinding(check, cli), own, new Date(survey.at));
   });
   return findings.sort((a, b) => rank(a) - rank(b));
 }

@@ -1,5 +1,6 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { type OptionTable, otherKeys } from '../../core/options/table.ts';
 import type { AuditLimits, AuditOptions } from './finding.ts';
 import type { ClusterSurvey } from './types/survey.ts';
 
@@ -13,6 +14,29 @@ const defaultLimits: Required<AuditLimits> = {
   diskFreePercent: 15,
   backupAgeHours: 48,
   drillAgeDays: 90,
+};
+
+const limitOptions: OptionTable<AuditLimits> = {
+  certificateDays: 'value',
+  clockSkewSeconds: 'value',
+  keyAgeDays: 'value',
+  tokenAgeDays: 'value',
+  loginHours: 'value',
+  leases: 'value',
+  diskFreePercent: 'value',
+  backupAgeHours: 'value',
+  drillAgeDays: 'value',
+  // `checkAuditOptions` rejects them.
+  [otherKeys]: 'pass',
+};
+
+export const auditOptions: OptionTable<AuditOptions> = {
+  ignore: 'value',
+  expectedMembers: 'value',
+  adminPolicies: 'value',
+  backups: 'value',
+  lastDrillAt: 'value',
+  limits: { nested: limitOptions },
 };
 
 export function checkSurvey(where: string, survey: ClusterSurvey): void {

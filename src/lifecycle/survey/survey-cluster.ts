@@ -2,9 +2,10 @@ import type { VaultClient } from '../../client.ts';
 import { eachNode } from '../../cluster/query-nodes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { timeoutClock } from '../../core/timeout-clock.ts';
 import { matchMembers } from './match-members.ts';
 import { nodeSettings } from './node-settings.ts';
@@ -49,6 +50,14 @@ export interface SurveyOptions {
     | undefined;
 }
 
+const surveyOptions: OptionTable<SurveyOptions> = {
+  depth: 'value',
+  lookUpTokens: 'strict flag',
+  signal: 'value',
+  timeoutMs: 'value',
+  onProgress: 'callback',
+};
+
 /**
  * Queries all of the client's nodes concurrently, and returns their state and the cluster's settings.
  *
@@ -73,11 +82,11 @@ export async function surveyCluster(
   target: ClientOrSession<VaultClient>,
   options: SurveyOptions = {},
 ): Promise<ClusterSurvey> {
-  const { signal, timeoutMs = 10_000, depth = 'full', lookUpTokens } = options;
-  const { onProgress } = copyOptions(options, [], ['onProgress']);
   if (Array.isArray(target))
     throw new InvalidInputError('vault', 'must be one VaultClient that has every node in "nodes"');
   const vault = clientOf(target);
+  const own = readOptions('surveyCluster', options, surveyOptions, vault);
+  const { signal, timeoutMs = 10_000, depth = 'full', lookUpTokens, onProgress } = own;
   checkNumber('timeoutMs', timeoutMs, { unit: 'milliseconds' });
   if (depth !== 'full' && depth !== 'status')
     throw new InvalidInputError('depth', 'must be "status" or "full"');

@@ -1,4 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { SurveyOptions } from './survey-cluster.ts';
 import { listPaths } from './survey-mounts.ts';
 
@@ -16,6 +18,14 @@ interface SurveyPolicyOptions extends Pick<SurveyOptions, 'lookUpTokens'>, Mount
   /** Every namespace by its full path, such as `{ shop: {}, 'shop/eu': { mounts } }`. */
   readonly namespaces?: Readonly<Record<string, MountedInNamespace>> | undefined;
 }
+
+const mountedOptions: OptionTable<MountedInNamespace> = { mounts: 'value', authMethods: 'value' };
+const policyOptions: OptionTable<SurveyPolicyOptions> = {
+  ...mountedOptions,
+  namespaces: 'value',
+  lookUpTokens: 'flag',
+  namespace: { ignored: 'pass "namespaces", such as { shop: {} }' },
+};
 
 /**
  * Returns an ACL policy with the permissions that {@link surveyCluster} needs. The policy cannot change
@@ -35,7 +45,8 @@ interface SurveyPolicyOptions extends Pick<SurveyOptions, 'lookUpTokens'>, Mount
  * ```
  */
 export function surveyPolicy(options: SurveyPolicyOptions = {}): string {
-  const { lookUpTokens = false, namespaces = {} } = options;
+  const own = readOptions('surveyPolicy', options, policyOptions);
+  const { lookUpTokens = false, namespaces = {} } = own;
   return [
     ...rules(
       ['read'],
@@ -74,9 +85,13 @@ export function surveyPolicy(options: SurveyPolicyOptions = {}): string {
       ],
     ),
     ...rules(['list'], ['sys/quotas/rate-limit/']),
-    ...namespaceRules('', options, lookUpTokens),
+    ...namespaceRules('', own, lookUpTokens),
     ...byPath('namespaces', namespaces).flatMap(([path, mounted]) =>
-      namespaceRules(prefixOf('namespaces', path), mounted ?? {}, lookUpTokens),
+      namespaceRules(
+        prefixOf('namespaces', path),
+        readOptions('surveyPolicy namespaces', mounted, mountedOptions),
+        lookUpTokens,
+      ),
     ),
   ].join('');
 }

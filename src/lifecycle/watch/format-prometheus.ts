@@ -1,5 +1,7 @@
 import type { AuditAlertStatus } from '../../audit/alert.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { NodeView } from './cluster-view.ts';
 import { severities } from './describe-problem.ts';
 import type { WatchStatus } from './watch-event.ts';
@@ -13,6 +15,8 @@ export interface PrometheusOptions {
   /** Labels to add to every sample, such as `{ cluster: 'production' }`. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
+
+const prometheusOptions: OptionTable<PrometheusOptions> = { labels: 'value' };
 
 const states: readonly NodeView['state'][] = [
   'active',
@@ -49,8 +53,9 @@ const reserved = ['cluster_id', 'id', 'node', 'severity', 'state', 'type', 'vers
  */
 export function formatPrometheus(
   status: WatchStatus | AuditAlertStatus,
-  { labels = {} }: PrometheusOptions = {},
+  options: PrometheusOptions = {},
 ): string {
+  const { labels = {} } = readOptions('formatPrometheus', options, prometheusOptions);
   for (const [name, value] of Object.entries(labels)) {
     const where = `labels[${JSON.stringify(name)}]`;
     if (!/^[a-z]\w*$/i.test(name))

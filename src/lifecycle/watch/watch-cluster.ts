@@ -2,14 +2,16 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Clock } from '../../core/clock.ts';
 import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { notify } from '../../core/notify.ts';
 import { onAbort } from '../../core/on-abort.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { type ClusterEvent, type ClusterView, compareViews, type Findings } from './cluster-view.ts';
 import { pollCluster } from './poll-cluster.ts';
 import type { WatchEvent } from './watch-event.ts';
 import {
+  changeWatchOptions,
   checkWatchOptions,
+  eventWatchOptions,
   type WatchClusterOptions,
   type WatchEventOptions,
   watchSettings,
@@ -73,23 +75,20 @@ async function* watchUntil(
   options: EitherOptions,
 ): AsyncGenerator<WatchEvent | ClusterEvent, void, undefined> {
   const client = clientOf(vault);
-  checkWatchOptions(options);
-  const { nodeTimeoutMs } = watchSettings(options);
+  checkWatchOptions(options ?? {});
+  const own =
+    options?.format === undefined
+      ? readOptions('watchCluster', options, changeWatchOptions, client)
+      : readOptions('watchCluster', options, eventWatchOptions, client);
+  const { nodeTimeoutMs } = watchSettings(own);
   const nodes = client.nodes.map(address => new WatchedNode(client.withNode(address), nodeTimeoutMs));
   const abortAll = (): void => {
     for (const node of nodes) node.abort();
   };
   onAbort(signal, abortAll);
-  const settings = {
-    ...copyOptions(
-      options as WatchClusterOptions & WatchEventOptions,
-      ['format', 'intervalMs', 'limits', 'nodeTimeoutMs'],
-      ['snapshotAgeMs', 'onView', 'onEvent', 'onStatus'],
-    ),
-    signal,
-  };
+  const settings = { ...own, signal };
   try {
-    if (options.format === undefined) return yield* watchChanges(nodes, client.clock, settings);
+    if (settings.format === undefined) return yield* watchChanges(nodes, client.clock, settings);
     for await (const event of watchProblems(nodes, client.clock, settings)) {
       notify(settings.onEvent, event);
       yield event;

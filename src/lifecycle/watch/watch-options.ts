@@ -1,5 +1,6 @@
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { ClusterView, WatchLimits } from './cluster-view.ts';
 import type { WatchEvent, WatchStatus } from './watch-event.ts';
 
@@ -34,6 +35,34 @@ export interface WatchEventOptions extends Omit<WatchClusterOptions, 'onView'> {
    */
   readonly onStatus?: ((status: WatchStatus) => void) | undefined;
 }
+
+const limitOptions: OptionTable<WatchLimits> = {
+  lagEntries: 'value',
+  clockSkewSeconds: 'value',
+  snapshotAgeMs: 'value',
+};
+
+const commonOptions: OptionTable<Omit<WatchEventOptions, 'onEvent' | 'onStatus'>> = {
+  format: 'value',
+  intervalMs: 'value',
+  signal: 'value',
+  limits: { nested: limitOptions },
+  nodeTimeoutMs: 'value',
+  snapshotAgeMs: 'callback',
+};
+
+export const changeWatchOptions: OptionTable<WatchClusterOptions & { readonly format?: undefined }> = {
+  ...commonOptions,
+  onView: 'callback',
+  onStatus: { ignored: 'it needs "format: 1"' },
+};
+
+export const eventWatchOptions: OptionTable<WatchEventOptions> = {
+  ...commonOptions,
+  onEvent: 'callback',
+  onStatus: 'callback',
+  onView: { ignored: 'with "format: 1", use "onStatus"' },
+};
 
 export interface WatchSettings {
   readonly intervalMs: number;

@@ -1,5 +1,7 @@
-import { abortedError, InvalidInputError, waitFor } from '../../core/index.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { abortedError } from '../../core/on-abort.ts';
 import { startTimer } from '../../core/timers.ts';
+import { waitFor } from '../../core/wait.ts';
 
 /** A source of bytes: a Web stream, a Node stream, a generator, an array of chunks, or a single chunk. */
 export type ByteSource =

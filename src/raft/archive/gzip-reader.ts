@@ -1,4 +1,4 @@
-import { concatBytes } from '../../core/index.ts';
+import { concatBytes } from '../../core/bytes.ts';
 import { type Crc32, crc32 as ownCrc32 } from './crc32.ts';
 import { InflateError, inflateRaw } from './inflate.ts';
 import { DamagedArchiveError, problem, type SnapshotProblem, type TruncatedWithin } from './problem.ts';

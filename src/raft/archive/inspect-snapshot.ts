@@ -1,5 +1,5 @@
 import { checkInteger } from '../../core/check-number.ts';
-import { parseJson } from '../../core/index.ts';
+import { parseJson } from '../../core/json.ts';
 import type { ByteSource } from './byte-source.ts';
 import { noteOrigin, type SnapshotOrigin } from './snapshot-origin.ts';
 import { archiveReader } from './snapshot-verifier.ts';

@@ -1,4 +1,5 @@
-import { concatBytes, InvalidInputError } from '../../core/index.ts';
+import { concatBytes } from '../../core/bytes.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { problem, type SnapshotProblem } from './problem.ts';
 import { protobufFields, varintBytes, writeVarint } from './protobuf.ts';
 

@@ -1,4 +1,4 @@
-import { parseJson, stringifyJson } from '../../core/index.ts';
+import { parseJson, stringifyJson } from '../../core/json.ts';
 import { problem, type SnapshotProblem } from './problem.ts';
 
 /** A node of the cluster as it was when the snapshot was taken. */

@@ -1,4 +1,5 @@
-import { concatBytes, InvalidInputError, toHex } from '../../core/index.ts';
+import { concatBytes, toHex } from '../../core/bytes.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { Crc32 } from './crc32.ts';
 import { gzipReader } from './gzip-reader.ts';
 import { DamagedArchiveError, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
@@ -205,6 +206,11 @@ export function archiveReader(
 
   function write(given: Uint8Array): void {
     if (finished !== undefined) throw new InvalidInputError('write', 'the verifier was finished already');
+    if (!ArrayBuffer.isView(given))
+      throw new InvalidInputError(
+        'bytes',
+        'must be a Uint8Array; for a file, write the chunks of createReadStream(path)',
+      );
     if (stopped) return;
     // The input is viewed as a plain `Uint8Array`, because the parts that are kept must be copies, and
     // `slice` of a `Buffer` does not copy.

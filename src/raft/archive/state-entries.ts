@@ -1,4 +1,4 @@
-import { concatBytes } from '../../core/index.ts';
+import { concatBytes } from '../../core/bytes.ts';
 import { problem, type SnapshotProblem } from './problem.ts';
 import { varintBytes, writeVarint } from './protobuf.ts';
 

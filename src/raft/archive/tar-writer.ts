@@ -1,4 +1,4 @@
-import { InvalidInputError } from '../../core/index.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 
 const blockBytes = 512;
 

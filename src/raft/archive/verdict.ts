@@ -1,4 +1,4 @@
-import { VaultError } from '../../core/index.ts';
+import { VaultError } from '../../core/errors.ts';
 import type { SnapshotMemberName, SnapshotProblem } from './problem.ts';
 import type { SnapshotMeta } from './snapshot-meta.ts';
 

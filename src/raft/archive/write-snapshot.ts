@@ -1,5 +1,6 @@
+import { toHex } from '../../core/bytes.ts';
 import { checkNumber } from '../../core/check-number.ts';
-import { InvalidInputError, toHex } from '../../core/index.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { type GzipCompression, gzipChunks } from './gzip-writer.ts';
 import { checkSeal, encryptChecksums } from './sealed-checksums.ts';
 import { type Sha256, sha256 } from './sha256.ts';
@@ -68,6 +69,8 @@ export function writeArchive(
   const { entries, unsealKey, nonce } = options;
   checkSeal(unsealKey, nonce);
   checkNumber('modifiedAtMs', options.modifiedAtMs ?? 0, { min: 0, unit: 'milliseconds' });
+  if (typeof entries?.[Symbol.iterator] !== 'function')
+    throw new InvalidInputError('entries', 'must be an array of { key, value }');
   if ((entries[Symbol.iterator]() as unknown) === entries) {
     throw new InvalidInputError('entries', 'can be iterated only once; pass an array');
   }

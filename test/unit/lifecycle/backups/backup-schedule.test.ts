@@ -15,6 +15,7 @@ import { takeBackup } from '../../../../src/lifecycle/backups/take-backup.ts';
 import { verifyBackup } from '../../../../src/lifecycle/backups/verify-backup.ts';
 import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
 import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
@@ -925,4 +926,15 @@ it("backupSchedule prunes nothing while the store's listing lacks the backup tha
   await runner.schedule.stop();
   expect(snapshots(store)).toHaveLength(3);
   expect(runner.events[2]).toMatchObject({ type: 'removed', names: [] });
+});
+
+it('backupSchedule warns of retention rules in its options, unless they are also its plan', async () => {
+  const warnings = captureWarnings();
+  const vault = new ScriptedCluster('leader').client({ clock: new VirtualClock() });
+  const plan = { store: new MemoryStore(), everyMs: hourMs };
+  const both = { ...plan, keep: { last: 1 }, onEvent() {} };
+  await backupSchedule(vault, both, both).close();
+  expect(warnings).toEqual([]);
+  await backupSchedule(vault, plan, { keep: both.keep } as object).close();
+  expect(warnings).toEqual([expect.stringContaining('backupSchedule: "keep" has no effect')]);
 });

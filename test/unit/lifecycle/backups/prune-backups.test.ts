@@ -150,3 +150,20 @@ it('pruneBackups keeps a manifest without a snapshot if it is dated in the futur
   await pruneBackups(store, { last: 1 }, { nowMs });
   expect(future.filter(name => store.files.has(name))).toEqual(future);
 });
+
+it.each<[string, unknown, unknown, string]>([
+  ['a prefix in place of the options', { last: 1 }, 'vault', 'options'],
+  ['true in place of the options', { last: 1 }, true, 'options'],
+  ['options that were not awaited', { last: 1 }, Promise.resolve({ planOnly: true }), 'options'],
+  ['a misspelt rule beside a valid one', { last: 1, keepLast: 3 }, { nowMs }, 'keep.keepLast'],
+  ['a dry run among the rules', { last: 1, dryRun: true }, { nowMs }, 'retention.dryRun'],
+  ['null as the rules', null, { nowMs }, 'keep'],
+])('pruneBackups rejects %s and deletes nothing', async (_, keep, options, where) => {
+  const [store] = await threeBackups();
+  const error = await failure(pruneBackups(store, keep as never, options as never));
+  expect([error.code, error.message.split(':')[0], store.files.size]).toEqual(['INVALID_INPUT', where, 6]);
+});
+
+it('pruneBackups treats the false of "condition && options" as no options', async () => {
+  await expect(pruneBackups(new MemoryStore(), { last: 1 }, false as never)).resolves.toEqual([]);
+});

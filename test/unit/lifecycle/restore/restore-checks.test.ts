@@ -227,3 +227,12 @@ it('restoreSnapshot rejects planOnly instead of restoring', async () => {
   const error = await failure(restoreSnapshot(cluster.client(), plain, { planOnly: true } as object));
   expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
 });
+
+it.each([
+  ['false', '/snapshot'],
+  ['true', '/snapshot-force'],
+])('restoreSnapshot with force as the text "%s" uploads to %s', async (force, path) => {
+  const cluster = clusterWith(plain, 'leader');
+  expect(await verdictOn(cluster, {}, { force })).toBe('uploaded');
+  expect(cluster.requests('raft/snapshot-force')).toHaveLength(path.endsWith('force') ? 1 : 0);
+});

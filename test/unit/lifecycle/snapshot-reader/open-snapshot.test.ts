@@ -42,7 +42,9 @@ async function errorOf(work: Promise<unknown>): Promise<string> {
 }
 
 it.each(fixtures)('openSnapshot decrypts every record of a real snapshot of $flavor', async one => {
-  const shares = split(one.unsealKey, one).map(share => Buffer.from(share).toString('hex'));
+  const shares = split(one.unsealKey, { shares: one.shares, threshold: one.threshold }).map(share =>
+    Buffer.from(share).toString('hex'),
+  );
   const backup = await openSnapshot(one.bytes, { shares });
   expect(await backup.prove()).toMatchObject({ ok: true, shut: [] });
   expect(await backup.mounts()).toHaveProperty(['sys/', 'type'], 'system');

@@ -1,5 +1,8 @@
 import { createHash } from 'node:crypto';
-import { describe, expect, it } from 'vitest';
+import { createWriteStream } from 'node:fs';
+import { devNull } from 'node:os';
+import { PassThrough } from 'node:stream';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type SaveProgress, saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { type SnapshotSink, streamSink } from '../../../../src/lifecycle/snapshots/snapshot-sink.ts';
 import { failure } from '../../../support/failure.ts';
@@ -544,4 +547,21 @@ it.each([
   const vault = cluster.client({ transport: probe.wrap(cluster.transport) });
   await failure(saveSnapshot(vault, new MemoryStore().put('a'), { signal: probe.signal }));
   expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, []]);
+});
+
+describe('saveSnapshot with a stream as its sink', () => {
+  it('rejects a file stream before any request, although it has an open method', async () => {
+    const [cluster, stream] = [new ScriptedCluster('leader'), createWriteStream(devNull)];
+    onTestFinished(() => void stream.destroy());
+    const error = await failure(saveSnapshot(cluster.client(), stream as never));
+    expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
+    expect(error.message).toContain('fileSink(path) or streamSink(stream)');
+  });
+
+  it('accepts a stream that implements the sink interface', async () => {
+    const store = new MemoryStore();
+    const sink = Object.assign(new PassThrough(), { open: () => store.put(name).open() });
+    await saveSnapshot(new ScriptedCluster('leader').client(), sink);
+    expect(store.files.has(name)).toBe(true);
+  });
 });

@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { auditCluster, surveyCluster } from '../../../../src/lifecycle/survey/index.ts';
+import { surveyPolicy } from '../../../../src/lifecycle/survey/survey-policy.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
@@ -213,4 +214,11 @@ it('surveyCluster waits before it looks up a token again, and reports a denial o
     { code: 'PERMISSION_DENIED' },
   ]);
   expect(cluster.requests.match({ path })).toHaveLength(sent + 1);
+});
+
+it.each([
+  ['false', false],
+  ['true', true],
+])('surveyPolicy reads lookUpTokens: "%s" as %s', (text, lookUpTokens) => {
+  expect(surveyPolicy({ lookUpTokens: text as never })).toBe(surveyPolicy({ lookUpTokens }));
 });

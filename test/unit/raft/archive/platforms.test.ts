@@ -95,3 +95,7 @@ it.each([
     expect(inspection).toEqual(await archive.inspectSnapshot(bytes));
   }
 });
+
+it('a snapshotVerifier rejects a file name in place of bytes', () => {
+  expect(() => archive.snapshotVerifier().write('raft.snap' as never)).toThrow('bytes: must be a Uint8Array');
+});
