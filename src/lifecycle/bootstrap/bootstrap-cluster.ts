@@ -2,19 +2,17 @@ import { addressOf, type ClusterNode, checkNodes } from '../../cluster/cluster-n
 import { storesInRaft } from '../../cluster/expect-raft.ts';
 import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import type { RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { nameOfCopies, stepsForMissingCopies } from '../../seal/stores/store-copies.ts';
 import type { SealStatus } from '../../sys/routes.ts';
-import { warnOfMisplacedOptions } from '../members/misplaced-join-options.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { applyConfiguration } from './apply-configuration.ts';
-import { type BootstrapPlan, checkPlan } from './bootstrap-plan.ts';
+import type { BootstrapPlan } from './bootstrap-plan.ts';
 import { type BootstrapReport, describeCluster, reportOnlyConflicts } from './bootstrap-report.ts';
-import { type BootstrapOptions, BootstrapRun, checkBootstrapOptions, notStarted } from './bootstrap-run.ts';
+import { type BootstrapOptions, BootstrapRun, notStarted } from './bootstrap-run.ts';
 import { applyAutopilot } from './changes/autopilot.ts';
 import { findLockout } from './changes/lockout.ts';
 import { compareMembers } from './changes/members.ts';
@@ -28,6 +26,7 @@ import { joinOthers } from './join-others.ts';
 import { KnownKeys } from './known-keys.ts';
 import { checkStorage, unsealOthers } from './non-raft-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
+import { readArguments } from './read-arguments.ts';
 import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
 import { revokeRoot } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
@@ -116,12 +115,9 @@ export async function bootstrapCluster(
   options: BootstrapOptions = {},
 ): Promise<BootstrapReport> {
   checkNodes(nodes);
-  checkPlan(plan);
-  checkBootstrapOptions(plan, options);
-  warnOfMisplacedOptions('bootstrapCluster', { tls: plan.join });
-  const own = copyOptions(options, ['planOnly', 'timeoutMs', 'shares', 'token'], ['onEvent']);
-  return await reportSilence(options, notStarted(), (signal, onProgress) =>
-    bootstrap(nodes, plan, { ...own, signal, onProgress }),
+  const own = readArguments(plan, options, nodes[0]?.vault);
+  return await reportSilence(own.options, notStarted(), (signal, onProgress) =>
+    bootstrap(nodes, own.plan, { ...own.options, signal, onProgress }),
   );
 }
 

@@ -1,13 +1,17 @@
 import type { AppRoleRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { formOf } from '../../core/options/form.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
+import { checkRequest, checkRole } from '../../http/request/check-request.ts';
 import type { AutopilotUpdate } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { checkKeyStore, type KeyStore } from '../../seal/stores/key-store.ts';
 import type { AuditRequest, InitRequest, InitResult, MountRequest } from '../../sys/routes.ts';
 import { checkLeaderCaCert, type JoinPlan } from '../members/join-node.ts';
-import { checkInitPlan, type KeySink } from './init-cluster.ts';
+import { joinTlsOptions } from '../members/join-plan.ts';
+import { checkInitFields, checkInitPlan, type KeySink } from './init-cluster.ts';
 
 /** The credentials with which a service logs in through AppRole. */
 export interface AppRoleCredentials {
@@ -122,14 +126,31 @@ export interface BootstrapPlan<Text = string> {
   readonly revokeRootToken?: boolean | undefined;
 }
 
+export const planOptions: OptionTable<AnyBootstrapPlan> = {
+  init: 'value',
+  keyStore: 'protective value',
+  // It is not bound, because it may be the same store as `keyStore`.
+  onKeys: 'protective value',
+  openShares: 'protective callback',
+  join: { nested: joinTlsOptions },
+  autopilot: 'value',
+  audit: 'protective value',
+  policies: 'value',
+  mounts: 'value',
+  appRoles: 'value',
+  deliver: 'protective callback',
+  emergencyLogin: 'protective boolean',
+  configure: 'protective callback',
+  admin: 'protective callback',
+  revokeRootToken: 'protective flag',
+  wrapTtl: cannot.wrap,
+};
+
 /** Rejects a plan that cannot succeed, before any request is sent. */
 export function checkPlan(plan: AnyBootstrapPlan): void {
+  checkRequests(plan);
   checkInitPlan(plan.init);
   checkLeaderCaCert(plan.join);
-  for (const name of ['emergencyLogin', 'revokeRootToken'] as const) {
-    if (typeof (plan[name] ?? false) !== 'boolean')
-      throw new InvalidInputError(name, 'must be true or false');
-  }
   if (plan.emergencyLogin) checkEmergencyLogin(plan);
   if (plan.init.secret_shares === undefined && plan.init.recovery_shares === undefined) {
     throw new InvalidInputError(
@@ -141,7 +162,9 @@ export function checkPlan(plan: AnyBootstrapPlan): void {
   if (typeof plan.onKeys !== 'function' && (plan.onKeys !== undefined || plan.keyStore === undefined)) {
     throw new InvalidInputError(
       'onKeys',
-      'must be a function that stores the keys, or pass a "keyStore"; without either they would be lost',
+      formOf(plan.onKeys) === 'a promise'
+        ? 'is a promise; await it first'
+        : 'must be a function that stores the keys, or pass a "keyStore"; without either they would be lost',
     );
   }
   const usesPgp = (plan.init.pgp_keys ?? []).length > 0;
@@ -164,6 +187,51 @@ export function checkPlan(plan: AnyBootstrapPlan): void {
       'revokeRootToken',
       'would leave no way to log in; add "admin", which proves that there is one, or leave it out',
     );
+  }
+}
+
+/**
+ * Checks each request of the plan now, because the method that sends it would do so only after the initialization.
+ * The checks use that method's name, so that a mistake warns only once.
+ */
+function checkRequests({ init, autopilot, audit, mounts, policies, appRoles }: AnyBootstrapPlan): void {
+  checkAt('init', () => checkInitFields(init));
+  if (autopilot) checkAt('autopilot', () => checkRequest('autopilot.configure', autopilot, '{ min_quorum }'));
+  for (const [where, device] of partsOf('audit', audit))
+    checkAt(where, () => checkRequest('sys.audit.enable', device, '{ type, options }'));
+  for (const [where, mount] of partsOf('mounts', mounts)) {
+    checkAt(where, () => checkRequest('sys.mounts.enable', mount, '{ type }'));
+    const config = (mount as MountRequest).config ?? {};
+    checkAt(`${where}.config`, () =>
+      checkRequest('sys.mounts.enable', config, '{ type, config: { max_lease_ttl } }'),
+    );
+  }
+  // The policies are text, so only the object around them has a form to check.
+  partsOf('policies', policies);
+  for (const [where, role] of partsOf('appRoles', appRoles).flatMap(mount => partsOf(...mount))) {
+    if (formOf(role) !== undefined)
+      throw new InvalidInputError(where, 'must be a role, as in { approle: { app: { token_policies } } }');
+    checkAt(where, () => checkRole('approle.writeRole', role, '{ token_policies }'));
+  }
+}
+
+/** Returns the entries of a part of the plan, each with its place. A promise or a `Map` would have none. */
+function partsOf(where: string, parts: unknown): [string, unknown][] {
+  if (!parts || (Array.isArray(parts) && parts.length === 0)) return [];
+  const form = formOf(parts);
+  if (form !== undefined)
+    throw new InvalidInputError(where, `must be an object with a key for each name, but is ${form}`);
+  return Object.entries(parts).map(([name, part]) => [`${where}.${name}`, part]);
+}
+
+/** Runs the check of a request, and makes its error name the place in the plan. */
+function checkAt(where: string, check: () => void): void {
+  try {
+    check();
+  } catch (error) {
+    if (!(error instanceof InvalidInputError)) throw error;
+    const problem = error.message.slice(`${error.where}: `.length);
+    throw new InvalidInputError(where + error.where.slice('request'.length), problem);
   }
 }
 

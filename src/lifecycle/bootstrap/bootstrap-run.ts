@@ -1,11 +1,10 @@
 import { warn } from '#warn';
-import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { type PollOptions, pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftConfiguration, RaftServer } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
@@ -83,27 +82,16 @@ export interface BootstrapOptions {
   readonly token?: string | Secret | undefined;
 }
 
-/** Rejects options that would be silently ignored, because scripts often run without a type check. */
-export function checkBootstrapOptions(plan: AnyBootstrapPlan, options: BootstrapOptions): void {
-  checkDurations(options, 'timeoutMs');
-  for (const argument of [plan, options]) {
-    checkOptions(argument, { rejects: ['wrapTtl'], obeys: ['planOnly'] });
-  }
-  if (typeof (options.planOnly ?? false) !== 'boolean')
-    throw new InvalidInputError('planOnly', 'must be true or false');
-  if (!Object.is(plan, options)) checkOptions(plan, { argument: 'plan', misplaced: ['planOnly'] });
-  // One object may serve as both arguments.
-  const all: { readonly [Name in keyof (AnyBootstrapPlan & BootstrapOptions)]?: unknown } = {
-    ...plan,
-    ...options,
-  };
-  for (const name of ['shares', 'token'] as const)
-    if (options[name] === undefined) checkOptions(plan, { argument: 'plan', misplaced: [name] });
-  for (const name of ['revokeRootToken', 'emergencyLogin', 'keyStore'] as const) {
-    if (plan[name] === undefined && all[name] !== undefined)
-      throw new InvalidInputError(`options.${name}`, 'has no effect here; put it into the plan');
-  }
-}
+export const bootstrapOptions: OptionTable<BootstrapOptions> = {
+  planOnly: 'protective boolean',
+  shares: 'protective value',
+  token: 'protective value',
+  signal: 'value',
+  timeoutMs: 'value',
+  onEvent: 'callback',
+  onProgress: 'callback',
+  wrapTtl: cannot.wrap,
+};
 
 type Waiting = Omit<PollOptions<unknown>, 'missing' | 'onPoll'>;
 

@@ -1,20 +1,85 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { InitHalfDoneError } from '../../cluster/init-half-done-error.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
-import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, type VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { formOf } from '../../core/options/form.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import {
+  type AnyTable,
+  cannot,
+  type OptionTable,
+  otherKeys,
+  type Rule,
+  wrongForm,
+} from '../../core/options/table.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { sleep } from '../../core/wait.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { checkRequest } from '../../http/request/check-request.ts';
 import { checkPgpKey } from '../../seal/check-pgp-key.ts';
+import { isKeyStore } from '../../seal/stores/key-store.ts';
 import { reserveSpace } from '../../seal/stores/reserve-space.ts';
 import { callOnKeys } from '../../seal/stores/save-keys.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import type { InitRequest, InitResult } from '../../sys/routes.ts';
+import { checkNode } from '../members/check-node.ts';
+import { belongIn } from '../members/misplaced.ts';
 import { InitResultLostError, KeysNotHandedOverError } from './errors.ts';
 
 /** A function that stores the keys of a new cluster. Its result is awaited before anything else happens. */
 export type KeySink = (keys: InitResult) => void | Promise<void>;
+
+type InitOptions = Parameters<typeof initCluster>[2];
+
+const rightForm = 'pass { onKeys }, with a function that stores the keys, such as await keyFile(path)';
+
+const initOptions: OptionTable<InitOptions> = {
+  onKeys: 'protective callback',
+  signal: 'value',
+  planOnly: cannot.plan,
+  wrapTtl: cannot.wrap,
+  [wrongForm]: given => {
+    if (given && formOf(given) !== 'a signal') throw new InvalidInputError('options', rightForm);
+    return 'pass { onKeys, signal }';
+  },
+};
+
+/** Returns the rules for PGP keys outside this request. If they were ignored, the keys would be in plaintext. */
+export function misplacedPgpKeys(request: unknown, place: string): AnyTable {
+  return belongIn(request, ['pgp_keys', 'recovery_pgp_keys', 'root_token_pgp_key'], () => ({
+    rejected: `has no effect here; put it into ${place}`,
+  }));
+}
+
+/** Checks the form of a request. It uses the name of the method that sends it, so that a mistake warns only once. */
+export function checkInitFields(request: unknown): void {
+  checkRequest('sys.init', request, '{ secret_shares, secret_threshold }');
+}
+
+/** `onKeys` may be missing, because the keys are returned too. A store that would not get them is rejected. */
+function checkInitOptions(node: ClusterNode, request: InitRequest, options: InitOptions): void {
+  if (options === undefined || options === null || (isKeyStore(options) && !('onKeys' in options)))
+    throw new InvalidInputError('options', rightForm);
+  const { onKeys, keyStore } = propertiesOf(options);
+  if (!(onKeys ?? true)) throw new InvalidInputError('onKeys', 'must be a function');
+  const lost = { rejected: `has no effect, and no key would be stored; as the third argument, ${rightForm}` };
+  readOptions<object>('initCluster', request, {
+    planOnly: cannot.plan,
+    wrapTtl: cannot.wrap,
+    ...(onKeys
+      ? {}
+      : { onKeys: { ...lost, argument: 'request' }, keyStore: { ...lost, argument: 'request' } }),
+    [otherKeys]: 'pass',
+  });
+  const beside: Rule = onKeys === keyStore ? 'unused' : { ignored: 'only "onKeys" gets the keys' };
+  const table = {
+    ...misplacedPgpKeys(request, 'the request'),
+    ...initOptions,
+    keyStore: onKeys ? beside : lost,
+  };
+  readOptions('initCluster', options, table, node.vault);
+}
 
 /** Rejects a request that would lose the keys. Initialization cannot be retried, so this runs before it. */
 export function checkInitPlan(request: InitRequest): void {
@@ -31,6 +96,7 @@ export function checkInitPlan(request: InitRequest): void {
  *
  * Request: `PUT /sys/init`, and `GET /sys/seal-status` when the response was lost. Permissions: none. Retries: never.
  *
+ * @throws {@link InvalidInputError} before anything is sent, also for a `keyStore`: pass a key file as `onKeys`.
  * @throws {@link InitHalfDoneError}, {@link InitResultLostError}, {@link KeysNotHandedOverError}: each says what to do.
  *
  * @example
@@ -45,8 +111,10 @@ export async function initCluster(
   request: InitRequest,
   options: { readonly onKeys: KeySink; readonly signal?: AbortSignal | undefined },
 ): Promise<InitResult> {
+  checkNode(node);
+  checkInitOptions(node, request, options);
+  checkInitFields(request);
   checkInitPlan(request);
-  for (const argument of [request, options]) checkOptions(argument, { rejects: ['planOnly', 'wrapTtl'] });
   await reserveSpace(options.onKeys);
   if (options.signal?.aborted) throw abortedError(options.signal, 'initCluster');
   let keys: InitResult;

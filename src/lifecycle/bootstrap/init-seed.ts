@@ -1,5 +1,6 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { checkMethods } from '../../core/check-methods.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { type ClusterKeys, isKeyStore, type KeyStore } from '../../seal/stores/key-store.ts';
 import { callOnKeys, type RetryOptions, saveKeys } from '../../seal/stores/save-keys.ts';
 import { checkStoreScheme } from '../../seal/stores/store-scheme.ts';
@@ -60,7 +61,7 @@ export function expectNoEarlierCluster(
  */
 export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<InitResult | undefined> {
   const store = keyStoreOf(run.plan);
-  if (!run.ledger.planOnly) for (const each of keyStoresOf(run.plan)) await each.prepare(run.call);
+  if (!run.ledger.planOnly) await prepareStores(run);
   if (store?.init !== undefined) {
     const { recovery_seal: byKms } = await seed.vault.sys.sealStatus(run.call);
     checkStoreScheme(store, run.plan.init, byKms ? 'recovery' : 'secret', 'init.');
@@ -75,6 +76,17 @@ export async function initSeed(run: BootstrapRun, seed: ClusterNode): Promise<In
   return await run.ledger.apply({ action: 'create', kind: 'cluster', name: '', fields }, () =>
     initAndReport(run, seed),
   );
+}
+
+/** A run on an existing cluster only reads the store, so it does not need these checks. */
+async function prepareStores({ plan, call }: BootstrapRun): Promise<void> {
+  const stores = keyStoresOf(plan);
+  if (stores.length === 0 && plan.onKeys === undefined)
+    throw new InvalidInputError('keyStore', 'is not set, and there is no "onKeys"; the keys would be lost');
+  for (const store of stores) {
+    checkMethods('keyStore', store, ['prepare', 'save'], 'a key store with "prepare" and "save"');
+    await store.prepare(call);
+  }
 }
 
 async function initAndReport(run: BootstrapRun, seed: ClusterNode): Promise<InitResult> {

@@ -1,6 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { checkChoice, checkEndpoint, checkKeys, checkLine, optionalLine } from './check-settings.ts';
-import type { SealConfig, SealConfigOptions } from './seal-config.ts';
+import { type SealConfig, type SealConfigOptions, sealConfigOptions } from './seal-config.ts';
 import { block } from './write-hcl.ts';
 
 type Fields<Seal> = {
@@ -44,7 +45,8 @@ const pairs = [
  * ```
  */
 export function renderSealConfig(seal: SealConfig, options: SealConfigOptions = {}): string {
-  return sealBlock('seal', seal, checkChoice('disabled', options.disabled ?? false, [true, false]));
+  const { disabled } = readOptions('renderSealConfig', options, sealConfigOptions);
+  return sealBlock('seal', seal, disabled === true);
 }
 
 /** @param where - The name of the argument, for messages. */

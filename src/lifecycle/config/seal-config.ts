@@ -1,3 +1,5 @@
+import type { OptionTable } from '../../core/options/table.ts';
+
 /**
  * The seal that protects the root key. The fields are named as in the server's `seal` block. Credentials are
  * not among them, because the server takes those from its environment or from its machine identity.
@@ -50,3 +52,5 @@ export interface SealConfigOptions {
   /** Renders the block as the old seal of a migration. The server still needs it to decrypt the root key. */
   readonly disabled?: boolean | undefined;
 }
+
+export const sealConfigOptions: OptionTable<SealConfigOptions> = { disabled: 'boolean' };

@@ -6,10 +6,11 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import { formOf } from '../../core/options/form.ts';
+import { readPlan } from '../../core/options/read-plan.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
 import { secretIdLimits, withRoleLimits } from '../../http/request/check-limits.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
-import { withOptions } from '../../http/request/with-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import { untilSecretIdReplicated, verifySecretId } from './verify-secret-id.ts';
 
@@ -27,6 +28,18 @@ export interface RotateSecretIdOptions extends CallOptions {
    */
   readonly store: (secretId: Secret, accessor: string) => void | Promise<void>;
 }
+
+const rotateOptions: OptionTable<RotateSecretIdOptions> = {
+  role: 'value',
+  store: 'protective callback',
+  old: 'protective value',
+  mount: 'value',
+  request: 'protective value',
+  signal: 'value',
+  timeoutMs: 'value',
+  planOnly: cannot.plan,
+  wrapTtl: cannot.wrap,
+};
 
 export interface RotatedSecretId {
   readonly accessor: string;
@@ -79,13 +92,13 @@ export async function rotateSecretId(
   more?: CallOptions,
 ): Promise<RotatedSecretId> {
   const vault = clientOf(source);
-  for (const each of [plan, more]) checkOptions(each, { rejects: ['planOnly', 'wrapTtl'] });
-  const { role, mount = 'approle', old, request: given, store } = plan;
-  const { signal, timeoutMs } = withOptions(plan, more);
-  const request = withRoleLimits(secretIdLimits, given, { ...plan, ...more });
+  // A misplaced limit is rejected first, because the reader would only warn of it.
+  const request = withRoleLimits(secretIdLimits, plan?.request, { ...plan, ...more });
+  const own = readPlan('rotateSecretId', plan, more, rotateOptions, vault);
+  const { role, mount = 'approle', old, store, signal, timeoutMs } = own;
   if (typeof store !== 'function')
     throw new InvalidInputError('store', 'must be a function that stores the new secret_id');
-  if (old !== undefined && (typeof old !== 'object' || old === null))
+  if (old !== undefined && !isOld(old))
     throw new InvalidInputError('old', 'must be { secretId } or { accessor }');
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
   const call: CallOptions = { signal, timeoutMs };
@@ -118,6 +131,14 @@ export async function rotateSecretId(
     const problem = isVaultError(error) ? error.message : 'the request failed';
     return { accessor, provedBy, oldDestroyed: false, oldAccessor, problem };
   }
+}
+
+/** An empty object names nothing to destroy. With anything else, the old secret_id would stay valid by mistake. */
+function isOld(old: unknown): boolean {
+  if (typeof old !== 'object' || old === null) return false;
+  return (
+    'accessor' in old || 'secretId' in old || (formOf(old) === undefined && Object.keys(old).length === 0)
+  );
 }
 
 /**

@@ -1,5 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { type OptionTable, otherKeys } from '../../core/options/table.ts';
 
 /** One member in `peers.json`. */
 export interface Peer {
@@ -8,6 +10,14 @@ export interface Peer {
   readonly address: string;
   readonly nonVoter?: boolean | undefined;
 }
+
+/** A peer may be the caller's own record of a node, with further fields. */
+const peerOptions: OptionTable<Peer> = {
+  id: 'value',
+  address: 'value',
+  nonVoter: 'flag',
+  [otherKeys]: 'pass',
+};
 
 /**
  * Returns the content of `<raft storage path>/raft/peers.json`, for recovery from a lost quorum. A server
@@ -24,17 +34,22 @@ export interface Peer {
  * ```
  */
 export function writePeersJson(peers: readonly Peer[]): string {
+  if (!Array.isArray(peers)) throw new InvalidInputError('peers', 'must be a list of { id, address }');
+  const own = peers.map((peer: Peer) => {
+    const non_voter = peer?.nonVoter === undefined ? { ignored: 'it is called "nonVoter"' } : 'unused';
+    return readOptions('writePeersJson', peer, { ...peerOptions, non_voter });
+  });
   const ids = new Set<string>();
-  for (const [index, { id, address }] of peers.entries()) {
-    if (id === '')
+  for (const [index, { id, address }] of own.entries()) {
+    if (typeof id !== 'string' || id === '')
       throw new InvalidInputError(`peers[${index}].id`, "must be the node_id of the server's configuration");
     if (ids.has(id)) throw new InvalidInputError(`peers[${index}].id`, `${id} is listed twice`);
     ids.add(id);
     checkClusterAddress(address, `peers[${index}].address`);
   }
-  if (!peers.some(peer => peer.nonVoter !== true))
+  if (!own.some(peer => peer.nonVoter !== true))
     throw new InvalidInputError('peers', 'must have at least one voter');
-  const entries = peers.map(({ id, address, nonVoter = false }) => ({ id, address, non_voter: nonVoter }));
+  const entries = own.map(({ id, address, nonVoter = false }) => ({ id, address, non_voter: nonVoter }));
   return `${JSON.stringify(entries, undefined, 2)}\n`;
 }
 

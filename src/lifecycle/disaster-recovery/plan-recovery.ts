@@ -1,4 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { belongIn } from '../members/misplaced.ts';
 import type { ClusterSurvey } from '../survey/types/survey.ts';
 import { planFindShares, planFromSurvivors, planWithoutSurvivors } from './recover-without-quorum.ts';
 import {
@@ -9,7 +11,12 @@ import {
   storageOf,
   type TroubledNode,
 } from './recovery-plan.ts';
-import { type RecoveryOptions, situationOf } from './recovery-situation.ts';
+import {
+  type RecoveryOptions,
+  recoveryOptions,
+  situationOf,
+  situationOptions,
+} from './recovery-situation.ts';
 
 /**
  * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can
@@ -42,8 +49,17 @@ export function planRecovery(
       'nodes',
       'is missing; pass the result of "await surveyCluster(vault)", or { nodes }',
     );
-  if (!('haNodes' in known)) return leastInvasivePlan(known);
-  const situation = situationOf(known, options);
+  if (!('haNodes' in known)) {
+    const ignored = 'only a survey takes options, so describe this in the first argument';
+    const names = Object.keys({ ...recoveryOptions, ...situationOptions });
+    readOptions<object>(
+      'planRecovery',
+      options,
+      belongIn(known, names, () => ({ ignored })),
+    );
+    return leastInvasivePlan(readOptions('planRecovery', known, situationOptions));
+  }
+  const situation = situationOf(known, readOptions('planRecovery', options, recoveryOptions));
   try {
     return withUnclearNodes(leastInvasivePlan(situation), known, situation);
   } catch (error) {

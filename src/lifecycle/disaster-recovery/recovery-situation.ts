@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { checkNames, checkSurvey } from '../survey/audit-options.ts';
 import type { ClusterSurvey, SurveyedNode } from '../survey/types/survey.ts';
@@ -14,6 +15,19 @@ export interface RecoveryOptions extends Omit<RecoverySituation, 'nodes'> {
    */
   readonly earlier?: ClusterSurvey | undefined;
 }
+
+const facts: OptionTable<Omit<RecoverySituation, 'nodes'>> = {
+  snapshot: 'value',
+  sharesAtHand: 'protective flag',
+};
+
+export const recoveryOptions: OptionTable<RecoveryOptions> = { lost: 'value', earlier: 'value', ...facts };
+
+export const situationOptions: OptionTable<RecoverySituation> = {
+  nodes: 'value',
+  ...facts,
+  lost: { ignored: 'give those nodes the state "lost"' },
+};
 
 /**
  * Converts a survey to the input of a recovery plan. A node that matches no raft member gets its address as

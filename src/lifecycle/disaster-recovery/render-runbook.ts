@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../../core/errors.ts';
 import type { RecoveryPlan } from './recovery-plan.ts';
 
 /**
@@ -9,6 +10,7 @@ import type { RecoveryPlan } from './recovery-plan.ts';
  * ```
  */
 export function renderRunbook(plan: RecoveryPlan): string {
+  if (!Array.isArray(plan?.steps)) throw new InvalidInputError('plan', 'must be the result of planRecovery');
   const lines = [
     `# ${plan.action}${plan.on.length > 0 ? `: ${plan.on.join(', ')}` : ''}`,
     '',

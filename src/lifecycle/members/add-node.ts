@@ -6,21 +6,18 @@ import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup
 import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { misplacedIn, otherKeys } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
+import { checkNode } from './check-node.ts';
 import { previewVersion } from './check-version.ts';
-import { checkNonVoter, type JoinPlan, joinMember } from './join-node.ts';
-import { copyJoin } from './join-plan.ts';
+import { type JoinPlan, joinMember } from './join-node.ts';
+import { type Join, optionsBeside, readJoin } from './join-plan.ts';
 import { memberIdOf } from './member-id.ts';
-import {
-  copyMembershipOptions,
-  type MembershipOptions,
-  type MembershipResult,
-} from './membership-options.ts';
+import { type MembershipOptions, type MembershipResult, membershipOptions } from './membership-options.ts';
 import { addSteps, planning, stepReporter } from './membership-progress.ts';
-import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -29,7 +26,7 @@ import { settledPlan } from './settled-plan.ts';
 import { staleMountSteps } from './stale-mounts.ts';
 import { untilCaughtUp } from './until-caught-up.ts';
 
-type Join = Omit<JoinPlan<string | Secret>, 'member'>;
+type GivenJoin = Omit<JoinPlan<string | Secret>, 'member'>;
 type AddOptions = Omit<MembershipOptions, 'stepDown'>;
 
 /**
@@ -39,7 +36,7 @@ type AddOptions = Omit<MembershipOptions, 'stepDown'>;
 export function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
-  join: Join,
+  join: GivenJoin,
   options: AddOptions & { readonly planOnly: true },
 ): Promise<MembershipResult>;
 /**
@@ -64,23 +61,25 @@ export function addNode(
 export function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
-  join: Join,
+  join: GivenJoin,
   options?: AddOptions,
 ): Promise<void>;
 export async function addNode(
   vault: ClientOrSession<VaultClient>,
   node: ClusterNode,
-  join: Join,
+  join: GivenJoin,
   options: AddOptions = {},
 ): Promise<unknown> {
-  const all = withNewNode(clientOf(vault), node);
-  checkMisplacedOptions(node, join, options);
-  warnOfMisplacedOptions('addNode', join, options);
-  return await reportSilence(options, planning(addSteps, node.id), async (signal, onProgress) => {
-    const watched = { ...copyMembershipOptions(options), signal, onProgress };
+  const client = clientOf(vault);
+  const settings = readAddition('addNode', node, join, client);
+  const table = { ...optionsBeside(settings), ...membershipOptions, stepDown: 'unused' } as const;
+  const own = readOptions('addNode', options, table, client);
+  const all = withNewNode(client, node);
+  return await reportSilence(own, planning(addSteps, node.id), async (signal, onProgress) => {
+    const watched = { ...own, signal, onProgress };
     if (watched.planOnly)
-      return await resumable(`addNode ${node.id}`, () => dryRun(all, node, join, watched));
-    for (const warning of warningsOf(node, await addMember(all, node, join, watched)))
+      return await resumable(`addNode ${node.id}`, () => dryRun(all, node, settings, watched));
+    for (const warning of warningsOf(node, await addMember(all, node, settings, watched)))
       printWarning(`addNode: ${warning}`);
     return undefined;
   });
@@ -108,11 +107,11 @@ export function addMember(
   return resumable(`addNode ${node.id}`, () => joinAndCatchUp(all, node, join, options));
 }
 
-/** Rejects options that were passed in the wrong argument. */
-export function checkMisplacedOptions(node: ClusterNode, join: Join, options: AddOptions): void {
-  checkOptions(node, { argument: 'node', misplaced: ['planOnly'] });
-  checkOptions(join, { argument: 'join', misplaced: ['planOnly'] });
-  checkNonVoter(join, options);
+/** Checks the node to add, and returns the settings of its join. */
+export function readAddition(where: string, node: ClusterNode, join: GivenJoin, client: VaultClient): Join {
+  checkNode(node);
+  readOptions<object>(where, node, { planOnly: misplacedIn('node'), [otherKeys]: 'pass' });
+  return readJoin(where, join, { planOnly: misplacedIn('join'), member: 'unused' }, client);
 }
 
 async function dryRun(
@@ -180,11 +179,8 @@ async function joinAndCatchUp(
   });
   const index = await latestIndex(leader, { signal });
   report('join');
-  const joined = await joinMember(
-    node,
-    { ...copyJoin(join), member: vault },
-    { signal, timeoutMs },
-    failure => report('join', failure),
+  const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs }, failure =>
+    report('join', failure),
   );
   report('catch-up');
   const caughtUp = await untilCaughtUp(vault, leader, node, {
@@ -213,7 +209,6 @@ async function joinAndCatchUp(
 
 /** Returns a client that also knows the new node, in case that node becomes the leader. */
 export function withNewNode(vault: VaultClient, node: ClusterNode): VaultClient {
-  if (!node?.vault) throw new InvalidInputError('node', 'must be { id, vault }, with a client of that node');
   return vault.nodes.length === 1 ? vault : vault.withNodes([...vault.nodes, ...node.vault.nodes]);
 }
 

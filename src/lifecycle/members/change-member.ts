@@ -4,16 +4,13 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { confirmCommit, uncheckedStep } from '../../cluster/spare-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
 import { olderMemberSteps } from './check-version.ts';
 import { expectAllNodes, leaderRefusal, leaderRefusals } from './leader-refusals.ts';
-import {
-  copyMembershipOptions,
-  type MembershipOptions,
-  type MembershipResult,
-} from './membership-options.ts';
+import { type MembershipOptions, type MembershipResult, membershipOptions } from './membership-options.ts';
 import { changeSteps, planning, stepReporter } from './membership-progress.ts';
 import {
   describePlan,
@@ -145,14 +142,11 @@ async function change(
   options: MembershipOptions,
   handlers: ChangeHandlers,
 ): Promise<MembershipResult> {
+  const client = clientOf(vault);
+  const own = readOptions(`${requested.kind}Node`, options, membershipOptions, client);
   return await resumable(`${requested.kind} ${requested.id}`, () =>
-    reportSilence(options, planning(changeSteps, requested.id), (signal, onProgress) =>
-      applyChange(
-        clientOf(vault),
-        requested,
-        { ...copyMembershipOptions(options), signal, onProgress },
-        handlers,
-      ),
+    reportSilence(own, planning(changeSteps, requested.id), (signal, onProgress) =>
+      applyChange(client, requested, { ...own, signal, onProgress }, handlers),
     ),
   );
 }

@@ -1,4 +1,5 @@
 import { durationMs } from '../../core/duration.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 
 /**
@@ -12,6 +13,11 @@ import type { AutopilotState } from '../../raft/routes.ts';
  * ```
  */
 export function explainAutopilot(state: AutopilotState): readonly string[] {
+  if (!Array.isArray(state?.voters))
+    throw new InvalidInputError(
+      'state',
+      'must be the result of "await vault.raft.autopilot.state()", which is undefined while autopilot is off',
+    );
   const lines: string[] = [];
   const { failure_tolerance: tolerance, voters } = state;
   const servers = Object.values(state.servers);

@@ -4,23 +4,31 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { expectRaft, storesInRaft } from '../../cluster/expect-raft.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { OnFailure } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { reportUnsealSilence } from '../../seal/unseal-node.ts';
-import { copyJoin, type JoinOptions, type JoinPlan } from './join-plan.ts';
+import { checkNode } from './check-node.ts';
+import { type Join, type JoinOptions, type JoinPlan, optionsBeside, readJoin } from './join-plan.ts';
 import { JoinRun } from './join-run.ts';
 import { joinWithShares } from './join-with-shares.ts';
-import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { nonVoterSteps } from './non-voter-steps.ts';
 
 export type { JoinOptions, JoinPlan };
+
+const joinOptions: OptionTable<JoinOptions> = {
+  signal: 'value',
+  timeoutMs: 'value',
+  onProgress: 'callback',
+  planOnly: cannot.plan,
+  member: 'unused',
+};
 
 /**
  * Joins a node to a cluster, and returns when the cluster's raft configuration lists it. An existing member
@@ -53,14 +61,14 @@ export async function joinNode(
   plan: Omit<JoinPlan<string | Secret>, 'member'> & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions = {},
 ): Promise<RaftServer> {
-  for (const given of [plan, options]) checkOptions(given, { rejects: ['planOnly'] });
-  checkNonVoter(plan, options);
-  warnOfMisplacedOptions('joinNode', plan, options);
+  checkNode(node);
+  const member = clientOf(plan?.member, 'member');
+  const join = readJoin('joinNode', plan, { member: 'value', planOnly: cannot.plan }, member);
+  const own = readOptions('joinNode', options, { ...optionsBeside(join), ...joinOptions }, member);
   const waiting = { node: addressOf(node), progress: 0, threshold: 0, done: 0, total: 1, sealed: true };
-  const own = copyOptions(options, ['signal', 'timeoutMs'], ['onProgress']);
   const onFailure: OnFailure = ({ message }) => notify(own.onProgress, { ...waiting, problem: message });
   const { server, nextSteps } = await reportUnsealSilence(own, waiting.node, (signal, onProgress) =>
-    joinMember(node, { ...copyJoin(plan), member: plan.member }, { ...own, signal, onProgress }, onFailure),
+    joinMember(node, join, { ...own, signal, onProgress }, onFailure),
   );
   for (const step of nextSteps) printWarning(`joinNode: ${step}`);
   return server;
@@ -74,7 +82,7 @@ interface Joined {
 /** Does the work of {@link joinNode}, and returns the next steps instead of printing them. */
 export async function joinMember(
   node: ClusterNode,
-  plan: Omit<JoinPlan<string | Secret>, 'member'> & { readonly member: ClientOrSession<VaultClient> },
+  plan: Join & { readonly member: ClientOrSession<VaultClient> },
   options: JoinOptions,
   onFailure: OnFailure,
 ): Promise<Joined> {
@@ -101,18 +109,10 @@ export async function joinMember(
 }
 
 /**
- * Rejects `nonVoter` in the options, where it would be ignored and the node would count towards the quorum.
- */
-export function checkNonVoter(plan: Pick<JoinPlan, 'nonVoter'>, options: object): void {
-  if ('nonVoter' in options && options.nonVoter && plan.nonVoter !== true)
-    throw new InvalidInputError('options.nonVoter', 'has no effect here; pass it beside "shares"');
-}
-
-/**
  * Rejects a CA that is not PEM. A server silently ignores a CA that it cannot parse, and then fails to join.
  */
 export function checkLeaderCaCert(tls: JoinPlan<unknown>['tls']): void {
   const { leader_ca_cert } = tls ?? {};
-  if (leader_ca_cert === undefined || leader_ca_cert.includes('-----BEGIN')) return;
+  if (leader_ca_cert === undefined || leader_ca_cert?.includes?.('-----BEGIN')) return;
   throw new InvalidInputError('leader_ca_cert', 'must be a PEM string, not a path');
 }

@@ -1,9 +1,13 @@
 import type { VaultClient } from '../../client.ts';
-import { copyOptions } from '../../core/copy-options.ts';
+import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { type AnyTable, type OptionTable, type Rule, wrongForm } from '../../core/options/table.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealProgress } from '../../seal/unseal-node.ts';
+import { belongIn } from './misplaced.ts';
 
 /** `Key` is the type of the private key in `tls`. The procedures also accept a `Secret`. */
 export interface JoinPlan<Key = string> {
@@ -48,8 +52,88 @@ export interface JoinOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-export function copyJoin(
-  join: Omit<JoinPlan<string | Secret>, 'member'>,
-): Omit<JoinPlan<string | Secret>, 'member'> {
-  return copyOptions(join, ['leaderApiAddress', 'shares', 'tls', 'nonVoter']);
+/** The plan of a join, without its client. */
+export interface Join extends Omit<JoinPlan<string | Secret>, 'member'> {
+  /** The caller has put the CA beside `tls` instead of into it, which explains a join that fails. */
+  readonly hasMisplacedCa?: boolean;
+}
+
+const tlsNames = ['leader_ca_cert', 'leader_client_cert', 'leader_client_key', 'leader_tls_servername'];
+
+/** They are spread into the join request, so its other fields work here too. */
+export const joinTlsOptions: OptionTable<NonNullable<Join['tls']>> = {
+  leader_ca_cert: 'value',
+  leader_client_cert: 'value',
+  leader_client_key: 'value',
+  leader_tls_servername: 'value',
+  retry: 'undeclared',
+  non_voter: 'undeclared',
+  auto_join: 'undeclared',
+  auto_join_scheme: 'undeclared',
+  auto_join_port: 'undeclared',
+  ca: { ignored: 'in a join, it is called "leader_ca_cert"' },
+  cert: { ignored: 'in a join, it is called "leader_client_cert"' },
+  key: { ignored: 'in a join, it is called "leader_client_key"' },
+  servername: { ignored: 'in a join, it is called "leader_tls_servername"' },
+  // The `join` of a bootstrap or a drill is itself the TLS settings.
+  tls: { ignored: 'move its settings one level up, as in "join.leader_ca_cert"' },
+};
+
+const joinSettings: OptionTable<Omit<Join, 'hasMisplacedCa'>> = {
+  shares: 'value',
+  tls: { nested: joinTlsOptions },
+  leaderApiAddress: 'value',
+  nonVoter: 'flag',
+};
+
+export function placeOfTls(name: string): string {
+  return `pass it as "tls: { ${name} }", beside "shares"`;
+}
+
+/**
+ * Returns the rules for the settings of this join in any other place. They only warn, because a node can join without
+ * them, as through `retry_join`.
+ */
+export function misplacedSettings(join: Join): AnyTable {
+  const apiName = (name: keyof Join): Rule =>
+    join[name] ? 'unused' : { ignored: `pass it as "${name}", beside "shares"` };
+  return {
+    ...belongIn(join, Object.keys(joinSettings), name => ({
+      ignored: name === 'tls' ? placeOfTls('leader_ca_cert') : 'pass it with the settings of the join',
+    })),
+    ...belongIn(join.tls, tlsNames, name => ({ ignored: placeOfTls(name) })),
+    leader_api_addr: apiName('leaderApiAddress'),
+    non_voter: apiName('nonVoter'),
+  };
+}
+
+/** Returns the rules for the options of a call with this join. If `nonVoter` were ignored, the node would vote. */
+export function optionsBeside(join: Join): AnyTable {
+  const rejected = 'has no effect here; pass it beside "shares"';
+  return {
+    ...misplacedSettings(join),
+    nonVoter: join.nonVoter === true ? 'unused' : { rejected, argument: 'options' },
+  };
+}
+
+/** @param others - The rules for the keys in which the procedures differ. */
+export function readJoin<Given extends Join>(
+  where: string,
+  given: Given,
+  others: AnyTable,
+  client: object,
+): Given {
+  if (given === undefined || given === null)
+    throw new InvalidInputError('join', 'must be { shares }, or {} with auto-unseal');
+  const table = {
+    ...misplacedSettings(given),
+    ...joinSettings,
+    ...others,
+    [wrongForm]: () => 'pass { shares }',
+  };
+  const join = readOptions<Omit<Join, 'hasMisplacedCa'>>(where, given, table, client) as Given;
+  return {
+    ...join,
+    hasMisplacedCa: Boolean(propertiesOf(given).leader_ca_cert) && !join.tls?.leader_ca_cert,
+  };
 }

@@ -8,7 +8,7 @@ import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
-import type { Secret, WithSecrets } from '../../core/secret.ts';
+import type { WithSecrets } from '../../core/secret.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { hungJoinAdvice } from '../../seal/rejection.ts';
 import type { KeyShare } from '../../seal/shares/share-source.ts';
@@ -18,9 +18,8 @@ import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
 import { discardChallenge } from './join-challenge.ts';
 import { joinAdvice, maxMisconfiguredJoins } from './join-failure.ts';
-import type { JoinOptions, JoinPlan } from './join-plan.ts';
+import { type Join, type JoinOptions, type JoinPlan, placeOfTls } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
-import { hasMisplacedCa, misplacedTls } from './misplaced-join-options.ts';
 import { requestChallenge } from './request-challenge.ts';
 
 /** A node that has passed the checks, and is unsealed or lacks only the key shares. */
@@ -42,6 +41,8 @@ interface Unseal extends Pick<JoinOptions, 'onProgress'> {
   readonly needsChallenge: boolean;
 }
 
+type RunPlan = Omit<Join, 'shares'> & Pick<JoinPlan, 'member'>;
+
 interface RunOptions extends JoinOptions {
   readonly timeoutMs: number;
   readonly onFailure: OnFailure;
@@ -51,7 +52,7 @@ interface RunOptions extends JoinOptions {
 export class JoinRun {
   readonly node: ClusterNode;
   readonly options: RunOptions;
-  readonly #plan: Omit<JoinPlan<string | Secret>, 'shares'>;
+  readonly #plan: RunPlan;
   /** The seal status of a member. */
   readonly #target: SealStatus;
   readonly #tracker: JoinTracker;
@@ -65,12 +66,7 @@ export class JoinRun {
   /** The node has no data yet, so only the cluster's current shares can unseal it. */
   isEmpty = false;
 
-  constructor(
-    node: ClusterNode,
-    plan: Omit<JoinPlan<string | Secret>, 'shares'>,
-    target: SealStatus,
-    options: RunOptions,
-  ) {
+  constructor(node: ClusterNode, plan: RunPlan, target: SealStatus, options: RunOptions) {
     this.node = node;
     this.options = options;
     this.#plan = plan;
@@ -159,9 +155,9 @@ export class JoinRun {
     const advice = this.#tracker.failureAdvice;
     this.#problem = `${address} did not join (${error.message})`;
     if (isVaultError(error, 'SERVER_ERROR')) this.#problem += '; its log says why';
-    const misplaced = advice !== undefined && this.#usesTls ? misplacedTls(this.#plan) : [];
-    if (advice !== undefined) this.#problem += `. ${[...misplaced, advice].join('. ')}`;
-    const lacksCa = misplaced.length > 0 && hasMisplacedCa(this.#plan);
+    const lacksCa = advice !== undefined && this.#usesTls && this.#plan.hasMisplacedCa === true;
+    if (lacksCa) this.#problem += `. "leader_ca_cert" has no effect there; ${placeOfTls('leader_ca_cert')}`;
+    if (advice !== undefined) this.#problem += `. ${advice}`;
     const isMisconfigured = lacksCa || (advice !== undefined && !isSameSeal(status, this.#target));
     this.#misconfiguredJoins = isMisconfigured ? this.#misconfiguredJoins + 1 : 0;
     if (this.#misconfiguredJoins >= maxMisconfiguredJoins)
@@ -219,7 +215,7 @@ export class JoinRun {
     this.#usesTls = request.leader_api_addr?.startsWith('https:') === true;
     const onFailure = (error: unknown): void => {
       if (isVaultError(error, 'SERVER_ERROR'))
-        tracker.failureAdvice = joinAdvice(request, status, this.#target);
+        tracker.failureAdvice = joinAdvice(request, status, this.#target, this.#plan.member.nodes);
     };
     // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
     if (tracker.backgroundJoinTo !== request.leader_api_addr)

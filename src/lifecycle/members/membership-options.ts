@@ -1,4 +1,4 @@
-import { copyOptions } from '../../core/copy-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { OnMembershipProgress } from './membership-progress.ts';
 import type { MembershipPlan } from './quorum.ts';
 
@@ -25,9 +25,13 @@ export interface MembershipOptions {
   readonly stepDown?: boolean | undefined;
 }
 
-export function copyMembershipOptions(options: MembershipOptions): MembershipOptions {
-  return copyOptions(options, ['timeoutMs', 'planOnly', 'stepDown']);
-}
+export const membershipOptions: OptionTable<MembershipOptions> = {
+  planOnly: 'safeguard',
+  stepDown: 'flag',
+  signal: 'value',
+  timeoutMs: 'value',
+  onProgress: 'callback',
+};
 
 export interface MembershipResult {
   /** After a change, `plan.after` has the voters that were read at the end. */

@@ -7,7 +7,6 @@ import { withUnfinished } from '../../cluster/interrupted.ts';
 import { transferLeadership } from '../../cluster/transfer-leadership.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { type OnFailure, pollCall, type RecordFailure } from '../../core/poll.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { MembershipOptions } from './membership-options.ts';
 
@@ -19,7 +18,6 @@ export async function raftLeader(
   onFailure?: OnFailure,
 ): Promise<VaultClient> {
   checkDurations(options, 'timeoutMs');
-  checkOptions(options, { obeys: ['planOnly'] });
   const { signal, timeoutMs = 120_000 } = options;
   const leader = await leaderAmong(vault, { signal, timeoutMs, onFailure });
   await expectRaft(leader, where, { signal });

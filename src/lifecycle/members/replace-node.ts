@@ -6,28 +6,36 @@ import { describeFailedSetup } from '../../cluster/standby-setup.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { misplacedIn, type OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { RaftServer } from '../../raft/routes.ts';
-import { addMember, checkMisplacedOptions, expectMember, withNewNode } from './add-node.ts';
+import { addMember, expectMember, readAddition, withNewNode } from './add-node.ts';
 import { confirmRemoval, removeNode } from './change-member.ts';
 import { previewVersion } from './check-version.ts';
 import { describeMembers } from './find-member.ts';
 import type { JoinPlan } from './join-node.ts';
+import { misplacedSettings, optionsBeside } from './join-plan.ts';
 import { expectAllNodes, leaderRefusal } from './leader-refusals.ts';
 import { memberIdOf } from './member-id.ts';
-import {
-  copyMembershipOptions,
-  type MembershipOptions,
-  type MembershipResult,
-} from './membership-options.ts';
+import { type MembershipOptions, type MembershipResult, membershipOptions } from './membership-options.ts';
 import { addSteps, changeSteps, partOfReplacement, planning, stepReporter } from './membership-progress.ts';
-import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
+import { belongIn } from './misplaced.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
 import { resumable } from './resumable.ts';
 import { verifiedPlan } from './verified-plan.ts';
+
+type Change = Parameters<typeof replaceNode>[1];
+
+const changeOptions: OptionTable<Change> = {
+  oldId: 'value',
+  node: 'value',
+  join: 'value',
+  stepDown: 'strict flag',
+  planOnly: misplacedIn('change'),
+};
 
 /**
  * Replaces a dead or running node with a new one. The new node joins first, so that the failure tolerance
@@ -61,18 +69,27 @@ export async function replaceNode(
   options: MembershipOptions = {},
 ): Promise<MembershipResult> {
   const client = clientOf(vault);
-  checkOptions(change, { argument: 'change', misplaced: ['planOnly'] });
-  checkMisplacedOptions(change.node, change.join, options);
-  warnOfMisplacedOptions('replaceNode', change.join, change, options);
-  const initial = planning([...addSteps, ...changeSteps], change.node.id);
-  return await reportSilence(options, initial, (signal, onProgress) =>
-    replace(client, change, { ...copyMembershipOptions(options), signal, onProgress }),
+  if (typeof change !== 'object' || change === null)
+    throw new InvalidInputError('change', 'must be { oldId, node, join }');
+  const changeTable = { ...misplacedSettings(change.join ?? {}), ...changeOptions };
+  const given = readOptions('replaceNode', change, changeTable, client);
+  const join = readAddition('replaceNode', given.node, given.join, client);
+  const table = {
+    ...optionsBeside(join),
+    ...belongIn(given, ['oldId', 'node', 'join'], () => ({ ignored: 'put it into the change' })),
+    ...membershipOptions,
+    stepDown: 'strict flag',
+  } as const;
+  const own = readOptions('replaceNode', options, table, client);
+  const initial = planning([...addSteps, ...changeSteps], given.node.id);
+  return await reportSilence(own, initial, (signal, onProgress) =>
+    replace(client, { ...given, join }, { ...own, signal, onProgress }),
   );
 }
 
 async function replace(
   client: VaultClient,
-  change: Parameters<typeof replaceNode>[1],
+  change: Change,
   options: MembershipOptions,
 ): Promise<MembershipResult> {
   const { oldId, node, join } = change;

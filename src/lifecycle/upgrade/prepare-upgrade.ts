@@ -68,7 +68,8 @@ async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promi
   if (outOfService === undefined || nodes.length > 2) return;
   if (run.planOnly || !awaitsUnseal(run, outOfService)) throw nodesDownError(run, nodes);
   if (run.plan.to !== undefined) await checkMayLead(run, outOfService, run.plan.to);
-  await unsealNode(run.vault.withNode(outOfService.address), run.plan.shares ?? [], run.call);
+  const { signal, timeoutMs } = run.call;
+  await unsealNode(run.vault.withNode(outOfService.address), run.plan.shares ?? [], { signal, timeoutMs });
 }
 
 /**
@@ -148,10 +149,9 @@ async function verifyShares(run: UpgradeRun): Promise<readonly string[]> {
   if (!Array.isArray(plan.shares) && run.finished.size === 0) await checkStore(run);
   run.progress('shares');
   try {
-    const { proven, wrong } = await rehearseShares(vault, plan.shares, {
-      ...call,
-      takeOver: takeOver && !planOnly,
-    });
+    const { signal, timeoutMs, onFailure } = call;
+    const options = { signal, timeoutMs, onFailure, takeOver: takeOver && !planOnly };
+    const { proven, wrong } = await rehearseShares(vault, plan.shares, options);
     if (proven.length > 0) return wrong;
   } catch (error) {
     if (!takeOver || !isOtherRekey(error)) throw error;

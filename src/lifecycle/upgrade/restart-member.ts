@@ -13,7 +13,7 @@ export async function restartMember(run: UpgradeRun, member: MemberState): Promi
   const { plan } = run;
   const changesVersion = plan.to !== undefined && !isUpgraded(run, member);
   run.progress('restart', member.id);
-  const isProven = await restartNode(run, member, { restart: plan.restart.bind(plan), changesVersion });
+  const isProven = await restartNode(run, member, { restart: plan.restart, changesVersion });
   // In an upgrade, the version will show whether the node has restarted.
   if (!isProven && !changesVersion)
     run.unchecked.add(`whether ${member.id} restarted: it was never seen down`);

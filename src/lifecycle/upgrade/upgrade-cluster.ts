@@ -11,8 +11,8 @@ import { prepareUpgrade } from './prepare-upgrade.ts';
 import { restartMembers, restartOrder } from './restart-members.ts';
 import { rollbackOf } from './rollback.ts';
 import {
-  checkUpgradeOptions,
-  checkUpgradePlan,
+  readUpgradeOptions,
+  readUpgradePlan,
   type UpgradeOptions,
   type UpgradePlan,
   type UpgradeProgress,
@@ -55,17 +55,20 @@ export async function upgradeCluster(
   plan: UpgradePlan,
   options: UpgradeOptions = {},
 ): Promise<UpgradeReport> {
-  const client = clientOf(vault).withNamespace('');
+  const given = clientOf(vault);
+  const ownPlan = readUpgradePlan(plan, given);
+  const own = readUpgradeOptions(options, given);
+  const client = given.withNamespace('');
   const initial = { step: 'check', done: 0, total: client.nodes.length } as const;
-  return await reportSilence(options, initial, (signal, onProgress) =>
-    upgrade(client, checkUpgradePlan(plan), { ...checkUpgradeOptions(options), signal, onProgress }),
+  return await reportSilence(own, initial, (signal, onProgress) =>
+    upgrade(client, ownPlan, { ...own, signal, onProgress }),
   );
 }
 
 async function upgrade(
   client: VaultClient,
   plan: UpgradePlan,
-  options: ReturnType<typeof checkUpgradeOptions>,
+  options: ReturnType<typeof readUpgradeOptions>,
 ): Promise<UpgradeReport> {
   const { signal, timeoutMs, pauseMs, onProgress, planOnly, takeOver } = options;
   return await withReusableShares(plan.shares, async shares => {

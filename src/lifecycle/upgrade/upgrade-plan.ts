@@ -1,13 +1,15 @@
+import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { checkNumber, checkTimeLimit } from '../../core/check-number.ts';
-import { copyOptions } from '../../core/copy-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, misplacedIn, type OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
 import type { BackupStore } from '../backups/backup-store.ts';
+import { where } from './upgrade-run.ts';
 import { isVersion } from './versions.ts';
 
 export interface UpgradePlan {
@@ -109,33 +111,57 @@ export interface UpgradeReport {
   readonly nextSteps: readonly string[];
 }
 
-const planKeys = ['to', 'shares', 'backup', 'admin', 'allowDowntime', 'sealPlugin', 'addresses'] as const;
+const planOptions: OptionTable<UpgradePlan> = {
+  to: 'value',
+  restart: 'protective callback',
+  shares: 'value',
+  backup: 'protective value',
+  admin: 'value',
+  allowDowntime: 'strict flag',
+  sealPlugin: 'strict flag',
+  addresses: 'value',
+};
+
+const upgradeOptions: OptionTable<UpgradeOptions> = {
+  planOnly: 'safeguard',
+  takeOver: 'strict flag',
+  signal: 'value',
+  timeoutMs: 'value',
+  pauseMs: 'value',
+  onProgress: 'callback',
+};
 
 /** Returns the options with their defaults. */
-export function checkUpgradeOptions(
-  options: UpgradeOptions,
+export function readUpgradeOptions(
+  given: UpgradeOptions,
+  client: VaultClient,
 ): UpgradeOptions & { readonly timeoutMs: number; readonly pauseMs: number } {
-  checkOptions(options, { obeys: ['planOnly'], rejects: ['wrapTtl'] });
-  const misplaced = planKeys.find(key => (options as Partial<UpgradePlan>)[key] !== undefined);
+  const misplaced = Object.keys(planOptions).find(
+    key => key !== 'restart' && propertiesOf(given)[key] !== undefined,
+  );
   if (misplaced !== undefined)
     throw new InvalidInputError(
       `options.${misplaced}`,
       'has no effect here; pass it in the plan, beside "restart"',
     );
+  const table = { ...upgradeOptions, restart: 'unused', wrapTtl: cannot.wrap } as const;
+  const options = readOptions(where, given, table, client);
   return {
-    ...copyOptions(options, ['planOnly', 'takeOver']),
+    ...options,
     timeoutMs: checkTimeLimit('timeoutMs', options.timeoutMs ?? 300_000),
     pauseMs: checkNumber('pauseMs', options.pauseMs ?? 5000, { min: 0, unit: 'milliseconds' }),
   };
 }
 
 /** Validates the plan, and returns it with `to` without a leading "v". */
-export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
-  checkOptions(plan, {
-    argument: 'plan',
-    misplaced: ['planOnly', 'dryRun', 'signal', 'onProgress', 'takeOver', 'timeoutMs', 'pauseMs'],
-  });
-  if (typeof plan?.restart !== 'function')
+export function readUpgradePlan(given: UpgradePlan, client: VaultClient): UpgradePlan {
+  // A rule would reject other spellings too, such as the `timeout` of a shared object.
+  const misplaced = Object.keys(upgradeOptions).filter(
+    key => key === 'planOnly' || key in propertiesOf(given),
+  );
+  const table = { ...Object.fromEntries(misplaced.map(key => [key, misplacedIn('plan')])), ...planOptions };
+  const plan = readOptions(where, given, table, client);
+  if (typeof plan.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
   const { shares, backup, admin } = plan;
   const to = plan.to === undefined ? undefined : String(plan.to).trim().replace(/^v/, '');
@@ -154,5 +180,5 @@ export function checkUpgradePlan(plan: UpgradePlan): UpgradePlan {
   if (admin !== undefined && typeof admin?.login !== 'function')
     throw new InvalidInputError('admin', 'must be a login method, such as appRole(…)');
   if (admin?.loginMs !== undefined) checkTimeLimit('admin.loginMs', admin.loginMs);
-  return { ...copyOptions(plan, planKeys, ['restart']), to };
+  return { ...plan, to };
 }

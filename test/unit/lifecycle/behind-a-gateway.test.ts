@@ -8,8 +8,11 @@ import { withRootToken } from '../../../src/seal/index.ts';
 import { moveFolder } from '../../../src/secrets/index.ts';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { snapshotOf } from './snapshot-reader/random-tree.ts';
+
+allowWarnings(/^pki.writeRole: .*no default issuing certificate/);
 
 /** `vault` reaches the server through a gateway that rejects what `blocks` matches; `root` reaches it directly. */
 async function behindGateway(

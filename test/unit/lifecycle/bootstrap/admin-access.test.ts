@@ -12,6 +12,9 @@ import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyCluster } from '../../../support/fake-cluster.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
+
+allowWarnings(/^bootstrapCluster: envelopes (?:is for the cluster|is outdated|does not say)/);
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';

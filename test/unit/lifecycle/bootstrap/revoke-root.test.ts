@@ -4,7 +4,10 @@ import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstra
 import type { BootstrapEvent } from '../../../../src/lifecycle/bootstrap/bootstrap-run.ts';
 import { generateRootToken } from '../../../../src/seal/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { emptyServers, runningServers, storeOf } from './servers.ts';
+
+allowWarnings(/^bootstrapCluster: the mark of the safe could not be read/);
 
 const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
 const lookupSelf = { path: '/v1/auth/token/lookup-self' };

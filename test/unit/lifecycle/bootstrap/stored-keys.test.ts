@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
 import type { ClusterKeys } from '../../../../src/seal/stores/key-store.ts';
 import { failure } from '../../../support/failure.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { init, runningServers, storeOf } from './servers.ts';
+
+allowWarnings(/^bootstrapCluster: the safe (?:is outdated|does not say)/);
 
 const keepRoot = { revokeRootToken: false };
 

@@ -102,3 +102,29 @@ it('joinNode searches for the leader no longer than timeoutMs', async () => {
   await failure(joinSpare(cluster, { timeoutMs: 1000 }));
   expect(cluster.fake.clock.now() - startMs).toBeLessThan(3000);
 });
+
+it.each([
+  ['false', 1],
+  ['true', 0],
+])('removeNode reads stepDown: "%s" as the flag that it says', async (stepDown, refusals) => {
+  const { plan } = await removeNode(clusterWithSpare().vault, 'node1', { planOnly: true, stepDown } as never);
+  expect(plan.refusals).toHaveLength(refusals);
+});
+
+it.each([
+  ['true', 3],
+  ['false', 4],
+])(
+  'addNode reads nonVoter: "%s" from an object that is both its join and its options',
+  async (text, voters) => {
+    const { vault, node, join } = clusterWithSpare();
+    const both = { ...join, timeoutMs: 60_000 };
+    const { plan } = await addNode(
+      vault,
+      node,
+      { ...both, nonVoter: text as never },
+      { ...both, planOnly: true },
+    );
+    expect(plan.after.voters).toHaveLength(voters);
+  },
+);

@@ -1,6 +1,7 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { addNode, joinNode, replaceNode } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 import { emptyServers } from '../bootstrap/servers.ts';
 import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
 
@@ -21,11 +22,13 @@ it.each(Object.entries(calls))(
   async (_, call) => {
     const cluster = clusterWithSpare();
     const { fake, sent } = cluster;
-    using warn = vi.spyOn(console, 'warn').mockImplementation(() => expect(sent).toEqual([]));
+    const warnings = captureWarnings();
     fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
     const startedMs = fake.clock.now();
-    const error = await failure(call(cluster, { leader_ca_cert, leaderApiAddress: 'https://node1:8200' }));
-    expect(warn.mock.calls).toEqual([[expect.stringContaining(inTls)]]);
+    const joining = call(cluster, { leader_ca_cert, leaderApiAddress: 'https://node1:8200' });
+    expect([warnings.length, sent]).toEqual([1, []]);
+    const error = await failure(joining);
+    expect(warnings).toEqual([expect.stringContaining(inTls)]);
     expect(error.message).toContain(inTls);
     expect(fake.clock.now() - startedMs).toBeLessThan(15_000);
   },
@@ -35,13 +38,13 @@ it.each([
   [{ tls: { leader_ca_cert } }, [expect.stringContaining('"join.leader_ca_cert"')]],
   [{ leader_ca_cert }, []],
 ])("a bootstrap's dry run checks its join %j", async (join: object, expected) => {
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const warnings = captureWarnings();
   await emptyServers().run({ join }, { planOnly: true });
-  expect(warn.mock.calls.flat()).toEqual(expected);
+  expect(warnings).toEqual(expected);
 });
 
 it('a join with surplus TLS fields is retried until its timeout', async () => {
-  using _ = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  captureWarnings();
   const cluster = clusterWithSpare();
   cluster.fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
   const startedMs = cluster.fake.clock.now();
@@ -62,8 +65,27 @@ it.each([
 ])(
   'a node that needs neither %j nor the options %j joins, with the warnings %j',
   async (more, options, expected) => {
-    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const warnings = captureWarnings();
     await calls['joinNode']?.(clusterWithSpare(), more, options);
-    expect(warn.mock.calls.flat()).toEqual(expected.map(text => expect.stringContaining(text)));
+    expect(warnings).toEqual(expected.map(text => expect.stringContaining(text)));
   },
 );
+
+it.each([
+  [{}, /pass "leader_tls_servername" together with "leader_ca_cert"/],
+  [{ leader_ca_cert }, /pass "leader_tls_servername"(?! together)/],
+  [
+    { leader_tls_servername: 'vault' },
+    /ignore "leader_tls_servername" without a CA, so also pass "leader_ca_cert"/,
+  ],
+  [{ leader_tls_servername: 'vault', leader_ca_cert }, /is for the name in "leader_tls_servername"/],
+])('a failed join with the TLS settings %j advises only what was not passed', async (tls, advice) => {
+  captureWarnings();
+  const cluster = clusterWithSpare();
+  cluster.fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
+  const join = { tls, leaderApiAddress: 'https://node1:8200' };
+  const { message } = await failure(calls['joinNode']!(cluster, join, { timeoutMs: 2000 }));
+  expect(message).toMatch(advice);
+  for (const name of ['leaderApiAddress', ...Object.keys(tls)])
+    expect(message).not.toContain(`pass "${name}"`);
+});

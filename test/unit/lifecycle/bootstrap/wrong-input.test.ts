@@ -1,0 +1,75 @@
+import { expect, it, vi } from 'vitest';
+import { bootstrapCluster, initCluster } from '../../../../src/lifecycle/index.ts';
+import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
+import { emptyServers, init, runningServers, storeOf } from './servers.ts';
+
+const keyStore = storeOf(undefined);
+const pending = Promise.resolve(() => {});
+
+it.each<[string, object, unknown]>([
+  ['keyStore', {}, { keyStore }],
+  ['request.keyStore', { keyStore }, {}],
+  ['request.onKeys', { onKeys() {} }, {}],
+  ['onKeys', {}, { onKeys: pending }],
+  ['onKeys', {}, { onKeys: keyStore }],
+  ['onKeys', {}, { onKeys: false }],
+  ['options', {}, () => {}],
+  ['options', {}, keyStore],
+  ['pgp_keys', {}, { onKeys() {}, pgp_keys: ['a'] }],
+])('initCluster rejects a wrong %s before any request (%#)', async (where, request, options) => {
+  const { nodes, sent } = emptyServers();
+  const error = await failure(initCluster(nodes[0]!, { ...init, ...request }, options as never));
+  expect(error).toMatchObject({ code: 'INVALID_INPUT', where });
+  expect(sent).toEqual([]);
+});
+
+it('initCluster without onKeys returns the keys', async () => {
+  expect((await initCluster(emptyServers().nodes[0]!, init, {} as never)).keys).toHaveLength(3);
+});
+
+it.each<[string, object]>([
+  ['revoke_root_token', { revoke_root_token: false }],
+  ['init.pgpKeys', { init: { ...init, pgpKeys: ['a', 'b', 'c'] } }],
+  ['pgp_keys', { pgp_keys: ['a', 'b', 'c'] }],
+  ['keyStore', { onKeys: undefined, keyStore: null }],
+  ['keyStore', { keyStore: { ...keyStore, save: undefined } }],
+  ['deliver', { deliver: pending }],
+  ['appRoles.approle.app.secretIdTtl', { appRoles: { approle: { app: { secretIdTtl: '1h' } } } }],
+  ['appRoles.app.token_policies', { appRoles: { app: { token_policies: ['app'] } } }],
+  ['mounts.secret', { mounts: { secret: 'kv-v2' } }],
+  ['policies', { policies: Promise.resolve({}) }],
+])('bootstrapCluster rejects a wrong %s before init (%#)', async (where, plan) => {
+  const { nodes, run } = emptyServers();
+  expect(await failure(run(plan))).toMatchObject({ code: 'INVALID_INPUT', where });
+  expect(await nodes[0]!.vault.sys.initialized()).toBe(false);
+});
+
+it('bootstrapCluster needs no place for the keys of a cluster that exists', async () => {
+  const plan = { onKeys: undefined, keyStore: null, mounts: false, policies: [] };
+  expect((await runningServers().run(plan as never)).initialized).toBe(false);
+});
+
+it.each<[string, object]>([
+  ['storedShares', { init: { ...init, storedShares: 0 } }],
+  ['minQuorum', { autopilot: { minQuorum: 3, max_trailing_logs: 500 } }],
+  ['sealWrap', { mounts: { secret: { type: 'kv', sealWrap: true } } }],
+  ['maxLeaseTtl', { mounts: { secret: { type: 'kv', config: { maxLeaseTtl: '1h' } } } }],
+  ['tokenType', { appRoles: { approle: { app: { tokenType: 'batch' } } } }],
+  ['leaderCaCert', { join: { leaderCaCert: 'a' } }],
+])('bootstrapCluster warns once of the field %s, before any request', async (name, plan) => {
+  const warnings = captureWarnings();
+  const running = emptyServers({ nodes: 2 }).run(plan);
+  expect(warnings).toHaveLength(1);
+  await running;
+  expect(warnings).toEqual([expect.stringContaining(name)]);
+});
+
+it('bootstrapCluster takes one object as plan and options, and saves once to a store that is also onKeys', async () => {
+  const save = vi.fn(async () => {});
+  const { name: _, ...methods } = storeOf(undefined, { save });
+  const store = Object.assign(() => save(), methods);
+  const both = { init, keyStore: store, onKeys: store, revokeRootToken: false, planOnly: false };
+  await bootstrapCluster(emptyServers().nodes, both, both);
+  expect(save).toHaveBeenCalledOnce();
+});
