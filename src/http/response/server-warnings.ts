@@ -21,6 +21,8 @@ const routine: readonly RegExp[] = [
   // `pki.writeRole` reports the first itself, and the result of `pki.revoke` shows the second.
   /^mutually exclusive values no_store=true and generate_lease=true/,
   /^certificate with serial \S+ already expired/,
+  // A URL with its password is a supported form, for a connection whose password is never rotated.
+  /^Password found in connection_url/,
   // A minimum version of 0 allows every version of a transit key, as 1 does.
   /transit key numbering starts at 1/,
   // Deleting a namespace is idempotent, and a root token unlocks one without its key.
