@@ -118,6 +118,14 @@ const clusterTasks: Readonly<Record<string, (cluster: UnsealedCluster) => Promis
     await snapshotOf(vault);
   },
   'a restore with restart': restoreWithRestart,
+  'a tuned lockout, and an OTP role that is written back': async ({ vault }) => {
+    await vault.sys.auth.enable('userpass', { type: 'userpass' });
+    const user_lockout_config = { lockout_threshold: '3', lockout_duration: '10m' };
+    await vault.write('sys/auth/userpass/tune', { user_lockout_config });
+    await vault.sys.mounts.enable('ssh', { type: 'ssh' });
+    await vault.write('ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '10.0.0.0/8' });
+    await vault.write('ssh/roles/otp', { ...(await vault.read('ssh/roles/otp')).data, port: 2222 });
+  },
 };
 
 testSamples(
@@ -132,15 +140,29 @@ testSamples(
   },
 );
 
-testSamples('fakePkiSnapshots', 'is restored with its default PKI key', async (sample, { at }) => {
+/** Restores a sample's snapshot into a new fake, and returns its root client. */
+async function restored(
+  sample: Pick<FakeClusterOptions, 'flavor'> & { readonly keys: string[]; readonly rootToken: string },
+  path: string,
+): Promise<VaultClient> {
   const { fake, vault } = seededCluster({ flavor: sample.flavor, seed: 3, nodes: 1 });
-  await restoreSnapshot(vault, fileSource(at(sample.path)), {
+  await restoreSnapshot(vault, fileSource(path), {
     force: true,
     allowDowntime: true,
     shares: sample.keys,
     restart: ({ id }) => fake.restart(id),
   });
-  const root = vault.withToken(sample.rootToken);
+  return vault.withToken(sample.rootToken);
+}
+
+testSamples('fakeSettingsSnapshots', 'is restored with its settings', async (sample, { at }) => {
+  const root = await restored(sample, at(sample.path));
+  for (const [path, data] of Object.entries<object>(sample.reads))
+    expect((await root.read(path)).data, path).toMatchObject(data);
+});
+
+testSamples('fakePkiSnapshots', 'is restored with its default PKI key', async (sample, { at }) => {
+  const root = await restored(sample, at(sample.path));
   const keys = Object.values<{ key_name: string; is_default: boolean }>(
     Object(await root.list('pki/keys')).data.key_info,
   );

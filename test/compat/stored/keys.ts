@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { expect } from 'vitest';
 import {
   askShares,
+  bootstrapCluster,
   type KeyStore,
   readKeyAges,
   storedShares,
@@ -17,6 +18,7 @@ import {
 import { combine, formatShare, parseShare } from '../../../src/shamir/index.ts';
 import { collect } from '../../contract/collect.ts';
 import { createCertificateAuthority } from '../../servers/index.ts';
+import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { loopback } from '../../unit/node/loopback.ts';
 import { rootClient, type StoredFiles, testSamples } from './samples.ts';
 
@@ -63,6 +65,24 @@ testSamples('interruptedRekeys', 'keys in partial files are recovered', async (s
   for (const { name } of holders)
     expect(readdirSync(at(path, 'envelopes'))).toContain(`key-share-${name}.age`);
   await envelopes().save(keys);
+});
+
+testSamples('failedSaves', 'the keys of both saves are kept', async ({ path, keyFiles }, { at, json }) => {
+  await expect(keyFile(at(path, 'keys.json'))).rejects.toThrow('other keys than');
+  const names = readdirSync(at(path));
+  expect(names).toContain('keys.json');
+  expect(names.map(name => json(path, name).keys).sort()).toEqual(
+    keyFiles.map((file: string) => json(file).keys).sort(),
+  );
+});
+
+testSamples('markedAddresses', 'stops a bootstrap of another cluster', async (sample, { at }) => {
+  const { allNodes, token } = unsealedCluster({ nodes: 1, seed: 3 });
+  const plan = { init: { secret_shares: 2, secret_threshold: 2 }, keyStore: await keyFile(at(sample.path)) };
+  await expect(bootstrapCluster(allNodes({ token }), plan)).rejects.toMatchObject({
+    code: 'CLUSTER_MISMATCH',
+    message: expect.stringContaining(`is for the cluster ${sample.clusterId} at ${sample.addresses}`),
+  });
 });
 
 testSamples('envelopes', 'are recognized, and are not overwritten', async (sample, { at, json }) => {
