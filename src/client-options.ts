@@ -191,7 +191,8 @@ export function createScope(given: AnyClientOptions): Scope {
   const openTransport = defaultTransportOf(given) ?? defaultTransport;
   return {
     pipeline: new Pipeline({
-      transport: ownTransport(options) ?? openTransport(options.tls) ?? fetchTransport(),
+      // The reader may copy `tls`, and only the original from `fromEnv` reloads its files.
+      transport: ownTransport(options) ?? openTransport(given.tls) ?? fetchTransport(),
       origins: [...new Set(origins)],
       headers: headers === undefined || typeof headers === 'function' ? headers : clientHeaders(headers),
       timeoutMs: checkTimeLimit('timeoutMs', timeoutMs),

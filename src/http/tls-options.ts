@@ -9,8 +9,8 @@ export const tlsOptions: OptionTable<AnyTlsOptions> = {
   insecureSkipVerify: 'strict flag',
   systemContext: 'undeclared',
   // `warnOfTlsOptions` reports these options of `node:tls`, unless their value changes nothing.
-  rejectUnauthorized: 'unused',
-  checkServerIdentity: 'unused',
-  pfx: 'unused',
-  secureContext: 'unused',
+  rejectUnauthorized: 'undeclared',
+  checkServerIdentity: 'undeclared',
+  pfx: 'undeclared',
+  secureContext: 'undeclared',
 };

@@ -1,6 +1,7 @@
 import { resolveSrv } from 'node:dns/promises';
 import { VaultError } from '../core/errors.ts';
 import { rejectKeyMaterial } from '../core/key-material.ts';
+import { readOptions } from '../core/options/read-options.ts';
 import { parseAddress } from '../http/request/build-url.ts';
 
 /** One SRV record, as `node:dns` returns it. */
@@ -32,7 +33,10 @@ export async function nodesFromSrv(
   } = {},
 ): Promise<readonly string[]> {
   rejectKeyMaterial('name', name, 'pass the name of an SRV record');
-  const { scheme = 'https', resolve = resolveSrv } = options;
+  const { scheme = 'https', resolve = resolveSrv } = readOptions('nodesFromSrv', options, {
+    scheme: 'value',
+    resolve: 'callback',
+  });
   let records: readonly SrvRecord[];
   try {
     records = await resolve(name);

@@ -3,6 +3,8 @@ import { checkNumber } from '../core/check-number.ts';
 import type { Clock } from '../core/clock.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { abortedError, onAbort } from '../core/on-abort.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import { explainAbort } from '../core/poll.ts';
 import { Secret } from '../core/secret.ts';
 import { acceptCleanups, type OnLeft, type SessionCleanup } from '../core/session-cleanup.ts';
@@ -22,6 +24,11 @@ import type { CloseOptions, Session, SessionClient } from './session.ts';
 import type { SessionEvent } from './session-event.ts';
 import type { SessionHealth } from './session-health.ts';
 import type { SessionOptions } from './session-options.ts';
+
+const closeOptions: OptionTable<CloseOptions> = {
+  revoke: 'protective flag',
+  timeoutMs: 'value',
+};
 
 /** The session that `openSession` returns. It supplies a token for every request, and diagnoses a 403. */
 export class LiveSession<Client extends Requester> implements Session<Client> {
@@ -89,6 +96,11 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   onEvent(listener: (event: SessionEvent) => void): () => void {
+    if (listener && typeof listener !== 'function')
+      throw new InvalidInputError(
+        'listener',
+        'must be a function, as in onEvent(event => …); it gets every event',
+      );
     const unsubscribe = this.#renewal.report.feed.listen(listener);
     const release = this.#outliveFirstLogin();
     return () => {
@@ -128,7 +140,8 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
     return live === undefined ? () => {} : tokens.hold(live);
   }
 
-  async currentToken({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<Secret> {
+  async currentToken(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<Secret> {
+    const { signal } = readOptions('session.currentToken', options, { signal: 'value' }, this);
     const renewal = this.#renewal;
     for (;;) {
       if (signal?.aborted) throw abortedError(signal, 'session');
@@ -177,8 +190,14 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   close(options: CloseOptions = {}): Promise<void> {
-    if (Number.isNaN(options.timeoutMs)) {
-      return Promise.reject(new InvalidInputError('timeoutMs', 'must be a number of milliseconds'));
+    let own: CloseOptions;
+    try {
+      own = readOptions('session.close', options, closeOptions, this);
+      if (Number.isNaN(own.timeoutMs))
+        throw new InvalidInputError('timeoutMs', 'must be a number of milliseconds');
+    } catch (error) {
+      // The method is not async, because every call returns the same promise.
+      return Promise.reject(error);
     }
     if (this.#closing === undefined) {
       let done = (): void => {};
@@ -186,7 +205,7 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
       this.#closing = new Promise(resolve => {
         done = resolve;
       });
-      void this.#close(options).then(done);
+      void this.#close(own).then(done);
     }
     return this.#closing;
   }

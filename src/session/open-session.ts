@@ -1,13 +1,14 @@
 import { checkTimeLimit } from '../core/check-number.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import type { Secret } from '../core/secret.ts';
-import { checkOptions } from '../http/request/check-options.ts';
 import type { Requester } from '../routes.ts';
 import { LiveSession } from './live-session.ts';
 import type { AuthMethod } from './methods/auth-method.ts';
 import type { OpenedSession, Session, SessionClient } from './session.ts';
-import type { SessionOptions } from './session-options.ts';
+import { type SessionOptions, sessionOptions } from './session-options.ts';
 
 /**
  * Logs in, and keeps a valid token for as long as the session is open. `session.vault` is a client that sends
@@ -57,13 +58,14 @@ export async function openSession<Client extends Requester>(
   ..._: readonly never[]
 ): Promise<Session<Client>> {
   const vault = clientOf(source);
-  checkOptions(options, { rejects: ['wrapTtl'] });
+  const { requestNamespace } = propertiesOf(vault);
+  const own = readOptions('openSession', options, sessionOptions, { requestNamespace });
   if (typeof method?.login !== 'function') {
     throw new InvalidInputError('method', 'must be a login method, such as appRole(…)');
   }
   if (method.loginMs !== undefined) checkTimeLimit('method.loginMs', method.loginMs);
-  const { waitMs = method.loginMs } = options;
-  const session = new LiveSession(vault, method, { ...options, waitMs });
+  const { waitMs = method.loginMs } = own;
+  const session = new LiveSession(vault, method, { ...own, waitMs });
   try {
     await session.open(method.loginMs);
   } catch (error) {

@@ -2,6 +2,7 @@ import type { MfaAnswer } from '../auth/mfa.ts';
 import { checkNumber } from '../core/check-number.ts';
 import type { Random } from '../core/clock.ts';
 import { type Duration, durationMs } from '../core/duration.ts';
+import { cannot, type OptionTable } from '../core/options/table.ts';
 import type { RenewalConfig } from '../renewal/config.ts';
 import { checkRenewalFraction } from '../renewal/plan.ts';
 import type { SessionEvent } from './session-event.ts';
@@ -68,6 +69,24 @@ export interface SessionOptions<Code = string> {
   /** Closes the session when it fires, even while the session is still opening. */
   readonly signal?: AbortSignal | undefined;
 }
+
+export const sessionOptions: OptionTable<SessionOptions<unknown>> = {
+  increment: 'value',
+  renewalFraction: 'value',
+  openWithinMs: 'value',
+  waitMs: 'value',
+  operationMs: 'value',
+  backoff: { nested: { baseMs: 'value', maxMs: 'value', maxWaitedForMs: 'value' } },
+  deniedBackoff: { nested: { minMs: 'value', maxMs: 'value' } },
+  mfa: 'callback',
+  identity: 'value',
+  revokeReplaced: 'protective flag',
+  onEvent: 'callback',
+  signal: 'value',
+  wrapTtl: cannot.wrap,
+  // The login method decides who acts, so the token of a shared configuration cannot matter.
+  token: 'unused',
+};
 
 /** Validates the options and returns the configuration of the state machine. */
 export function renewalConfig(options: SessionOptions<unknown>, random: Random): RenewalConfig {

@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** What each module may import at run time. Types cost nothing there, so the second table allows more for them. */
 const allowedImports: Readonly<Record<string, readonly string[]>> = {
-  core: ['#warn'],
+  core: [],
   shamir: ['core'],
   'raft/archive': ['core'],
   hcl: [],
@@ -19,12 +19,12 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   sys: ['core', 'http'],
   raft: ['core', 'http'],
   auth: ['core', 'http'],
-  api: ['core', 'http', '#warn'],
+  api: ['core', 'http'],
   renewal: ['core', 'http'],
   session: ['core', 'http', 'renewal', 'auth', '#platform'],
   secrets: ['core', 'http', 'renewal', '#platform'],
   engines: ['#platform', 'core', 'http', 'renewal', 'sys', 'session', 'secrets'],
-  audit: ['core', 'raft/archive', 'hcl', 'http', '#platform', '#warn'],
+  audit: ['core', 'raft/archive', 'hcl', 'http', '#platform'],
   policy: ['core', 'audit', 'hcl', 'http'],
   cluster: ['core', 'http', 'sys'],
   seal: [
@@ -39,7 +39,6 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'session',
     'secrets',
     '#platform',
-    '#warn',
   ],
   lifecycle: [
     'core',
@@ -56,13 +55,24 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'seal',
     'cluster',
     '#platform',
-    '#warn',
   ],
   'client-options.ts': ['core', 'http', '#platform'],
   'client.ts': ['client-options.ts', 'api', 'core', 'http', 'sys', 'raft', 'auth', 'secrets'],
   'is-vault-error.ts': ['core'],
   'index.ts': ['client.ts', 'is-vault-error.ts', 'core', 'http', 'sys', 'raft', 'auth', 'session', 'secrets'],
-  node: ['core', 'hcl', 'raft/archive', 'audit', 'http', 'auth', 'session', 'seal', 'lifecycle', 'node:'],
+  node: [
+    'client-options.ts',
+    'core',
+    'hcl',
+    'raft/archive',
+    'audit',
+    'http',
+    'auth',
+    'session',
+    'seal',
+    'lifecycle',
+    'node:',
+  ],
   testing: ['core', 'hcl', 'shamir', 'raft/archive', 'node:'],
 };
 
@@ -129,7 +139,7 @@ describe('imports', () => {
 
   test('name a file of this package with its extension, never a dependency', () => {
     const wrong = imports.filter(({ specifier, to }) =>
-      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#(?:platform|warn)$/.test(specifier),
+      specifier.startsWith('.') ? !sources.has(to) : !/^node:|^#platform$/.test(specifier),
     );
     expect(wrong.map(describeImport)).toEqual([]);
   });
@@ -178,7 +188,8 @@ describe('the bundle of the entry point', () => {
         minifyWhitespace: true,
         logLevel: 'silent',
       });
-      const program = outputFiles[0]?.text ?? '';
+      // `core/warn.ts` checks whether there is a process, and works without one.
+      const program = (outputFiles[0]?.text ?? '').replace(/(?<=globalThis,|toStringTag\]===)"process"/g, '');
       expect(program.length).toBeGreaterThan(1000);
       const found = words.flatMap(word => {
         const at = program.search(word);

@@ -9,6 +9,8 @@ import { systemClock } from '../../core/clock.ts';
 import { type ClosableLoop, closableLoop } from '../../core/closable-loop.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { unreadable } from '../files/read-small-file.ts';
 import { redactPath, rejectKeyAsPath } from '../files/redact-path.ts';
 import { warn } from '../warn.ts';
@@ -32,6 +34,16 @@ export interface FollowAuditLogOptions extends Omit<AuditLogOptions, 'onEvent' |
    */
   readonly onEvent?: ((event: FileEvent & { readonly at: string }) => void) | undefined;
 }
+
+const followOptions: OptionTable<FollowAuditLogOptions> = {
+  positionFile: 'protective value',
+  rotatedFolder: 'protective value',
+  intervalMs: 'value',
+  maxLineBytes: 'value',
+  onEvent: 'callback',
+  signal: 'value',
+  clock: 'value',
+};
 
 type FollowedLog = ClosableLoop<AuditLogEntry> & {
   /** The number of entries read and lines skipped so far. */
@@ -64,14 +76,15 @@ type FollowedLog = ClosableLoop<AuditLogEntry> & {
  * ```
  */
 export function followAuditLog(path: string, options: FollowAuditLogOptions = {}): FollowedLog {
-  const { positionFile, onEvent = warnOfLoss, clock = systemClock } = options;
-  checkPaths(path, options);
+  const own = readOptions('followAuditLog', options, followOptions);
+  const { positionFile, onEvent = warnOfLoss, clock = systemClock } = own;
+  checkPaths(path, own);
   const counts = { entries: 0, skipped: 0 };
   const settings = {
     positionFile,
     clock,
-    maxLineBytes: lineLimit(options.maxLineBytes),
-    intervalMs: checkNumber('intervalMs', options.intervalMs ?? 250, { unit: 'milliseconds' }),
+    maxLineBytes: lineLimit(own.maxLineBytes),
+    intervalMs: checkNumber('intervalMs', own.intervalMs ?? 250, { unit: 'milliseconds' }),
     report(event: FileEvent): void {
       if (event.type === 'skipped') counts.skipped += 1;
       if (isLoss(event)) markIncomplete(log);
@@ -84,7 +97,7 @@ export function followAuditLog(path: string, options: FollowAuditLogOptions = {}
     log.resumed = saved !== undefined;
     // If the path is a symbolic link, the rotated files are next to its target.
     const target = await realpath(path).catch(() => path);
-    const rotatedFolder = options.rotatedFolder ?? dirname(target);
+    const rotatedFolder = own.rotatedFolder ?? dirname(target);
     const follower = new LogFollower({ ...settings, path: target, rotatedFolder, signal });
     try {
       for await (const entry of follower.entriesFrom(saved)) {
@@ -97,7 +110,7 @@ export function followAuditLog(path: string, options: FollowAuditLogOptions = {}
     }
   }
 
-  const log = Object.assign(closableLoop(options.signal, entries), { counts, resumed: false as boolean });
+  const log = Object.assign(closableLoop(own.signal, entries), { counts, resumed: false as boolean });
   return log;
 }
 

@@ -15,7 +15,7 @@ import {
 import type { AwsCredentials } from '../logins/aws-options.ts';
 import { awsPath, awsQuery, signAwsRequest } from '../logins/sign-aws-request.ts';
 import { isAwsRegion } from '../logins/sts-address.ts';
-import { nodeTransport } from '../transport/node-transport.ts';
+import { openNodeTransport } from '../transport/node-transport.ts';
 import { type BucketAddress, bucketAddress } from './bucket-address.ts';
 import { bucketError, isS3Error } from './bucket-error.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
@@ -201,7 +201,7 @@ function transportTo(origin: string, { tls, environment = process.env }: BackupB
   // The `VAULT_` and `BAO_` proxy settings apply only to connections to Vault.
   const general = Object.entries(environment).filter(([name]) => !/^(?:VAULT|BAO)_/.test(name));
   const proxy = proxyFromEnv(Object.fromEntries(general))(origin)?.value;
-  return nodeTransport({ tls, proxy, useNodeHttp: true });
+  return openNodeTransport({ tls, proxy, useNodeHttp: true });
 }
 
 /**

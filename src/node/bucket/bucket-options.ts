@@ -1,9 +1,11 @@
 import { checkInteger, checkTimeLimit } from '../../core/check-number.ts';
 import type { Clock, Random } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { type OptionTable, otherKeys } from '../../core/options/table.ts';
 import { credentialText } from '../../core/secret.ts';
+import { tlsOptions } from '../../http/tls-options.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
-import { checkOptionNames } from '../check-option-names.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { AwsMethodOptions } from '../logins/aws-options.ts';
 
 export interface BackupBucketOptions
@@ -63,28 +65,30 @@ export interface BackupBucketOptions
   readonly random?: Random | undefined;
 }
 
-const known: readonly string[] = [
-  'bucket',
-  'folder',
-  'region',
-  'endpoint',
-  'pathStyle',
-  'credentials',
-  'encryption',
-  'lock',
-  'allowUnconditionalWrites',
-  'partBytes',
-  'timeoutMs',
-  'tls',
-  'transport',
-  'signal',
-  'clock',
-  'random',
-  'stsAddress',
-  'metadataAddress',
-  'containerAddress',
-  'environment',
-] satisfies (keyof BackupBucketOptions)[];
+/** A misspelled option could send backups to the wrong place, or leave them unprotected. */
+const bucketOptions: OptionTable<BackupBucketOptions> = {
+  bucket: 'value',
+  folder: 'value',
+  region: 'value',
+  endpoint: 'value',
+  pathStyle: 'boolean',
+  credentials: 'value',
+  encryption: 'value',
+  lock: 'value',
+  allowUnconditionalWrites: 'boolean',
+  partBytes: 'value',
+  timeoutMs: 'value',
+  tls: { nested: tlsOptions },
+  transport: 'value',
+  signal: 'value',
+  clock: 'value',
+  random: 'value',
+  stsAddress: 'value',
+  metadataAddress: 'value',
+  containerAddress: 'value',
+  environment: 'value',
+  [otherKeys]: 'reject',
+};
 
 /**
  * 30 years. This rejects a timestamp that is passed as `forMs` by mistake, which would set a lock that cannot
@@ -92,29 +96,34 @@ const known: readonly string[] = [
  */
 const maxLockMs = 946_728_000_000;
 
-/** Validates all options except those that `bucketAddress` validates. */
+/**
+ * Validates all options except those that `bucketAddress` validates. The store keeps the caller's own object, whose
+ * `credentials` may change.
+ */
 export function checkBucketOptions(options: BackupBucketOptions): void {
-  checkOptionNames('backupBucket', options, known);
-  const { encryption, lock, partBytes, timeoutMs } = options;
+  const { encryption, lock, partBytes, timeoutMs } = readRequiredOptions(
+    'backupBucket',
+    options,
+    bucketOptions,
+  );
   if (partBytes !== undefined) checkInteger('partBytes', partBytes, { min: 5 << 20, max: 1 << 30 });
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
-  for (const name of ['pathStyle', 'allowUnconditionalWrites'] as const) {
-    if (typeof (options[name] ?? false) !== 'boolean')
-      throw new InvalidInputError(name, 'must be true or false');
-  }
   if (options.tls !== undefined && options.transport !== undefined)
     throw new InvalidInputError('tls', 'has no effect beside "transport"; pass it to nodeTransport');
   if (encryption !== undefined) checkEncryption(encryption);
   if (lock === undefined) return;
-  checkOptionNames('lock', lock, ['mode', 'forMs']);
+  readRequiredOptions('lock', lock, { mode: 'value', forMs: 'value', [otherKeys]: 'reject' });
   checkInteger('lock.forMs', lock.forMs, { min: 1000, max: maxLockMs });
   if (lock.mode !== 'COMPLIANCE' && lock.mode !== 'GOVERNANCE')
     throw new InvalidInputError('lock.mode', 'must be "COMPLIANCE" or "GOVERNANCE"');
 }
 
 function checkEncryption(encryption: NonNullable<BackupBucketOptions['encryption']>): void {
-  checkOptionNames('encryption', encryption, ['type', 'keyId']);
-  const { type, keyId } = encryption;
+  const { type, keyId } = readRequiredOptions('encryption', encryption, {
+    type: 'value',
+    keyId: 'value',
+    [otherKeys]: 'reject',
+  });
   if (type !== 'AES256' && type !== 'aws:kms')
     throw new InvalidInputError('encryption.type', 'must be "AES256" or "aws:kms"');
   if (keyId === undefined) return;

@@ -6,11 +6,13 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type {
   CertificateHealth,
   CertificateVersion,
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { warn } from '../warn.ts';
 import { checkCertificate } from './follow-certificate.ts';
@@ -33,6 +35,16 @@ export interface CertificateFilesOptions {
   /** Stops updating the files when it is aborted. */
   readonly signal?: AbortSignal | undefined;
 }
+
+const filesOptions: OptionTable<CertificateFilesOptions> = {
+  folder: 'value',
+  reload: 'protective callback',
+  onError: 'callback',
+  retryMs: 'value',
+  onEvent: 'callback',
+  signal: 'value',
+  planOnly: cannot.plan,
+};
 
 type FilesEvent =
   /** The files were updated, and `reload` has finished. */
@@ -78,15 +90,16 @@ export async function certificateFiles(
   options: CertificateFilesOptions,
 ): Promise<CertificateFiles & Pick<RenewingCertificate, 'health'>> {
   checkCertificate(certificate);
-  if (typeof options?.folder !== 'string' || options.folder === '') {
+  const own = readRequiredOptions('certificateFiles', options, filesOptions, 'folder');
+  if (typeof own.folder !== 'string' || own.folder === '') {
     throw new InvalidInputError('folder', 'must be the path of a folder');
   }
-  rejectKeyAsPath('folder', options.folder);
-  const { reload, onError = warnOfFailure, onEvent, retryMs = 5000, signal } = options;
+  rejectKeyAsPath('folder', own.folder);
+  const { reload, onError = warnOfFailure, onEvent, retryMs = 5000, signal } = own;
   if (reload !== undefined && typeof reload !== 'function')
     throw new InvalidInputError('reload', 'must be a function');
   checkNumber('retryMs', retryMs, { unit: 'milliseconds' });
-  const folder = resolve(options.folder);
+  const folder = resolve(own.folder);
   let written: CertificateVersion | undefined;
   let closing: Promise<void> | undefined;
   const emit = (event: FilesEvent): void => notify(onEvent, { ...event, at: new Date(systemClock.nowMs()) });

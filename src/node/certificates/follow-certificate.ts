@@ -1,6 +1,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import { type OptionTable, otherKeys } from '../../core/options/table.ts';
 import type {
   CertificateHandle,
   CertificateVersion,
@@ -15,6 +16,12 @@ export type WithCertificate<Options> = Omit<Options, 'cert' | 'key' | 'pfx' | 's
    * services that share a root CA. Default false.
    */
   readonly trustIssuer?: boolean | undefined;
+};
+
+/** Without `trustIssuer`, a server that requests client certificates accepts those of any public CA. */
+export const certificateOptions: OptionTable<WithCertificate<object>> = {
+  trustIssuer: 'protective safeguard',
+  [otherKeys]: 'pass',
 };
 
 export function checkCertificate(certificate: RenewingCertificate): void {

@@ -1,7 +1,13 @@
 import type { Agent, AgentOptions, RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { readOptions } from '../../core/options/read-options.ts';
 import type { CertificateVersion, RenewingCertificate } from '../../engines/pki/certificate-types.ts';
-import { contextOptions, followCertificate, type WithCertificate } from './follow-certificate.ts';
+import {
+  certificateOptions,
+  contextOptions,
+  followCertificate,
+  type WithCertificate,
+} from './follow-certificate.ts';
 
 /**
  * Returns a `node:https` agent that presents the current certificate as its client certificate. After a
@@ -21,9 +27,10 @@ export function httpsAgent(
   certificate: RenewingCertificate,
   options: WithCertificate<AgentOptions> = {},
 ): Agent {
+  const own = readOptions<WithCertificate<object>>('httpsAgent', options, certificateOptions);
   const https = process.getBuiltinModule('node:https');
   const { createSecureContext } = process.getBuiltinModule('node:tls');
-  const agent = new https.Agent({ keepAlive: true, ...options });
+  const agent = new https.Agent({ keepAlive: true, ...own });
   const versions = new WeakMap<Duplex, CertificateVersion>();
   const connect = agent.createConnection.bind(agent);
   const keepAlive = agent.keepSocketAlive.bind(agent);

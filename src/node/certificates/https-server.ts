@@ -2,8 +2,14 @@ import type { RequestListener } from 'node:http';
 import type { Server, ServerOptions } from 'node:https';
 import type { SecureContextOptions, Server as TlsServer } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import type { RenewingCertificate } from '../../engines/pki/certificate-types.ts';
-import { contextOptions, followCertificate, type WithCertificate } from './follow-certificate.ts';
+import {
+  certificateOptions,
+  contextOptions,
+  followCertificate,
+  type WithCertificate,
+} from './follow-certificate.ts';
 
 /**
  * Returns a `node:https` server that presents the current certificate to each new connection. A renewal does
@@ -23,9 +29,9 @@ export function httpsServer(
   options: WithCertificate<ServerOptions> = {},
   listener?: RequestListener,
 ): Server {
-  checkOptions(options);
+  checkServerOptions('httpsServer', options);
   const server = process.getBuiltinModule('node:https').createServer(options, listener);
-  serveCertificate(server, certificate, options);
+  followCertificate(certificate, version => server.setSecureContext(contextOptions(version, options)));
   return server;
 }
 
@@ -61,7 +67,7 @@ export function serveCertificate(
       'must be a server of node:https, node:tls or http2.createSecureServer',
     );
   }
-  checkOptions(options);
+  checkServerOptions('serveCertificate', options);
   const kept = { ...options, ca: options.ca || options.trustIssuer };
   const lost = restrictions.find(name => Reflect.get(server, name) && !kept[name]);
   if (lost !== undefined) {
@@ -73,7 +79,9 @@ export function serveCertificate(
   return followCertificate(certificate, version => server.setSecureContext(contextOptions(version, options)));
 }
 
-function checkOptions(options: unknown): void {
-  if (typeof options === 'object' && options !== null) return;
-  throw new InvalidInputError('options', 'must be an object; pass {} for none');
+/** The server keeps the caller's own object, so that each renewal installs its current `crl`. */
+function checkServerOptions(where: string, options: WithCertificate<object>): void {
+  if (typeof options !== 'object' || options === null)
+    throw new InvalidInputError('options', 'must be an object; pass {} for none');
+  readOptions(where, options, certificateOptions);
 }

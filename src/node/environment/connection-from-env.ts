@@ -7,7 +7,7 @@ import { ownTransport } from '../../http/own-transport.ts';
 import { parseAddress } from '../../http/request/build-url.ts';
 import { checkHeaders, hasHeader, mergeHeaders } from '../../http/request/headers.ts';
 import type { Transport } from '../../http/transport.ts';
-import { nodeTransport } from '../transport/node-transport.ts';
+import { openNodeTransport } from '../transport/node-transport.ts';
 import { parseProxy } from '../transport/proxy.ts';
 import type { OpenTransport } from '../transport/tls-reloaders.ts';
 import { basicAuthorization } from '../transport/userinfo.ts';
@@ -52,7 +52,7 @@ export function connectionFromEnv(
   if ((proxies[0] ?? headers ?? userinfo ?? useNodeHttp ?? maxSockets) === undefined)
     return { ...(tls && { tls }), ...trust };
   const open: OpenTransport = tls =>
-    nodeTransport({ tls, useNodeHttp, maxSockets, proxy: origin => proxyOf(origin)?.value });
+    openNodeTransport({ tls, useNodeHttp, maxSockets, proxy: origin => proxyOf(origin)?.value });
   return {
     transport: complete(withSystemTrust(open, environment)(tls)),
     ...trust,

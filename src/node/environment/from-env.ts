@@ -2,9 +2,9 @@ import type { ReadableHeaders, VaultClientOptions } from '../../client.ts';
 import { checkInteger, checkTimeLimit } from '../../core/check-number.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { Secret } from '../../core/secret.ts';
 import { warnOfClientOptions } from '../../http/foreign-options.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
 import { checkNamespace, checkToken } from '../../http/request/headers.ts';
 import { addressFromEnv } from './address-from-env.ts';
 import { connectionFromEnv } from './connection-from-env.ts';
@@ -16,7 +16,7 @@ import {
   type Setting,
   warnOfStrayCharacters,
 } from './environment.ts';
-import { definedFields, type FromEnvOptions, givenHeaders } from './given-options.ts';
+import { definedFields, type FromEnvOptions, fromEnvOptions, givenHeaders } from './given-options.ts';
 import { readOptionalText } from './read-optional-text.ts';
 
 /**
@@ -48,7 +48,7 @@ export function fromEnv(
 ): VaultClientOptions<ReadableHeaders> {
   if (typeof options === 'string' || options === null)
     throw new InvalidInputError('options', 'must be an object, such as { address }');
-  checkOptions(options, { argument: 'options', misplaced: ['wrapTtl'] });
+  const own = readOptions('fromEnv', options, fromEnvOptions);
   warnOfClientOptions({ ...options }, 'the variable BAO_PROXY_ADDR, which wins over all other proxies');
   rejectUnsupported(environment);
   const {
@@ -59,17 +59,17 @@ export function fromEnv(
     onEvent,
     clock,
     random,
-  } = options;
-  if (options.timeoutMs !== undefined) checkTimeLimit('timeoutMs', options.timeoutMs);
-  const token = tokenOf(environment, options.token);
-  const retry = retryOf(environment, options.retry);
-  const headers = givenHeaders(options.headers);
-  const address = addressFromEnv(environment, options.address);
+  } = own;
+  if (own.timeoutMs !== undefined) checkTimeLimit('timeoutMs', own.timeoutMs);
+  const token = tokenOf(environment, own.token);
+  const retry = retryOf(environment, own.retry);
+  const headers = givenHeaders(own.headers);
+  const address = addressFromEnv(environment, own.address);
   const merged = { token, namespace, timeoutMs, retry, headers, nodes, reads, onEvent, clock, random };
   return {
     address: address.origin,
     ...definedFields(merged satisfies Record<MergedOption, unknown>),
-    ...connectionFromEnv(environment, address, options),
+    ...connectionFromEnv(environment, address, own),
   };
 }
 

@@ -1,8 +1,12 @@
 /** The second argument of `fromEnv`, in which `undefined` is a flag that was not given. */
+
 import type { ReadableHeaders, VaultClientOptions } from '../../client.ts';
+import { clientOptions } from '../../client-options.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { type OptionTable, wrongForm } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeadersFunction } from '../../http/request/dynamic-headers.ts';
+import { tlsOptions } from '../../http/tls-options.ts';
 import type { AnyTlsOptions, TlsOptions } from '../../http/transport.ts';
 import type { NodeTransportOptions } from '../transport/node-transport.ts';
 import { pemText } from '../transport/tls-settings.ts';
@@ -18,6 +22,28 @@ export interface FromEnvOptions
   readonly token?: string | Secret | undefined;
 }
 
+export const fromEnvOptions: OptionTable<FromEnvOptions> = {
+  ...clientOptions,
+  tls: {
+    nested: {
+      ...tlsOptions,
+      [wrongForm]: given => {
+        checkTls(given);
+        return 'pass an object, such as { ca }';
+      },
+    },
+  },
+  // The result has the caller's own function, which the client checks.
+  onEvent: 'value',
+  useNodeHttp: 'flag',
+  maxSockets: 'value',
+};
+
+function checkTls(tls: unknown): void {
+  if (typeof tls !== 'object' || tls === null)
+    throw new InvalidInputError('tls', 'must be an object, such as { ca }');
+}
+
 /** Returns the fields that have a value, or `undefined` if none has. */
 export function definedFields<Fields extends object>(fields: Fields): Fields | undefined {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
@@ -25,8 +51,7 @@ export function definedFields<Fields extends object>(fields: Fields): Fields | u
 }
 
 export function givenTls(tls: AnyTlsOptions = {}): TlsOptions | undefined {
-  if (typeof tls !== 'object' || tls === null)
-    throw new InvalidInputError('tls', 'must be an object, such as { ca }');
+  checkTls(tls);
   const { ca, cert, key, servername, insecureSkipVerify } = tls;
   return definedFields({
     ca: Array.isArray(ca) ? ca.map(pemText) : ca && pemText(ca as string | Uint8Array),

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { type BackupStore, checkStoredName } from '../../lifecycle/backups/backup-store.ts';
 import { createFolder, ignoreMissing, syncFolder } from './disk-file.ts';
 import { readPartialName, removeLeftovers } from './partial-file.ts';
-import { redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
+import { checkPath, redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
 import { fileSink } from './snapshot-file.ts';
 
 /**
@@ -20,10 +20,12 @@ import { fileSink } from './snapshot-file.ts';
  */
 export function backupFolder(folder: string): BackupStore {
   rejectKeyAsPath('folder', folder);
-  const pathOf = (name: string): string => join(folder, checkStoredName(name));
+  const pathOf = (name: string): string => join(checkPath('folder', folder), checkStoredName(name));
   return {
     async list() {
-      const entries = await readdir(folder, { withFileTypes: true }).catch(ignoreMissing);
+      const entries = await readdir(checkPath('folder', folder), { withFileTypes: true }).catch(
+        ignoreMissing,
+      );
       return (entries ?? [])
         .filter(entry => entry.isFile() && !entry.name.startsWith('.'))
         .map(entry => entry.name);
@@ -50,7 +52,7 @@ export function backupFolder(folder: string): BackupStore {
     },
     async sweep(olderThanMs) {
       const removed: string[] = [];
-      for (const name of (await readdir(folder).catch(ignoreMissing)) ?? []) {
+      for (const name of (await readdir(checkPath('folder', folder)).catch(ignoreMissing)) ?? []) {
         if (readPartialName(name) === undefined) continue;
         const found = await stat(join(folder, name)).catch(ignoreMissing);
         if (found === undefined || Date.now() - found.mtimeMs < olderThanMs) continue;

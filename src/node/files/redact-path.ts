@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { annotateError } from '../../core/annotate-error.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { rejectKeyMaterial } from '../../core/key-material.ts';
 import { describeDenial } from './permission-model.ts';
 
@@ -22,6 +23,12 @@ export function redactPath(path: string): string {
 export function rejectKeyAsPath(where: string, path: string): void {
   if (typeof path === 'string' && !isCertainlyPath(path))
     rejectKeyMaterial(where, path, 'pass a path, or put "./" before it if it is one');
+}
+
+/** Returns a path if it is a string. For any other value, `node:path` would throw a bare `TypeError`. */
+export function checkPath(where: string, path: string): string {
+  if (typeof path !== 'string') throw new InvalidInputError(where, 'must be a path, as a string');
+  return path;
 }
 
 function isCertainlyPath(path: string): boolean {

@@ -13,7 +13,7 @@ import {
 } from './disk-file.ts';
 import { retryWhileLocked } from './locked-file.ts';
 import { partialPath, removeLeftovers, startHeartbeat } from './partial-file.ts';
-import { redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
+import { checkPath, redactPath, rejectKeyAsPath, withoutPath } from './redact-path.ts';
 
 /**
  * Returns a sink that stores a snapshot in a file that only its owner can read.
@@ -39,6 +39,7 @@ export function fileSink(path: string): SnapshotSink {
   rejectKeyAsPath('path', path);
   return {
     async open() {
+      checkPath('path', path);
       await removeLeftovers(dirname(path), basename(path));
       await rejectExisting(path);
       const partial = partialPath(path);

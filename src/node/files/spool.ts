@@ -3,6 +3,8 @@ import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { waitFor } from '../../core/wait.ts';
 import { BatchedFile, diskError } from './disk-file.ts';
 import { redactPath, withoutPath } from './redact-path.ts';
@@ -15,6 +17,8 @@ export interface SpoolOptions {
   readonly folder?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
+
+const spoolOptions: OptionTable<SpoolOptions> = { folder: 'value', signal: 'value' };
 
 /** A stream that was saved to a temporary file, and can be read any number of times. */
 export interface Spooled extends AsyncDisposable {
@@ -49,7 +53,7 @@ export async function spool(
   source: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
   options: SpoolOptions = {},
 ): Promise<Spooled> {
-  const { folder = tmpdir(), signal } = options;
+  const { folder = tmpdir(), signal } = readOptions('spool', options, spoolOptions);
   if (typeof source !== 'object' || source === null || !(Symbol.asyncIterator in source)) {
     throw new InvalidInputError('source', 'must be a stream of bytes');
   }

@@ -4,6 +4,7 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
 import type { CredentialContext, CredentialSource } from '../../session/methods/credential-source.ts';
 import { warn } from '../warn.ts';
@@ -20,6 +21,11 @@ export interface CredentialFileOptions {
   /** Deletes the file after a successful login, and keeps its content in memory. Default false. */
   readonly removeAfterLogin?: boolean | undefined;
 }
+
+export const credentialFileOptions: OptionTable<CredentialFileOptions> = {
+  pollMs: 'value',
+  removeAfterLogin: 'flag',
+};
 
 const maxBytes = 65_536;
 

@@ -6,8 +6,11 @@ import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { revealAll } from '../../core/json.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { ClusterKeys, KeyStore, KeyStoreScheme } from '../../lifecycle/index.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
 import { warn } from '../warn.ts';
 import { EnvelopeFolder } from './envelope-folder.ts';
@@ -32,6 +35,7 @@ import {
   type PassphraseHolder,
 } from './holders.ts';
 import { primaryPgpKey, writePgpMessage } from './pgp-text.ts';
+import { prepareOptions } from './prepare-options.ts';
 
 export interface HolderFilesOptions {
   /** The number of holders whose shares are required to unseal the cluster. */
@@ -50,6 +54,15 @@ export interface HolderFilesOptions {
   readonly output?: { write(text: string): unknown } | undefined;
   readonly clock?: Clock | undefined;
 }
+
+const holderFilesOptions: OptionTable<HolderFilesOptions> = {
+  threshold: 'value',
+  rootTokenTo: 'value',
+  cluster: 'value',
+  input: 'value',
+  output: 'value',
+  clock: 'value',
+};
 
 type EnvelopeWithSecret = readonly [envelope: Envelope, secret: string];
 
@@ -88,17 +101,18 @@ export function holderFiles(
 ): HolderFiles {
   rejectKeyAsPath('folder', folder);
   const checked = checkHolders(holders);
-  const { threshold, clock = systemClock } = options;
+  const own = readRequiredOptions('holderFiles', options, holderFilesOptions, 'threshold');
+  const { threshold, clock = systemClock } = own;
   checkInteger('threshold', threshold, { min: 2, max: checked.length });
-  const cluster = options.cluster === undefined ? undefined : checkLine(options.cluster, 'cluster');
-  const tokenHolder = findTokenHolder(options.rootTokenTo, checked);
+  const cluster = own.cluster === undefined ? undefined : checkLine(own.cluster, 'cluster');
+  const tokenHolder = findTokenHolder(own.rootTokenTo, checked);
   const envelopeFolder = new EnvelopeFolder(folder);
   const pgpKeys = checked.flatMap(({ pgp }) => pgp ?? []);
   let last = { digest: '', attempt: '', saved: false };
 
   const forShares = checked.map((holder): Envelope => ({ holder, content: 'key-share' }));
   const forToken: Envelope[] = tokenHolder ? [{ holder: tokenHolder, content: 'root-token' }] : [];
-  const sealer = new EnvelopeSealer([...forShares, ...forToken], options);
+  const sealer = new EnvelopeSealer([...forShares, ...forToken], own);
 
   /** Returns the name and content of each file of an envelope. */
   const filesOf = (envelope: Envelope, secret: string, set: string): [string, string][] => {
@@ -161,7 +175,8 @@ export function holderFiles(
     get asksPeople() {
       return !last.saved && sealer.waiting.length > 0;
     },
-    async prepare({ signal } = {}) {
+    async prepare(given) {
+      const { signal } = readOptions('holderFiles.prepare', given, prepareOptions);
       await envelopeFolder.prepare(names, forToken.flatMap(fileNames));
       await sealer.prepare(signal);
     },

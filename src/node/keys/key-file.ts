@@ -19,7 +19,7 @@ import { decodeText } from '../files/decode-text.ts';
 import { findExisting } from '../files/disk-file.ts';
 import { retryWhileLocked } from '../files/locked-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
-import { rejectKeyAsPath } from '../files/redact-path.ts';
+import { checkPath, rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { warn } from '../warn.ts';
 import { mayHaveKeys, publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
@@ -59,7 +59,7 @@ export interface KeyFile extends KeyStore {
  * ```
  */
 export async function keyFile(path: string): Promise<KeyFile> {
-  rejectKeyAsPath('keyFile', path);
+  rejectKeyAsPath('keyFile', checkPath('keyFile', path));
   let partial = newPartialName(path);
   let lastHash: string | undefined;
   const prepare = async (): Promise<void> => {

@@ -1,4 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { HeldShare, ShareQuestion } from '../../lifecycle/index.ts';
 import { withPrompter } from '../../seal/shares/prompter.ts';
 import { HolderPrompts, type PromptReason } from '../../seal/stores/holder-prompts.ts';
@@ -20,6 +22,19 @@ export interface PromptSharesOptions {
   /** The stream that prompts are written to. Default `process.stderr`. */
   readonly output?: { write(text: string): unknown } | undefined;
 }
+
+const promptOptions: OptionTable<PromptSharesOptions> = {
+  threshold: 'value',
+  holders: 'value',
+  checks: 'value',
+  input: 'value',
+  output: 'value',
+  // The result of `readHolderList` serves as the options.
+  cluster: 'unused',
+  publicKeys: 'unused',
+  set: 'unused',
+  mark: 'unused',
+};
 
 /**
  * Returns a source of key shares that prompts each holder in turn on a terminal. Typed or pasted input is not
@@ -44,7 +59,10 @@ export interface PromptSharesOptions {
  * ```
  */
 export function promptShares(options: PromptSharesOptions): AsyncIterable<HeldShare> {
-  const { threshold, holders, checks, input = process.stdin, output = process.stderr } = options;
+  if (options === undefined || options === null)
+    throw new InvalidInputError('options', 'must be an object, such as { threshold }');
+  const own = readOptions('promptShares', options, promptOptions);
+  const { threshold, holders, checks, input = process.stdin, output = process.stderr } = own;
   return {
     [Symbol.asyncIterator]() {
       const open = (): HiddenInput => new HiddenInput(input, { where: 'promptShares' });

@@ -3,8 +3,9 @@ import { Secret } from '../../core/secret.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import { mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { awsCredentialSourcesOf, awsCredentialsOf } from './aws-credentials.ts';
-import type { AwsMethodOptions } from './aws-options.ts';
+import { type AwsMethodOptions, awsOptions } from './aws-options.ts';
 import { signAwsRequest } from './sign-aws-request.ts';
 import { isAwsRegion } from './sts-address.ts';
 
@@ -27,12 +28,13 @@ const stsRequestBody = 'Action=GetCallerIdentity&Version=2011-06-15';
  * ```
  */
 export function aws(options: AwsMethodOptions = {}): AuthMethod {
-  const mount = mountOf('aws', options);
-  const role = optionalText('role', options.role);
-  const serverId = optionalText('serverId', options.serverId);
-  const { credentials, region = 'us-east-1' } = options;
+  const own = readRequiredOptions('aws', options, awsOptions);
+  const mount = mountOf('aws', own);
+  const role = optionalText('role', own.role);
+  const serverId = optionalText('serverId', own.serverId);
+  const { credentials, region = 'us-east-1' } = own;
   if (!isAwsRegion(region)) throw new InvalidInputError('region', 'must be a name such as eu-west-1');
-  const sources = awsCredentialSourcesOf(options);
+  const sources = awsCredentialSourcesOf(own);
   const { host, origin } = new URL(sources.stsAddress);
   const headers = {
     'content-type': 'application/x-www-form-urlencoded; charset=utf-8',

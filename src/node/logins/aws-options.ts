@@ -1,3 +1,4 @@
+import type { OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
 import type { MountOption } from '../../session/methods/login-options.ts';
 import type { Environment } from '../environment/environment.ts';
@@ -39,3 +40,15 @@ export interface AwsMethodOptions extends MountOption {
   /** The environment variables to read. Default `process.env`. */
   readonly environment?: Environment | undefined;
 }
+
+export const awsOptions: OptionTable<AwsMethodOptions> = {
+  role: 'value',
+  serverId: 'value',
+  region: 'value',
+  credentials: 'value',
+  stsAddress: 'value',
+  metadataAddress: 'value',
+  containerAddress: 'value',
+  environment: 'value',
+  mount: 'value',
+};

@@ -1,9 +1,11 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { reveal } from '../../core/secret.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import { type Credential, normalizeCredential } from '../../session/methods/credential-source.ts';
 import { type MountOption, mountOf, requiredText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
 import { pemBlocks } from '../transport/pem.ts';
@@ -42,6 +44,20 @@ export interface AzureMethodOptions extends MountOption {
   readonly environment?: Environment | undefined;
 }
 
+const azureOptions: OptionTable<AzureMethodOptions> = {
+  role: 'value',
+  resource: 'value',
+  clientId: 'value',
+  tenantId: 'value',
+  certificateFile: 'value',
+  jwt: 'value',
+  workload: 'value',
+  authorityAddress: 'value',
+  metadataAddress: 'value',
+  environment: 'value',
+  mount: 'value',
+};
+
 type TokenSource = (context: LoginContext) => Promise<AzureWorkload & { readonly jwt: string }>;
 
 /**
@@ -68,16 +84,17 @@ const defaultResource = 'https://management.azure.com/';
  * ```
  */
 export function azure(options: AzureMethodOptions): AuthMethod {
-  const mount = mountOf('azure', options);
-  const role = requiredText('role', options.role);
-  const given = options.jwt === undefined ? undefined : normalizeCredential('jwt', options.jwt);
+  const own = readRequiredOptions('azure', options, azureOptions);
+  const mount = mountOf('azure', own);
+  const role = requiredText('role', own.role);
+  const given = own.jwt === undefined ? undefined : normalizeCredential('jwt', own.jwt);
   const getToken: TokenSource = given
     ? async ({ vault, signal }) => ({ jwt: reveal(await given.read({ vault, signal, refused: false })) })
-    : (asApplication(options) ?? asManagedIdentity(options));
+    : (asApplication(own) ?? asManagedIdentity(own));
   return {
     name: 'azure',
     async login(context) {
-      const body = { ...options.workload, ...(await getToken(context)), role };
+      const body = { ...own.workload, ...(await getToken(context)), role };
       const auth = await sendLogin(context, { type: 'azure', mount, body, rejections: rejectionMessages });
       given?.accepted();
       return auth;

@@ -4,6 +4,8 @@ import { CredentialsError } from '../../auth/credentials-error.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import { checkToken } from '../../http/request/headers.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
@@ -21,6 +23,19 @@ export interface CliToken extends CredentialSource {
   /** Deletes the stored token, if there is one, without revoking it. */
   erase(options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
 }
+
+type HelperOptions = NonNullable<Parameters<CliToken['get']>[0]>;
+
+const getOptions: OptionTable<HelperOptions> = {
+  signal: 'value',
+  // A credential function may pass on its context.
+  vault: 'unused',
+  refused: 'unused',
+  isOptional: 'unused',
+  login: 'unused',
+};
+
+const changeOptions: OptionTable<HelperOptions> = { signal: 'value', planOnly: cannot.plan };
 
 /**
  * Gets, stores and erases the user's token as the `vault` and `bao` commands do, so that your CLI shares their
@@ -51,7 +66,7 @@ export function cliToken(
   // Options in place of the environment would hide `VAULT_TOKEN`.
   if (typeof environment !== 'object' || typeof environment['timeoutMs'] === 'number')
     throw new InvalidInputError('environment', 'must be like process.env; options are the second argument');
-  const { timeoutMs } = options;
+  const { timeoutMs } = readOptions('cliToken', options, { timeoutMs: 'value' });
   if (timeoutMs !== undefined) checkTimeLimit('timeoutMs', timeoutMs);
 
   function findHelper(signal: AbortSignal | undefined, defaultMs = 60_000): TokenHelper {
@@ -72,10 +87,13 @@ export function cliToken(
   }
 
   return {
-    get: async ({ signal } = {}) => await get(signal),
-    store: async (token, { signal } = {}) =>
-      await findHelper(signal).store(checkToken(credentialText('token', token), 'token')),
-    erase: async ({ signal } = {}) => await findHelper(signal).erase(),
+    get: async given => await get(readOptions('cliToken.get', given, getOptions).signal),
+    async store(token, given) {
+      const { signal } = readOptions('cliToken.store', given, changeOptions);
+      await findHelper(signal).store(checkToken(credentialText('token', token), 'token'));
+    },
+    erase: async given =>
+      await findHelper(readOptions('cliToken.erase', given, changeOptions).signal).erase(),
     async read({ signal }) {
       const token = await get(signal, 8000);
       if (token !== undefined) return token;

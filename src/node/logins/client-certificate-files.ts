@@ -1,8 +1,14 @@
+import type { OptionTable } from '../../core/options/table.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { requiredText } from '../../session/methods/login-options.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
-import { type NodeTransportOptions, nodeTransport } from '../transport/node-transport.ts';
+import {
+  type NodeTransportOptions,
+  openNodeTransport,
+  transportOptions,
+} from '../transport/node-transport.ts';
 import { FollowedFiles } from '../transport/reload/followed-files.ts';
 import { reloadingTransport } from '../transport/reload/reloading-transport.ts';
 import type { TlsParts } from '../transport/reload/server-tls.ts';
@@ -13,6 +19,12 @@ export interface ClientCertificateFilesOptions<Pem = string> extends NodeTranspo
   readonly certFile: string;
   readonly keyFile: string;
 }
+
+const filesOptions: OptionTable<ClientCertificateFilesOptions<string | Uint8Array>> = {
+  certFile: 'value',
+  keyFile: 'value',
+  ...transportOptions,
+};
 
 /**
  * Returns a transport that presents a client certificate from a certificate file and a key file, for the
@@ -39,9 +51,10 @@ export function clientCertificateFiles(options: ClientCertificateFilesOptions): 
 export function clientCertificateFiles(
   options: ClientCertificateFilesOptions<string | Uint8Array>,
 ): Transport {
+  const own = readRequiredOptions('clientCertificateFiles', options, filesOptions, 'certFile');
   const paths = {
-    certFile: requiredText('certFile', options?.certFile),
-    keyFile: requiredText('keyFile', options.keyFile),
+    certFile: requiredText('certFile', own.certFile),
+    keyFile: requiredText('keyFile', own.keyFile),
   };
   const read = (name: keyof typeof paths): string =>
     decodeText(readSmallFileSync(paths[name], name, 1 << 20), name);
@@ -54,7 +67,7 @@ export function clientCertificateFiles(
   const files = new FollowedFiles({ certFile: paths.certFile });
   const initial: TlsParts = { trust: {}, identity: readPair() };
   const identity = files.follow(initial.identity, readPair);
-  const open: OpenTransport = pair => nodeTransport({ ...options, tls: { ...options.tls, ...pair } });
+  const open: OpenTransport = pair => openNodeTransport({ ...own, tls: { ...own.tls, ...pair } });
   return reloadingTransport(initial, () => ({ ...initial, identity: identity() }), open, {
     certName: 'certFile',
     fileNames: 'certFile',

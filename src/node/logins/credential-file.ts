@@ -1,6 +1,11 @@
+import { readOptions } from '../../core/options/read-options.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { readSetting } from '../environment/environment.ts';
-import { type CredentialFileOptions, watchedCredential } from '../files/watched-credential.ts';
+import {
+  type CredentialFileOptions,
+  credentialFileOptions,
+  watchedCredential,
+} from '../files/watched-credential.ts';
 import { homeTokenFile } from './home-token-file.ts';
 
 export type { CredentialFileOptions };
@@ -16,7 +21,7 @@ export type { CredentialFileOptions };
  * ```
  */
 export function secretIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('secret_id', path, options);
+  return watchedCredential('secret_id', path, readOptions('secretIdFile', options, credentialFileOptions));
 }
 
 /**
@@ -35,7 +40,8 @@ export function tokenFile(
   path: string | undefined = readSetting(process.env, 'TOKEN_PATH')?.value,
   options: CredentialFileOptions = {},
 ): CredentialSource {
-  return path === undefined ? homeTokenFile(options) : watchedCredential('token', path, options);
+  const own = readOptions('tokenFile', options, credentialFileOptions);
+  return path === undefined ? homeTokenFile(own) : watchedCredential('token', path, own);
 }
 
 /**
@@ -48,7 +54,7 @@ export function tokenFile(
  * ```
  */
 export function jwtFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('jwt', path, options);
+  return watchedCredential('jwt', path, readOptions('jwtFile', options, credentialFileOptions));
 }
 
 /**
@@ -65,7 +71,11 @@ export function serviceAccountToken(
   path = '/var/run/secrets/kubernetes.io/serviceaccount/token',
   options: Pick<CredentialFileOptions, 'pollMs'> = {},
 ): CredentialSource {
-  return watchedCredential('service account token', path, options);
+  return watchedCredential(
+    'service account token',
+    path,
+    readOptions('serviceAccountToken', options, credentialFileOptions),
+  );
 }
 
 /**
@@ -79,7 +89,7 @@ export function serviceAccountToken(
  * ```
  */
 export function passwordFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('password', path, options);
+  return watchedCredential('password', path, readOptions('passwordFile', options, credentialFileOptions));
 }
 
 /**
@@ -91,5 +101,5 @@ export function passwordFile(path: string, options: CredentialFileOptions = {}):
  * ```
  */
 export function roleIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('role_id', path, options);
+  return watchedCredential('role_id', path, readOptions('roleIdFile', options, credentialFileOptions));
 }

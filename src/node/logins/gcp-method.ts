@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { reveal } from '../../core/secret.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import {
@@ -8,6 +9,7 @@ import {
   requiredText,
 } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
 import { parseStringFields, providerAddress, requestProvider } from './provider-request.ts';
@@ -34,6 +36,16 @@ export interface GcpMethodOptions extends MountOption {
   readonly environment?: Environment | undefined;
 }
 
+const gcpOptions: OptionTable<GcpMethodOptions> = {
+  role: 'value',
+  keyFile: 'value',
+  serviceAccount: 'value',
+  iamAddress: 'value',
+  metadataAddress: 'value',
+  environment: 'value',
+  mount: 'value',
+};
+
 /** Roles accept a JWT lifetime of up to 15 minutes by default. The difference allows for clock skew. */
 const lifetimeSeconds = 600;
 
@@ -58,18 +70,19 @@ const metadataService = 'gcp: the metadata service';
  * ```
  */
 export function gcp(options: GcpMethodOptions): AuthMethod {
-  const mount = mountOf('gcp', options);
-  const role = requiredText('role', options.role);
-  const { environment = process.env } = options;
-  const path = optionalText('keyFile', options.keyFile) ?? environment['GOOGLE_APPLICATION_CREDENTIALS'];
-  const account = optionalText('serviceAccount', options.serviceAccount);
-  if (account !== undefined && options.keyFile !== undefined) {
+  const own = readRequiredOptions('gcp', options, gcpOptions);
+  const mount = mountOf('gcp', own);
+  const role = requiredText('role', own.role);
+  const { environment = process.env } = own;
+  const path = optionalText('keyFile', own.keyFile) ?? environment['GOOGLE_APPLICATION_CREDENTIALS'];
+  const account = optionalText('serviceAccount', own.serviceAccount);
+  if (account !== undefined && own.keyFile !== undefined) {
     throw new InvalidInputError('serviceAccount', 'cannot be combined with "keyFile"; pass one of them');
   }
   const file = path && account === undefined ? watchedCredential('gcp key', path) : undefined;
   const host = environment['GCE_METADATA_HOST'] || 'metadata.google.internal';
-  const address = providerAddress('metadataAddress', options.metadataAddress ?? `http://${host}`);
-  const iam = providerAddress('iamAddress', options.iamAddress ?? 'https://iamcredentials.googleapis.com');
+  const address = providerAddress('metadataAddress', own.metadataAddress ?? `http://${host}`);
+  const iam = providerAddress('iamAddress', own.iamAddress ?? 'https://iamcredentials.googleapis.com');
 
   const queryMetadata = (what: string, signal: AbortSignal): Promise<string> =>
     requestProvider(metadataService, {

@@ -1,8 +1,9 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
+import { otherKeys } from '../../core/options/table.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { optionalText } from '../../session/methods/login-options.ts';
-import { checkOptionNames } from '../check-option-names.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { Environment } from '../environment/environment.ts';
 import { parseStringFields, providerAddress, requestProvider } from './provider-request.ts';
 
@@ -27,9 +28,13 @@ export function githubActionsIdToken(
     readonly environment?: Environment | undefined;
   } = {},
 ): CredentialSource {
-  checkOptionNames('githubActionsIdToken', options, ['audience', 'environment']);
-  const audience = optionalText('audience', options.audience);
-  const { environment = process.env } = options;
+  const own = readRequiredOptions('githubActionsIdToken', options, {
+    audience: 'value',
+    environment: 'value',
+    [otherKeys]: 'reject',
+  });
+  const audience = optionalText('audience', own.audience);
+  const { environment = process.env } = own;
 
   function variable(name: string, check: (where: string, value: string) => string): string {
     const value = environment[name];

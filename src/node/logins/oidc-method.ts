@@ -3,10 +3,12 @@ import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import { type MountOption, mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { anonymous } from '../../session/methods/send-login.ts';
+import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { type LinkRequest, requestLink } from './oidc-link.ts';
 import { callbackPath, listenForOidc, oidcFailure } from './oidc-listener.ts';
 import { loginByPolling } from './oidc-polling.ts';
@@ -43,6 +45,18 @@ export interface OidcMethodOptions extends MountOption {
   readonly timeoutMs?: number | undefined;
 }
 
+const oidcOptions: OptionTable<OidcMethodOptions> = {
+  role: 'value',
+  onLink: 'value',
+  callbackMode: 'value',
+  onUserCode: 'value',
+  redirectUri: 'value',
+  port: 'value',
+  callbackHost: 'value',
+  timeoutMs: 'value',
+  mount: 'value',
+};
+
 /**
  * Returns the interactive OIDC login method for a user at a terminal, for {@link openSession}. It shows a
  * link to the identity provider, and waits on a loopback port for the browser's callback. The role must allow
@@ -62,18 +76,18 @@ export interface OidcMethodOptions extends MountOption {
  * ```
  */
 export function oidc(options: OidcMethodOptions = {}): AuthMethod {
-  const mount = mountOf('oidc', options);
-  const role = optionalText('role', options.role);
-  const port = checkInteger('port', options.port ?? 8250, { min: 0, max: 65_535 });
-  const timeoutMs = checkNumber('timeoutMs', options.timeoutMs ?? 120_000, { unit: 'milliseconds' });
+  const own = readRequiredOptions('oidc', options, oidcOptions);
+  const mount = mountOf('oidc', own);
+  const role = optionalText('role', own.role);
+  const port = checkInteger('port', own.port ?? 8250, { min: 0, max: 65_535 });
+  const timeoutMs = checkNumber('timeoutMs', own.timeoutMs ?? 120_000, { unit: 'milliseconds' });
   const {
     onLink = printLink,
     onUserCode = printCode,
     callbackHost = 'localhost',
     callbackMode = 'client',
-  } = options;
-  const redirectUri =
-    callbackMode === 'direct' ? optionalText('redirectUri', options.redirectUri) : undefined;
+  } = own;
+  const redirectUri = callbackMode === 'direct' ? optionalText('redirectUri', own.redirectUri) : undefined;
   if (typeof onLink !== 'function') throw new InvalidInputError('onLink', 'must be a function');
   if (typeof onUserCode !== 'function') throw new InvalidInputError('onUserCode', 'must be a function');
   if (!['client', 'direct', 'device'].includes(callbackMode)) {
@@ -163,6 +177,7 @@ async function finish(
       needs,
       authority: anonymous,
       repeat: 'unsent',
+      methodName: 'oidc login',
       signal,
     });
     return (reply.body as { auth: AuthInfo }).auth;

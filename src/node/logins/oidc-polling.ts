@@ -119,6 +119,7 @@ async function poll(
     needs: ['auth.client_token'],
     authority: anonymous,
     repeat: 'unsent',
+    methodName: 'oidc login',
     signal,
   });
   return (reply.body as { auth: AuthInfo }).auth;

@@ -1,7 +1,10 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { reveal, type Secret } from '../../core/secret.ts';
 import { warnOfTlsOptions } from '../../http/foreign-options.ts';
 import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
+import { tlsOptions } from '../../http/tls-options.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { type ForwardProxy, parseProxy } from './proxy.ts';
 import { socketTransport } from './socket-transport.ts';
@@ -37,6 +40,13 @@ export interface NodeTransportOptions<Pem = string> {
   readonly useNodeHttp?: boolean | undefined;
 }
 
+export const transportOptions: OptionTable<NodeTransportOptions<string | Uint8Array>> = {
+  tls: { nested: tlsOptions },
+  maxSockets: 'value',
+  proxy: 'value',
+  useNodeHttp: 'flag',
+};
+
 /**
  * Creates the transport for Node, which keeps connections alive and supports a private CA, mutual TLS, a
  * custom server name, proxies and Unix sockets. Clients on Node use this transport by default.
@@ -58,6 +68,12 @@ export function nodeTransport(options?: NodeTransportOptions<string | Uint8Array
 // `Parameters` takes the last overload, and programs read the fields of that type.
 export function nodeTransport(options?: NodeTransportOptions): Transport;
 export function nodeTransport(options: NodeTransportOptions<string | Uint8Array> = {}): Transport {
+  // The reader may copy `tls`, and only the original from `fromEnv` reloads its files.
+  return openNodeTransport({ ...readOptions('nodeTransport', options, transportOptions), tls: options?.tls });
+}
+
+/** Creates the transport for a function that has already read these options. */
+export function openNodeTransport(options: NodeTransportOptions<string | Uint8Array>): Transport {
   warnOfTlsOptions(options.tls);
   const { tls, maxSockets, proxy, useNodeHttp } = options;
   if (maxSockets !== undefined && !(maxSockets >= 1))

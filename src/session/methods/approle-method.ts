@@ -1,10 +1,12 @@
 import { AppRoleApi, underEitherName } from '../../auth/approle.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { Secret } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
 import { withheldFor } from '../../renewal/classify-failure.ts';
+import { readRequiredOptions } from '../read-required-options.ts';
 import { type AuthMethod, alreadyRejectedError, withheldMsOf } from './auth-method.ts';
 import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 
@@ -33,6 +35,18 @@ interface WithRoleId extends Omit<WithVaultNames, 'roleId' | 'role_id'> {
 /** The compiler explains an error by the last member, and would spell out every part of an intersection. */
 type AppRoleLogin = WithVaultNames | WithRoleId;
 
+const appRoleOptions: OptionTable<AppRoleLogin> = {
+  roleId: 'value',
+  secretId: 'value',
+  role_id: 'value',
+  secret_id: 'value',
+  mount: 'value',
+  // The server returns these with a secret_id.
+  secret_id_accessor: 'unused',
+  secret_id_ttl: 'unused',
+  secret_id_num_uses: 'unused',
+};
+
 /**
  * Returns the AppRole login method for {@link openSession}. Each id is a string, a `Secret`, a function that
  * is called for every login, or a source such as `secretIdFile` from `./node`.
@@ -59,9 +73,10 @@ type AppRoleLogin = WithVaultNames | WithRoleId;
  * @throws {@link InvalidInputError} if an id is missing, empty or contains white space.
  */
 export function appRole(options: AppRoleLogin): AuthMethod {
-  const { mount = 'approle' } = options;
-  const roleId = normalizeCredential(...underEitherName(options, 'roleId', 'role_id'));
-  const [name, givenSecretId] = underEitherName(options, 'secretId', 'secret_id');
+  const own = readRequiredOptions('appRole', options, appRoleOptions, 'roleId');
+  const { mount = 'approle' } = own;
+  const roleId = normalizeCredential(...underEitherName(own, 'roleId', 'role_id'));
+  const [name, givenSecretId] = underEitherName(own, 'secretId', 'secret_id');
   const secretId = givenSecretId === undefined ? undefined : normalizeCredential(name, givenSecretId);
   const parts = [roleId, secretId].filter((part): part is NormalizedCredential => part !== undefined);
   const constant = parts.every(part => part.constant);

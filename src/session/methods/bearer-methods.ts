@@ -1,5 +1,7 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
+import { readRequiredOptions } from '../read-required-options.ts';
 import type { AuthMethod } from './auth-method.ts';
 import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, optionalText, requiredText } from './login-options.ts';
@@ -15,6 +17,13 @@ export interface JwtMethodOptions extends MountOption {
   readonly jwt: Credential;
 }
 
+const jwtOptions: OptionTable<JwtMethodOptions & KubernetesMethodOptions> = {
+  role: 'value',
+  jwt: 'value',
+  mount: 'value',
+  token: { ignored: 'the option is called "jwt"' },
+};
+
 /**
  * Returns the JWT login method for {@link openSession}. It logs in with a signed JWT, such as the ID token of
  * a CI job, which it reads again for every login. A rejected login is retried later, or as soon as the JWT's
@@ -28,9 +37,10 @@ export interface JwtMethodOptions extends MountOption {
  * ```
  */
 export function jwt(options: JwtMethodOptions): AuthMethod {
-  const mount = mountOf('jwt', options);
-  const role = optionalText('role', options.role);
-  return bearerMethod({ type: 'jwt', mount }, normalizeCredential('jwt', options.jwt), jwt => ({
+  const own = readRequiredOptions('jwt', options, jwtOptions);
+  const mount = mountOf('jwt', own);
+  const role = optionalText('role', own.role);
+  return bearerMethod({ type: 'jwt', mount }, normalizeCredential('jwt', own.jwt), jwt => ({
     role,
     jwt,
   }));
@@ -55,9 +65,10 @@ export interface KubernetesMethodOptions extends MountOption {
  * ```
  */
 export function kubernetes(options: KubernetesMethodOptions): AuthMethod {
-  const mount = mountOf('kubernetes', options);
-  const role = requiredText('role', options.role);
-  if (options.jwt === undefined) {
+  const own = readRequiredOptions('kubernetes', options, jwtOptions);
+  const mount = mountOf('kubernetes', own);
+  const role = requiredText('role', own.role);
+  if (own.jwt === undefined) {
     throw new InvalidInputError(
       'jwt',
       'is missing; in a pod, pass serviceAccountToken() of "@org/vault-lifecycle/node"',
@@ -65,20 +76,21 @@ export function kubernetes(options: KubernetesMethodOptions): AuthMethod {
   }
   const ifDenied =
     "check the role's service accounts, namespaces and audience, and that the server can call the TokenReview API";
-  return bearerMethod(
-    { type: 'kubernetes', mount, ifDenied },
-    normalizeCredential('jwt', options.jwt),
-    jwt => ({
-      role,
-      jwt,
-    }),
-  );
+  return bearerMethod({ type: 'kubernetes', mount, ifDenied }, normalizeCredential('jwt', own.jwt), jwt => ({
+    role,
+    jwt,
+  }));
 }
 
 export interface GithubMethodOptions extends MountOption {
   /** A personal access token with the scope `read:org`. */
   readonly token: Credential;
 }
+
+const githubOptions: OptionTable<GithubMethodOptions> = {
+  token: 'value',
+  mount: 'value',
+};
 
 /**
  * Returns the GitHub login method for {@link openSession}, which logs in a member of an organization. For a
@@ -92,11 +104,12 @@ export interface GithubMethodOptions extends MountOption {
  * ```
  */
 export function github(options: GithubMethodOptions): AuthMethod {
-  const mount = mountOf('github', options);
+  const own = readRequiredOptions('github', options, githubOptions);
+  const mount = mountOf('github', own);
   const rejections = /: 401 |not part of required org/;
   return bearerMethod(
     { type: 'github', mount, rejections },
-    normalizeCredential('token', options.token),
+    normalizeCredential('token', own.token),
     token => ({ token }),
   );
 }

@@ -1,3 +1,5 @@
+import type { OptionTable } from '../../core/options/table.ts';
+import { readRequiredOptions } from '../read-required-options.ts';
 import type { AuthMethod } from './auth-method.ts';
 import { type MountOption, mountOf, optionalText } from './login-options.ts';
 import { sendLogin } from './send-login.ts';
@@ -6,6 +8,12 @@ export interface CertMethodOptions extends MountOption {
   /** The role to log in to, which the server calls `name`. Default: any role that trusts the certificate. */
   readonly role?: string | undefined;
 }
+
+const certOptions: OptionTable<CertMethodOptions> = {
+  role: 'value',
+  mount: 'value',
+  name: { ignored: 'the option is called "role"' },
+};
 
 /**
  * Returns the TLS certificate login method for {@link openSession}. Pass the certificate to the client as
@@ -20,8 +28,9 @@ export interface CertMethodOptions extends MountOption {
  * ```
  */
 export function cert(options: CertMethodOptions = {}): AuthMethod {
-  const mount = mountOf('cert', options);
-  const body = { name: optionalText('role', options.role) };
+  const own = readRequiredOptions('cert', options, certOptions);
+  const mount = mountOf('cert', own);
+  const body = { name: optionalText('role', own.role) };
   const rejections = /failed to verify client's certificate/;
   return { name: 'cert', login: context => sendLogin(context, { type: 'cert', mount, body, rejections }) };
 }

@@ -29,6 +29,8 @@ import { ProviderUnavailable } from './provider-unavailable.ts';
  */
 export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
   if (methods.length === 0) throw new InvalidInputError('methods', 'must name at least one');
+  if (methods.some(method => method === undefined || method === null || Array.isArray(method)))
+    throw new InvalidInputError('methods', 'must each be a login method, as in firstOf(first, second)');
   const name = `firstOf(${methods.map(method => method.name).join(', ')})`;
   const loginMs = methods.reduce((sum, method) => sum + (method.loginMs ?? 0), 0);
   // An interactive method that has failed for good must not prompt the user again on every retry.

@@ -19,8 +19,5 @@ export function optionalText(where: string, value: unknown): string | undefined 
 
 /** Returns the mount of a method. A trailing slash, as in the server's list of auth methods, is ignored. */
 export function mountOf(method: string, options: MountOption): string {
-  if (typeof options !== 'object' || options === null) {
-    throw new InvalidInputError(method, 'takes an object of options');
-  }
   return optionalText('mount', options.mount)?.replace(/\/$/, '') ?? method;
 }

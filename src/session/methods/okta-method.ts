@@ -1,10 +1,12 @@
 import { toHex } from '../../core/bytes.ts';
 import { notify } from '../../core/notify.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { sleep } from '../../core/wait.ts';
+import { readRequiredOptions } from '../read-required-options.ts';
 import type { AuthMethod, LoginContext } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 import { mountOf, optionalText } from './login-options.ts';
-import { type PasswordMethodOptions, passwordMethod } from './password-methods.ts';
+import { type PasswordMethodOptions, passwordMethod, passwordOptions } from './password-methods.ts';
 import { anonymous, sendLogin } from './send-login.ts';
 
 export interface OktaMethodOptions extends PasswordMethodOptions {
@@ -18,6 +20,13 @@ export interface OktaMethodOptions extends PasswordMethodOptions {
   /** Called with the number that the user must select in Okta Verify, if the push has a number challenge. */
   readonly onChallenge?: ((number: number) => void) | undefined;
 }
+
+const oktaOptions: OptionTable<OktaMethodOptions> = {
+  ...passwordOptions,
+  totp: 'value',
+  provider: 'value',
+  onChallenge: 'callback',
+};
 
 /**
  * Returns the Okta login method for {@link openSession}. A rejected password is never sent again, and a push
@@ -33,12 +42,13 @@ export interface OktaMethodOptions extends PasswordMethodOptions {
  * ```
  */
 export function okta(options: OktaMethodOptions): AuthMethod {
-  const mount = mountOf('okta', options);
-  const provider = optionalText('provider', options.provider);
-  const codes = options.totp === undefined ? undefined : normalizeCredential('totp', options.totp);
-  const { onChallenge } = options;
+  const own = readRequiredOptions('okta', options, oktaOptions);
+  const mount = mountOf('okta', own);
+  const provider = optionalText('provider', own.provider);
+  const codes = own.totp === undefined ? undefined : normalizeCredential('totp', own.totp);
+  const { onChallenge } = own;
 
-  return passwordMethod('okta', options, async (context, request) => {
+  return passwordMethod('okta', own, async (context, request) => {
     const totp = await codes?.read({ vault: context.vault, signal: context.signal, refused: false });
     const nonce = toHex(crypto.getRandomValues(new Uint8Array(16)));
     const finished = new AbortController();

@@ -1,10 +1,12 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
 import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import { withheldFor } from '../../renewal/classify-failure.ts';
 import { type PasswordType, wrongPassword } from '../../renewal/wrong-password.ts';
+import { readRequiredOptions } from '../read-required-options.ts';
 import { type AuthMethod, alreadyRejectedError, type LoginContext, withheldMsOf } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, requiredText } from './login-options.ts';
@@ -20,6 +22,12 @@ export interface PasswordMethodOptions extends MountOption {
   readonly password: Credential;
 }
 
+export const passwordOptions: OptionTable<PasswordMethodOptions> = {
+  username: 'value',
+  password: 'value',
+  mount: 'value',
+};
+
 /**
  * Returns the userpass login method for {@link openSession}. A rejected password is never sent again, because
  * five rejected logins lock the user out for 15 minutes.
@@ -32,7 +40,8 @@ export interface PasswordMethodOptions extends MountOption {
  * ```
  */
 export function userpass(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod('userpass', options, (context, request) =>
+  const own = readRequiredOptions('userpass', options, passwordOptions);
+  return passwordMethod('userpass', own, (context, request) =>
     // Vault responds with this error to a name that no user can have, such as an email address.
     sendLogin(context, { ...request, rejections: /failed to determine alias name/ }),
   );
@@ -54,7 +63,7 @@ export function userpass(options: PasswordMethodOptions): AuthMethod {
  * ```
  */
 export function ldap(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod('ldap', options);
+  return passwordMethod('ldap', readRequiredOptions('ldap', options, passwordOptions));
 }
 
 /**
@@ -70,7 +79,7 @@ export function ldap(options: PasswordMethodOptions): AuthMethod {
  * ```
  */
 export function radius(options: PasswordMethodOptions): AuthMethod {
-  return passwordMethod('radius', options);
+  return passwordMethod('radius', readRequiredOptions('radius', options, passwordOptions));
 }
 
 /** Returns a method that logs in with a name and a password. */

@@ -38,7 +38,8 @@ export async function sendLogin(context: LoginContext, request: LoginRequest): P
   const call = callOf('POST', request, signal);
   let auth: AuthInfo;
   try {
-    const reply = await vault.send({ ...call, body, needs: ['auth.client_token'], repeat: 'unsent' });
+    const needs = ['auth.client_token'];
+    const reply = await vault.send({ ...call, body, needs, repeat: 'unsent', methodName: `${type} login` });
     auth = (reply.body as { auth: AuthInfo }).auth;
   } catch (error) {
     if (!isVaultError(error) || !('errors' in error)) throw error;

@@ -1,4 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import { readRequiredOptions } from '../read-required-options.ts';
 import { type Credential, type CredentialSource, normalizeCredential } from './credential-source.ts';
 import { DeliveredSecretId } from './delivered-secret-id.ts';
 
@@ -10,6 +12,12 @@ export interface WrappedSecretIdOptions {
   /** The path below `auth/` where AppRole is mounted. Default `approle`. */
   readonly mount?: string | undefined;
 }
+
+const wrappedOptions: OptionTable<WrappedSecretIdOptions> = {
+  wrappingToken: 'value',
+  role: 'value',
+  mount: 'value',
+};
 
 /**
  * Returns a source for a secret_id that was delivered in a wrapping token, for {@link appRole}. Each token is
@@ -33,10 +41,11 @@ export interface WrappedSecretIdOptions {
  * ```
  */
 export function wrappedSecretId(options: WrappedSecretIdOptions): CredentialSource {
-  const { role, mount = 'approle' } = options;
+  const own = readRequiredOptions('wrappedSecretId', options, wrappedOptions, 'role');
+  const { role, mount = 'approle' } = own;
   if (typeof role !== 'string' || role === '')
     throw new InvalidInputError('role', 'must be the name of the role');
-  const source = normalizeCredential('wrappingToken', options.wrappingToken);
+  const source = normalizeCredential('wrappingToken', own.wrappingToken);
   const remedy = source.constant ? 'none' : 'ask-again';
   const delivered = new DeliveredSecretId(source, { mount, role, remedy });
   return {

@@ -134,10 +134,15 @@ test('the password of an option wins over VAULT_HEADERS', async () => {
 });
 
 test('the options are typed, and the result keeps its type', () => {
+  const warnings = captureWarnings();
   // @ts-expect-error The option is misspelled.
   fromEnv(shell, { timeoutMs: 1, adress: address });
   // @ts-expect-error The option is misspelled.
   fromEnv(shell, { tls: { ca, serverName: 'a' } });
+  expect(warnings).toEqual([
+    expect.stringContaining('"address"?'),
+    expect.stringContaining('"tls.servername"?'),
+  ]);
   const options = fromEnv(shell, { headers: { a: 'b' }, tls: { ca: Buffer.from(ca) } });
   expectTypeOf(options).toExtend<VaultClientOptions>();
   expectTypeOf<() => VaultClientOptions>().toExtend<typeof fromEnv>();

@@ -178,7 +178,7 @@ describe('options in the style of other clients', () => {
     [{ tls: { pfx: 'bytes' } }, '"tls.cert"'],
     [{ tls: { rejectUnauthorized: true } }],
     [{ tls: { rejectUnauthorized: false, insecureSkipVerify: true } }],
-    [{ agent: 'my-tool', proxy: false, httpsAgent: null, mount: 'secret' }],
+    [{ agent: 'my-tool', proxy: false, httpsAgent: null }],
     [{ agent: {}, fetch }],
   ])('%j causes one warning only if it is ignored and would matter', (options, ours = undefined) => {
     const warnings = captureWarnings();

@@ -7,6 +7,7 @@ import type { TLSSocket } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import {
   type CertificateAuthority,
   createCertificateAuthority,
@@ -96,6 +97,19 @@ describe.each([{}, { useNodeHttp: true }])('a client from fromEnv with the optio
       ['pass', undefined],
     ]);
     expect(warnings).not.toHaveBeenCalled();
+  });
+
+  test('presents a renewed certificate with SKIP_VERIFY, also through nodeTransport', async () => {
+    const { environment, write } = await setUp();
+    const skipping = { ...environment, VAULT_SKIP_VERIFY: 'true' };
+    const { tls, ...rest } = fromEnv(skipping);
+    const clients = [
+      new VaultClient(fromEnv(skipping, options)),
+      new VaultClient({ ...rest, transport: nodeTransport({ ...options, tls }) }),
+    ];
+    for (const vault of clients) expect(await nameOf(vault)).toBe('first');
+    write(pair('second'));
+    for (const vault of clients) expect(await nameOf(vault)).toBe('second');
   });
 
   test('follows the files of the variables that no option replaces', async () => {

@@ -2,12 +2,14 @@ import { join } from 'node:path';
 import type { Clock } from '../../../core/clock.ts';
 import { InvalidInputError } from '../../../core/errors.ts';
 import { rejectKeyMaterial } from '../../../core/key-material.ts';
+import { cannot, type OptionTable, otherKeys } from '../../../core/options/table.ts';
 import { credentialText, type Secret } from '../../../core/secret.ts';
+import { tlsOptions } from '../../../http/tls-options.ts';
 import type { TlsOptions, Transport } from '../../../http/transport.ts';
 import { decodeText } from '../../files/decode-text.ts';
 import { readSmallFileSync } from '../../files/read-small-file.ts';
 import { redactPath } from '../../files/redact-path.ts';
-import { nodeTransport } from '../../transport/node-transport.ts';
+import { openNodeTransport } from '../../transport/node-transport.ts';
 
 export interface KubernetesKeyStoreOptions {
   /** The Kubernetes namespace. Default: the pod's namespace. */
@@ -45,15 +47,18 @@ export interface Connection {
   token(): Promise<string | undefined>;
 }
 
-export const optionNames: readonly string[] = [
-  'namespace',
-  'address',
-  'token',
-  'tls',
-  'serviceAccountFolder',
-  'timeoutMs',
-  'clock',
-] satisfies (keyof KubernetesKeyStoreOptions)[];
+/** A misspelled option could send the keys to the wrong place. */
+export const storeOptions: OptionTable<KubernetesKeyStoreOptions> = {
+  namespace: 'value',
+  address: 'value',
+  token: 'value',
+  tls: { nested: tlsOptions },
+  serviceAccountFolder: 'value',
+  timeoutMs: 'value',
+  clock: 'value',
+  planOnly: cannot.plan,
+  [otherKeys]: 'reject',
+};
 
 const label = '[a-z0-9](?:[-a-z0-9]*[a-z0-9])?';
 const names = {
@@ -83,7 +88,7 @@ export function connectionOf(options: KubernetesKeyStoreOptions): Connection {
   return {
     origin: new URL(address).href.replace(/\/+$/, ''),
     namespace: checkName('namespace', namespace),
-    transport: nodeTransport({ tls, useNodeHttp: true }),
+    transport: openNodeTransport({ tls, useNodeHttp: true }),
     token: async () => token && credentialText('token', typeof token === 'function' ? await token() : token),
   };
 }

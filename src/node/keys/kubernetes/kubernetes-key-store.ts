@@ -1,12 +1,13 @@
 import { InvalidInputError, VaultError } from '../../../core/errors.ts';
-import { checkOptions } from '../../../http/request/check-options.ts';
+import { readOptions } from '../../../core/options/read-options.ts';
 import { parseMark } from '../../../seal/key-generation/key-mark.ts';
 import { compareKeys } from '../../../seal/stores/compare-keys.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';
 import { checkClusterKeys, parseClusterKeys } from '../../../seal/stores/parse-cluster-keys.ts';
-import { checkOptionNames } from '../../check-option-names.ts';
+import { readRequiredOptions } from '../../../session/read-required-options.ts';
 import { decodeText } from '../../files/decode-text.ts';
-import { type KubernetesKeyStoreOptions, optionNames } from './connection.ts';
+import { prepareOptions } from '../prepare-options.ts';
+import { type KubernetesKeyStoreOptions, storeOptions } from './connection.ts';
 import { parseObject, SecretApi, type SecretObject } from './secret-api.ts';
 
 /** Both names are part of the stored format. */
@@ -37,9 +38,9 @@ const markAnnotation = 'vault-lifecycle/mark';
  * ```
  */
 export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOptions = {}): KeyStore {
-  checkOptions(options, { rejects: ['planOnly'] });
-  checkOptionNames('kubernetesKeyStore', options, optionNames);
-  const api = new SecretApi(name, options);
+  const own = readRequiredOptions('kubernetesKeyStore', options, storeOptions);
+  // The reader may copy `tls`, and only the original from `fromEnv` reloads its files.
+  const api = new SecretApi(name, { ...own, tls: options.tls });
   const { location } = api;
   const load = async (signal?: AbortSignal): Promise<ClusterKeys | undefined> => {
     const secret = await api.get(signal);
@@ -59,7 +60,8 @@ export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOpti
 
   return {
     name: location,
-    async prepare({ signal } = {}) {
+    async prepare(given) {
+      const { signal } = readOptions('kubernetesKeyStore.prepare', given, prepareOptions);
       if ((await load(signal)) ?? (await create(dataOf({}), { dryRun: true, signal })))
         throw keysExist(location);
     },

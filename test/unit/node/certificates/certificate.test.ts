@@ -4,8 +4,12 @@ import { type CertificateEvent, certificate, pki } from '../../../../src/engines
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { leasedUser } from '../../../support/leased-user.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { onFake } from './on-fake.ts';
 import { mountPki } from './tools.ts';
+
+// One test needs a leased certificate.
+allowWarnings(/encouraged to disable generate_lease/);
 
 const minute = 60_000;
 

@@ -8,7 +8,11 @@ import { type RekeyPlan, rekeyCluster } from '../../../../src/seal/rekey/rekey-c
 import type { KeyStore } from '../../../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { failure } from '../../../support/failure.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { openCluster } from '../../seal/open-cluster.ts';
+
+// One test groups a key file with envelopes.
+allowWarnings(/current has key shares in plaintext/);
 
 const holders = [
   { name: 'Alice', age: 'age1ffnu458dfkhrunv3x9cjrtmhq5dhdj3x5yj23y87tmxfr7l7ne2s0f3tws' },

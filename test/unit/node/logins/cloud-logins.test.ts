@@ -11,6 +11,10 @@ import { certificateOf, cloudIssuer } from '../../../support/logins/cloud-stand-
 import { loginContext } from '../../../support/logins/describe-login.ts';
 import { startHttpStandIn } from '../../../support/logins/http-stand-in.ts';
 import { temporaryFile } from '../../../support/logins/temporary-file.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
+
+// Every method gets the stand-in addresses of all clouds, so that none can use a default address.
+allowWarnings(/"\w+Address" has no effect/);
 
 /** A cloud stand-in that serves these paths. The options in `at` replace every default address and the environment. */
 async function cloud(responses: Readonly<Record<string, unknown>> = {}, status = 200) {

@@ -6,7 +6,11 @@ import { firstOf } from '../../../../src/session/methods/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { loginContext } from '../../../support/logins/describe-login.ts';
 import { temporaryFile } from '../../../support/logins/temporary-file.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { loopback } from '../loopback.ts';
+
+// Every method gets the stand-in addresses of all clouds, so that none can use a default address.
+allowWarnings(/"\w+Address" has no effect/);
 
 /** One server for all providers, whose first response is a failure, and for a Vault that accepts every login. */
 async function failingOnce(status: number | 'reset', body = '') {
