@@ -8,6 +8,7 @@ import {
   createFakeVault,
   type FakeClusterOptions,
   type FakeVault,
+  type Flavor,
 } from '../../../src/testing/index.ts';
 import { type UnsealedCluster, unsealedCluster } from '../../support/fake-cluster.ts';
 import { testSamples } from './samples.ts';
@@ -124,7 +125,7 @@ const clusterTasks: Readonly<Record<string, (cluster: UnsealedCluster) => Promis
     await vault.write('sys/auth/userpass/tune', { user_lockout_config });
     await vault.sys.mounts.enable('ssh', { type: 'ssh' });
     await vault.write('ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '10.0.0.0/8' });
-    await vault.write('ssh/roles/otp', { ...(await vault.read('ssh/roles/otp')).data, port: 2222 });
+    await vault.write('ssh/roles/otp', { ...Object(await vault.read('ssh/roles/otp')).data, port: 2222 });
   },
 };
 
@@ -142,7 +143,7 @@ testSamples(
 
 /** Restores a sample's snapshot into a new fake, and returns its root client. */
 async function restored(
-  sample: Pick<FakeClusterOptions, 'flavor'> & { readonly keys: string[]; readonly rootToken: string },
+  sample: { readonly flavor: Flavor; readonly keys: string[]; readonly rootToken: string },
   path: string,
 ): Promise<VaultClient> {
   const { fake, vault } = seededCluster({ flavor: sample.flavor, seed: 3, nodes: 1 });
