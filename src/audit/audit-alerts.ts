@@ -1,7 +1,10 @@
 import { InvalidInputError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import { type AlertType, type AuditAlert, type AuditAlertStatus, alertOf, alertTypeInfo } from './alert.ts';
 import { alertTypesOf, mayAlertOnlyInResponse } from './alert-rules.ts';
-import { burstDetector, type DenialLimit } from './denial-bursts.ts';
+import { burstDetector, type DenialLimit, denialOptions } from './denial-bursts.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 import { isAllowed, isDenied, isFailedLogin, timeMsOf } from './entry-predicates.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
@@ -25,6 +28,12 @@ export interface AuditAlertOptions {
   /** An identifier for the cluster, which is copied into every alert. */
   readonly clusterId?: string | undefined;
 }
+
+const alertOptions: OptionTable<AuditAlertOptions> = {
+  sensitivePaths: 'protective value',
+  denials: { nested: denialOptions },
+  clusterId: 'value',
+};
 
 type Alerts = AsyncGenerator<AuditAlert, void, undefined> & {
   /**
@@ -56,9 +65,13 @@ type Alerts = AsyncGenerator<AuditAlert, void, undefined> & {
  */
 export function auditAlerts(entries: Entries, options: AuditAlertOptions = {}): Alerts {
   checkEntries(entries);
-  if ('signal' in options && options.signal !== undefined)
+  if (propertiesOf(options).signal !== undefined)
     throw new InvalidInputError('signal', 'has no effect here; pass it to readAuditLog or followAuditLog');
-  const { sensitivePaths = [], denials, clusterId = null } = options;
+  const {
+    sensitivePaths = [],
+    denials,
+    clusterId = null,
+  } = readOptions('auditAlerts', options, alertOptions);
   const isSensitive = anyOf(sensitivePaths);
   const beginsBurst = burstDetector(denials);
   const isNew = oncePerRequest();

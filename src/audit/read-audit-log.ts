@@ -1,7 +1,9 @@
-import { warn } from '#warn';
 import { type Clock, systemClock } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
 import { abortedError } from '../core/on-abort.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
+import { warn } from '../core/warn.ts';
 import { type ByteSource, chunksOf } from '../raft/archive/byte-source.ts';
 import { isIncomplete, markIncomplete, mayLoseEntry } from './data-loss.ts';
 import { decodeLog } from './decode-log.ts';
@@ -21,6 +23,14 @@ export interface AuditLogOptions {
   readonly signal?: AbortSignal | undefined;
   readonly clock?: Clock | undefined;
 }
+
+const auditLogOptions: OptionTable<AuditLogOptions> = {
+  maxLineBytes: 'value',
+  onEvent: 'callback',
+  onProgress: 'callback',
+  signal: 'value',
+  clock: 'value',
+};
 
 type AuditLog = AsyncGenerator<AuditLogEntry, void, undefined> & {
   /** The number of entries read and lines skipped so far. Empty lines are not counted. */
@@ -53,9 +63,10 @@ const where = 'readAuditLog';
  * ```
  */
 export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}): AuditLog {
-  const { signal, onEvent, clock = systemClock } = options;
+  const own = readOptions(where, options, auditLogOptions);
+  const { signal, onEvent, clock = systemClock } = own;
   const counts = { entries: 0, skipped: 0 };
-  const parser = new LogParser(lineLimit(options.maxLineBytes), skipped => {
+  const parser = new LogParser(lineLimit(own.maxLineBytes), skipped => {
     counts.skipped += 1;
     notify(onEvent, { ...skipped, at: new Date(clock.nowMs()).toISOString() });
     if (!mayLoseEntry(skipped) || isIncomplete(log)) return;
@@ -69,8 +80,7 @@ export function readAuditLog(source: ByteSource, options: AuditLogOptions = {}):
   });
 
   async function* batches(): AsyncGenerator<Iterable<AuditLogEntry>> {
-    for await (const bytes of decodeLog(chunksWithProgress(source, options), 'source'))
-      yield parser.push(bytes);
+    for await (const bytes of decodeLog(chunksWithProgress(source, own), 'source')) yield parser.push(bytes);
     yield parser.end();
   }
 

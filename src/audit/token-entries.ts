@@ -2,8 +2,9 @@ import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { abortedError } from '../core/on-abort.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import { cannot, type OptionTable, wrongForm } from '../core/options/table.ts';
 import { credentialText, type Secret } from '../core/secret.ts';
-import { checkOptions } from '../http/request/check-options.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
 
@@ -17,6 +18,20 @@ interface TokenSearch {
   readonly device?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
+
+const searchOptions: OptionTable<TokenSearch> = {
+  token: 'value',
+  device: 'value',
+  signal: 'value',
+  wrapTtl: cannot.wrap,
+  planOnly: cannot.plan,
+  [wrongForm]: () => {
+    throw new InvalidInputError(
+      'token',
+      'must be in an object, as in tokenEntries(vault, entries, { token })',
+    );
+  },
+};
 
 /**
  * Yields the audit entries of the requests that were made with a token.
@@ -48,17 +63,17 @@ export async function* tokenEntries(
 ): AsyncGenerator<AuditLogEntry, void, undefined> {
   const client = clientOf(vault);
   checkEntries(entries);
-  checkOptions(options, { rejects: ['wrapTtl', 'planOnly'] });
-  const token = credentialText('token', options?.token);
+  const own = readOptions('tokenEntries', options, searchOptions, client);
+  const token = credentialText('token', own.token);
   let known: Set<string> | undefined;
   const forwarded = new ForwardedRequests(entries, 'served');
   try {
     for await (const entry of entries) {
       checkEntry(entry);
-      if (options.signal?.aborted) throw abortedError(options.signal, 'tokenEntries');
+      if (own.signal?.aborted) throw abortedError(own.signal, 'tokenEntries');
       // The hashes are not requested before the loop, because a stream that fails before it has a reader
       // crashes the process.
-      known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, options))]);
+      known ??= new Set([...formsOf(token), ...(await hashesOf(client, token, own))]);
       for (const line of forwarded.releaseOverdue(entry)) yield line;
       const names = tokenIdentifiers(entry);
       if (!names.some(name => known?.has(name))) continue;
@@ -69,7 +84,7 @@ export async function* tokenEntries(
     }
   } catch (error) {
     // The entries that were read before the failure are still valid, so they are not dropped.
-    if (!options.signal?.aborted) yield* forwarded.flush();
+    if (!own.signal?.aborted) yield* forwarded.flush();
     throw error;
   }
   yield* forwarded.flush();

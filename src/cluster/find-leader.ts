@@ -1,6 +1,8 @@
 import type { VaultClient } from '../client.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import type { OnFailure } from '../core/poll.ts';
 import { isGatewayFailure } from '../http/errors/intermediary.ts';
 import { checkDurations } from './check-durations.ts';
@@ -31,6 +33,15 @@ export interface LeaderWait extends FindLeaderOptions {
   /** Replaces the error's advice about elections and lost nodes. */
   readonly advice?: readonly string[];
 }
+
+const findLeaderOptions: OptionTable<LeaderWait> = {
+  signal: 'value',
+  timeoutMs: 'value',
+  discover: 'callback',
+  nodeTimeoutMs: 'value',
+  onFailure: 'undeclared',
+  advice: 'undeclared',
+};
 
 /**
  * Finds the active node among the nodes of a client, and returns a client that is pinned to it. `nodes[0]` of
@@ -67,8 +78,12 @@ export async function findLeader(
   options: FindLeaderOptions = {},
 ): Promise<VaultClient> {
   const client = clientOf(vault);
+  return await leaderOfNodes(client, readOptions('findLeader', options, findLeaderOptions, client));
+}
+
+async function leaderOfNodes(vault: VaultClient, options: LeaderWait): Promise<VaultClient> {
   checkDurations(options, 'timeoutMs', 'nodeTimeoutMs');
-  return await waitForLeader(client, 'findLeader', options);
+  return await waitForLeader(vault, 'findLeader', options);
 }
 
 /**
@@ -76,7 +91,7 @@ export async function findLeader(
  * requests.
  */
 export async function leaderAmong(vault: VaultClient, options: LeaderWait): Promise<VaultClient> {
-  return vault.nodes.length === 1 ? vault : await findLeader(vault, options);
+  return vault.nodes.length === 1 ? vault : await leaderOfNodes(vault, options);
 }
 
 /**
@@ -89,7 +104,7 @@ export async function leaderFor(
   where: string,
   options: LeaderWait = {},
 ): Promise<VaultClient> {
-  if (vault.nodes.length > 1) return await findLeader(vault, options);
+  if (vault.nodes.length > 1) return await leaderOfNodes(vault, options);
   await waitForLeader(vault, where, options, views => Boolean(views[0]?.leader?.leader_address));
   return vault;
 }

@@ -1,6 +1,7 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import type { Envelope } from '../core/envelope.ts';
 import { PermissionDeniedError } from '../http/errors/error-from-response.ts';
+import { readCall, writing } from '../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { Capabilities } from '../sys/routes.ts';
 import { type Need, type Needs, readNeeds } from './needs.ts';
@@ -64,13 +65,14 @@ export async function assertCapabilities(
   options?: CallOptions,
 ): Promise<void> {
   const client = clientOf(vault);
+  const call = readCall('assertCapabilities', options, writing, client);
   const all = readNeeds(needs);
   const missing: Need[] = [];
   let node = '';
   for (let start = 0; start < all.length; start += pathsPerRequest) {
     const batch = all.slice(start, start + pathsPerRequest);
     const body = { paths: batch.map(need => need.path) };
-    const reply = await client.send({ ...options, route, body, repeat: 'safe', needs: ['data'] });
+    const reply = await client.send({ ...call, route, body, repeat: 'safe', needs: ['data'] });
     const granted = new Map(Object.entries((reply.body as Envelope<Capabilities>).data));
     node = reply.node;
     for (const { path, capabilities } of batch) {

@@ -2,6 +2,7 @@ import { printable } from '../audit/caller.ts';
 import { isIncomplete } from '../audit/data-loss.ts';
 import { type AuditLogEntry, isEntry } from '../audit/entry.ts';
 import { InvalidInputError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
 import { propertiesOf } from '../core/properties-of.ts';
 import { hclString } from '../hcl/index.ts';
 import { type Need, type Needs, readNeeds } from './needs.ts';
@@ -59,7 +60,11 @@ export function leastPolicy(
   if (Symbol.asyncIterator in propertiesOf(input))
     return policyOfLog(input as AsyncIterable<unknown>, options);
   const choosesCallers = (options?.role ?? options?.policy) !== undefined;
-  if (!Array.isArray(input) || !(isEntry(input[0]) || choosesCallers)) return writePolicy(input as Needs);
+  if (!Array.isArray(input) || !(isEntry(input[0]) || choosesCallers)) {
+    // Needs have no callers to choose from.
+    readOptions<object>('leastPolicy', options, {});
+    return writePolicy(input as Needs);
+  }
   const used = new UsedAccess(options);
   for (const entry of input) used.add(entry);
   return writePolicy(used.needs()) + mayAllowMore;

@@ -1,4 +1,6 @@
 import { InvalidInputError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import type { LintContext, LintRule, PolicyFinding, PolicyMount, Problem } from './finding.ts';
 import { Grants } from './grants.ts';
 import { parsePolicy } from './read-policy.ts';
@@ -23,6 +25,8 @@ export interface LintOptions {
    */
   readonly product?: 'openbao' | 'vault' | undefined;
 }
+
+const lintOptions: OptionTable<LintOptions> = { mounts: 'value', product: 'value' };
 
 const rules: readonly LintRule[] = [
   unreachable,
@@ -54,10 +58,10 @@ const rules: readonly LintRule[] = [
 export function lintPolicy(text: string, options: LintOptions = {}): readonly PolicyFinding[] {
   const policy = parsePolicy(text);
   const { blocks } = policy;
-  const { product } = options;
+  const { product, mounts } = readOptions('lintPolicy', options, lintOptions);
   if (product !== undefined && product !== 'openbao' && product !== 'vault')
     throw new InvalidInputError('product', 'must be "openbao" or "vault"');
-  const context: LintContext = { product, grants: new Grants(blocks), mounts: readMounts(options.mounts) };
+  const context: LintContext = { product, grants: new Grants(blocks), mounts: readMounts(mounts) };
   // Concatenated policies repeat blocks, and a rule may visit every block at or below a path.
   const known = new Map<string, readonly Problem[]>();
   const findings = blocks.flatMap(({ path, capabilities, line }) => {

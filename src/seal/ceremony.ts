@@ -1,25 +1,36 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode, type CeremonyCall } from '../cluster/active-node.ts';
+import { checkDurations } from '../cluster/check-durations.ts';
 import { forwardsReads } from '../cluster/forwards-reads.ts';
 import { requestsPerRound, sampleAddress } from '../cluster/load-balancer.ts';
-import { copyOptions } from '../core/copy-options.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import type { CeremonyListener } from './ceremony-event.ts';
-import { checkSealOptions } from './check-options.ts';
+import { keyProcedureOptions } from './procedure-options.ts';
 
 interface CeremonyOptions extends Omit<CeremonyCall, 'where'> {
   readonly onEvent?: CeremonyListener | undefined;
   readonly takeOver?: boolean | undefined;
 }
 
-/** Checks the options of a ceremony, and returns them with a listener that adds the time to each event. */
+export const ceremonyOptions: OptionTable<CeremonyOptions> = {
+  ...keyProcedureOptions,
+  onEvent: 'callback',
+  timeoutMs: 'value',
+  takeOver: 'flag',
+  onFailure: 'undeclared',
+};
+
+/** Reads the options of a ceremony, and returns them with a listener that adds the time to each event. */
 export function ceremonyCall<Options extends CeremonyOptions>(
   vault: VaultClient,
   where: string,
   options: Options,
+  table: NoInfer<OptionTable<Options>>,
 ): Options & CeremonyCall {
-  checkSealOptions(options);
-  const own = copyOptions(options, ['signal', 'timeoutMs', 'takeOver'], ['onEvent']);
+  const own = readOptions(where, options, table, vault);
+  checkDurations(own as CeremonyOptions, 'timeoutMs');
   const onEvent: CeremonyListener = event => own.onEvent?.({ ...event, at: new Date(vault.clock.nowMs()) });
   return { ...own, where, onEvent };
 }

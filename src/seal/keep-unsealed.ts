@@ -7,8 +7,10 @@ import { eitherSignal } from '../core/either-signal.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { messageOf } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
-import { withOptions } from '../http/request/with-options.ts';
-import { checkSealOptions } from './check-options.ts';
+import { readPlan } from '../core/options/read-plan.ts';
+import type { OptionTable } from '../core/options/table.ts';
+import type { CallOptions } from '../routes.ts';
+import { keyProcedureOptions } from './procedure-options.ts';
 import { RejectedSets } from './shares/rejected-sets.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealOnce } from './unseal-node.ts';
@@ -67,6 +69,15 @@ export interface KeepUnsealedOptions {
   readonly onEvent?: ((event: KeepUnsealedEvent) => void) | undefined;
 }
 
+const keepUnsealedOptions: OptionTable<KeepUnsealedOptions> = {
+  shares: 'value',
+  hold: 'value',
+  ...keyProcedureOptions,
+  intervalMs: 'value',
+  onEvent: 'callback',
+  token: 'unused',
+};
+
 /**
  * Watches nodes and unseals those that were restarted. It returns a promise that also has `close()`, and
  * keeps the process alive until it is closed or aborted.
@@ -117,24 +128,31 @@ async function keepAllUnsealed(
   more: object | undefined,
   closed: AbortSignal,
 ): Promise<void> {
-  const options = withOptions(plan, more);
   const clients = Array.isArray(nodes)
     ? nodes.map((node, at) => clientOf<VaultClient>(node, `nodes[${at}]`))
     : eachNode(clientOf(nodes as ClientOrSession<VaultClient>, 'nodes'));
-  if (typeof options?.hold !== 'function') {
+  const own = readPlan('keepUnsealed', plan, more, keepUnsealedOptions, clients[0]);
+  if (typeof own.hold !== 'function') {
     throw new InvalidInputError(
       'hold',
       'must be a function that returns true for a node that has to stay sealed; () => false unseals every restarted node',
     );
   }
-  if (typeof (options.shares as { readonly next?: unknown } | undefined)?.next === 'function') {
+  if (typeof (own.shares as { readonly next?: unknown } | undefined)?.next === 'function') {
     throw new InvalidInputError(
       'shares',
       'can be read only once, and every restart needs them; pass a function, such as () => storedShares(keyStore)',
     );
   }
-  checkSealOptions(options);
-  checkDurations(options, 'intervalMs');
+  checkDurations(own as KeepUnsealedOptions & CallOptions, 'timeoutMs', 'intervalMs');
+  // A program may replace these two while the nodes are watched, for example after a rekey.
+  const options: KeepUnsealedOptions = {
+    ...own,
+    get shares() {
+      return plan.shares;
+    },
+    hold: node => plan.hold(node),
+  };
   const { signal, unsubscribe } = eitherSignal(closed, options.signal);
   await Promise.all(clients.map(node => keepOneUnsealed(withoutSession(node), options, signal))).finally(
     unsubscribe,

@@ -1,9 +1,12 @@
 import type { VaultClient } from '../client.ts';
 import { onActiveNode } from '../cluster/active-node.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import {
   type FindRootTokensOptions,
   findRootTokens,
+  findRootTokensOptions,
   type RootTokenInfo,
 } from './root-token/find-root-tokens.ts';
 import { readShareDate } from './shares/share-date.ts';
@@ -15,6 +18,8 @@ export interface ReadKeyAgesOptions extends FindRootTokensOptions {
    */
   readonly datePolicy?: string | undefined;
 }
+
+const keyAgesOptions: OptionTable<ReadKeyAgesOptions> = { datePolicy: 'value', ...findRootTokensOptions };
 
 /** How old the keys of a cluster are. */
 export interface KeyAges {
@@ -53,14 +58,14 @@ export async function readKeyAges(
   options: ReadKeyAgesOptions = {},
 ): Promise<KeyAges> {
   const vault = clientOf(source);
-  const { signal, datePolicy } = options;
+  const { signal, onProgress, datePolicy } = readOptions('readKeyAges', options, keyAgesOptions, vault);
   return await onActiveNode(vault, { where: 'readKeyAges', signal }, async leader => {
     const { term, install_time, encryptions } = await leader.sys.keyStatus({ signal });
     const madeAt = datePolicy === undefined ? undefined : await readShareDate(leader, datePolicy, signal);
     return {
       encryptionKey: { term, madeAt: new Date(install_time), encryptions },
       shares: { madeAt },
-      rootTokens: await findRootTokens(leader, options),
+      rootTokens: await findRootTokens(leader, { signal, onProgress }),
     };
   });
 }

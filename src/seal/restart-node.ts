@@ -123,7 +123,8 @@ export async function unsealRestarted(
   await check?.(status);
 
   if (unseal) await unseal(status);
-  else if (needsShares(started)) await unsealNode(node, shares, waits.call);
+  else if (needsShares(started))
+    await unsealNode(node, shares, { signal: waits.call.signal, timeoutMs: waits.call.timeoutMs });
   const isUnsealed = ({ seal }: NodeWithSeal): boolean => seal?.sealed === false;
   const unsealed = await pollNodes(waits, () => readSeal(node, waits.call.signal), isUnsealed);
   if (!isUnsealed(unsealed))

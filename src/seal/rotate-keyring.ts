@@ -1,12 +1,15 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode } from '../cluster/active-node.ts';
+import { checkDurations } from '../cluster/check-durations.ts';
 import { withUnfinished } from '../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { messageOf } from '../core/is-error.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import { pollUntil } from '../core/poll.ts';
 import type { KeyStatus } from '../sys/routes.ts';
 import { sysKeys } from '../sys/sys-keys.ts';
-import { checkSealOptions } from './check-options.ts';
+import { keyProcedureOptions } from './procedure-options.ts';
 import { type Replication, untilReplicated } from './until-replicated.ts';
 
 export interface RotateKeyringOptions {
@@ -14,6 +17,8 @@ export interface RotateKeyringOptions {
   /** How long to wait for an active node, and then for the new key. Default 60,000. */
   readonly timeoutMs?: number | undefined;
 }
+
+const rotateOptions: OptionTable<RotateKeyringOptions> = { ...keyProcedureOptions, timeoutMs: 'value' };
 
 /**
  * Rotates the encryption key for all new writes, and returns when the new key is in use. Existing data stays
@@ -41,9 +46,10 @@ export async function rotateKeyring(
   options: RotateKeyringOptions = {},
 ): Promise<KeyStatus & { readonly nextSteps?: readonly string[] }> {
   const vault = clientOf(source);
-  checkSealOptions(options);
-  const status = await addEncryptionKey(vault, options);
-  const { signal, timeoutMs = 60_000 } = options;
+  const own = readOptions('rotateKeyring', options, rotateOptions, vault);
+  checkDurations(own, 'timeoutMs');
+  const status = await addEncryptionKey(vault, own);
+  const { signal, timeoutMs = 60_000 } = own;
   try {
     const { storage_type } = await vault.sys.sealStatus({ signal, timeoutMs });
     const nextSteps = storage_type === 'raft' ? stepsAfterRotation(await untilReplicated(vault, signal)) : [];

@@ -1,4 +1,5 @@
 import type { VaultClient } from '../client.ts';
+import { checkDurations } from '../cluster/check-durations.ts';
 import { withUnfinished } from '../cluster/interrupted.ts';
 import { sampleAddress } from '../cluster/load-balancer.ts';
 import { optionalRequest } from '../cluster/optional-request.ts';
@@ -8,11 +9,13 @@ import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { isError } from '../core/is-error.ts';
 import { notify } from '../core/notify.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import { pollCall, pollUntil } from '../core/poll.ts';
 import { formatShare } from '../shamir/share-text.ts';
 import type { SealStatus } from '../sys/routes.ts';
-import { checkSealOptions } from './check-options.ts';
 import { SharesRejectedError } from './errors.ts';
+import { keyProcedureOptions } from './procedure-options.ts';
 import { explainRejection, hungJoinAdvice, missedRekeyAdvice } from './rejection.ts';
 import { findWorkingShares, type SubmitOutcome } from './shares/find-working-shares.ts';
 import type { RejectedSets } from './shares/rejected-sets.ts';
@@ -49,6 +52,14 @@ export interface UnsealNodeOptions {
   /** Confirms the seal migration that the server's configuration calls for. */
   readonly migrate?: boolean | undefined;
 }
+
+const unsealOptions: OptionTable<UnsealNodeOptions> = {
+  ...keyProcedureOptions,
+  onProgress: 'callback',
+  timeoutMs: 'value',
+  migrate: 'flag',
+  token: 'unused',
+};
 
 /** The seal status of an unsealed node. */
 export interface UnsealedNode extends SealStatus {
@@ -90,9 +101,10 @@ export async function unsealNode(
   options: UnsealNodeOptions = {},
 ): Promise<UnsealedNode> {
   const vault = clientOf(source);
-  checkSealOptions(options);
-  const { timeoutMs, migrate } = options;
-  return await reportUnsealSilence(options, vault.nodes[0] as string, (signal, onProgress) =>
+  const own = readOptions('unsealNode', options, unsealOptions, vault);
+  checkDurations(own, 'timeoutMs');
+  const { timeoutMs, migrate } = own;
+  return await reportUnsealSilence(own, vault.nodes[0] as string, (signal, onProgress) =>
     unsealOnce(vault, shares, { signal, onProgress, timeoutMs, migrate }),
   );
 }

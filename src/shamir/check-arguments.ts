@@ -1,5 +1,13 @@
 import { InvalidInputError } from '../core/errors.ts';
+import type { OptionTable } from '../core/options/table.ts';
 import { ShamirError } from './shamir-error.ts';
+
+/** One object often describes the scheme for every function, so none complains of the fields of another. */
+export const schemeOptions: OptionTable<{ readonly threshold: number }> = {
+  threshold: 'value',
+  shares: 'undeclared',
+  x: 'undeclared',
+};
 
 /** True for a Uint8Array, Buffer included, also from another realm. */
 export function isBytes(value: unknown): value is Uint8Array {

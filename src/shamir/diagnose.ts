@@ -25,5 +25,5 @@ import type { Diagnosis } from './verdict.ts';
  * ```
  */
 export function diagnose(shares: readonly Uint8Array[], scheme: { readonly threshold: number }): Diagnosis {
-  return examineShares(shares, scheme).verdict;
+  return examineShares('diagnose', shares, scheme).verdict;
 }

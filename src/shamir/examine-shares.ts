@@ -1,5 +1,6 @@
 import { checkInteger } from '../core/check-number.ts';
-import { checkShares } from './check-arguments.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import { checkShares, schemeOptions } from './check-arguments.ts';
 import { explainMisfits } from './explain-misfits.ts';
 import { locateErrors } from './locate-errors.ts';
 import { allZero, startsWith, syndromes } from './parity.ts';
@@ -27,10 +28,12 @@ interface SharesByCoordinate {
  * out and shares at other x coordinates.
  */
 export function examineShares(
+  where: string,
   shares: readonly Uint8Array[],
   scheme: { readonly threshold: number },
 ): Examination {
   const threshold = checkInteger('threshold', scheme?.threshold, { min: 2, max: 255 });
+  readOptions(where, scheme, schemeOptions);
   const rows = checkShares(shares, threshold);
   const sorted = sortByCoordinate(rows);
   return { rows, threshold, verdict: judge(rows, sorted, threshold) };

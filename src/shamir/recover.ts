@@ -20,7 +20,7 @@ import type { Recovery } from './verdict.ts';
  * ```
  */
 export function recover(shares: readonly Uint8Array[], scheme: { readonly threshold: number }): Recovery {
-  const { rows, threshold, verdict } = examineShares(shares, scheme);
+  const { rows, threshold, verdict } = examineShares('recover', shares, scheme);
   if (verdict.status === 'undecided') return verdict;
   const known = verdict.good.slice(0, threshold).map(index => rows[index]!);
   const secret = new Uint8Array(known[0]!.length - 1);

@@ -1,7 +1,11 @@
 import { checkInteger } from '../core/check-number.ts';
-import { checkShares, distinctCoordinates } from './check-arguments.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
+import { checkShares, distinctCoordinates, schemeOptions } from './check-arguments.ts';
 import { interpolate } from './interpolate.ts';
 import { requireConsistent } from './parity.ts';
+
+const reissueOptions: OptionTable<Parameters<typeof reissue>[1]> = { ...schemeOptions, x: 'value' };
 
 /**
  * Computes the share at one x coordinate from enough other shares, without computing the secret. Use it to
@@ -27,6 +31,7 @@ export function reissue(
 ): Uint8Array {
   const threshold = checkInteger('threshold', scheme?.threshold, { min: 2, max: 255 });
   const x = checkInteger('x', scheme.x, { min: 1, max: 255 });
+  readOptions('reissue', scheme, reissueOptions);
   const rows = checkShares(shares, threshold);
   const xs = distinctCoordinates(rows);
   requireConsistent(rows, xs, threshold);

@@ -1,6 +1,8 @@
 import { checkInteger } from '../core/check-number.ts';
 import { InvalidInputError } from '../core/errors.ts';
-import { isBytes } from './check-arguments.ts';
+import { readOptions } from '../core/options/read-options.ts';
+import type { OptionTable } from '../core/options/table.ts';
+import { isBytes, schemeOptions } from './check-arguments.ts';
 import { combineRows } from './combine-rows.ts';
 import { lagrangeWeights } from './public-weights.ts';
 import { randomCoordinates } from './random-coordinates.ts';
@@ -23,6 +25,19 @@ export interface SplitOptions {
    */
   readonly random?: Random | undefined;
 }
+
+const splitScheme: OptionTable<Scheme> = {
+  ...schemeOptions,
+  shares: 'value',
+  random: { ignored: 'pass it in the third argument' },
+};
+
+/** One object may serve as both the scheme and the options. */
+const splitOptions: OptionTable<SplitOptions> = {
+  ...schemeOptions,
+  threshold: 'undeclared',
+  random: 'value',
+};
 
 const MAX_REFILLS = 16;
 const QUOTA = 65_536;
@@ -51,7 +66,7 @@ const SHORT = 64;
  * const restored = combine(shares.slice(0, 3), { threshold: 3 });
  * ```
  */
-export function split(secret: Uint8Array, scheme: Scheme, options: SplitOptions = {}): Uint8Array[] {
+export function split(secret: Uint8Array, scheme: Scheme, options?: SplitOptions): Uint8Array[] {
   const { shares, threshold, random } = checkSplit(secret, scheme, options);
   if (shares === 1) return [new Uint8Array(secret)];
 
@@ -90,7 +105,7 @@ export function split(secret: Uint8Array, scheme: Scheme, options: SplitOptions 
 function checkSplit(
   secret: Uint8Array,
   scheme: Scheme,
-  options: SplitOptions,
+  options: SplitOptions | undefined,
 ): { shares: number; threshold: number; random: Random } {
   if (!isBytes(secret)) throw new InvalidInputError('secret', 'must be a Uint8Array');
   if (secret.length === 0) throw new InvalidInputError('secret', 'is empty; there is nothing to share');
@@ -108,7 +123,8 @@ function checkSplit(
       'is 1 with several shares: each would be the secret; use 2 or more',
     );
   }
-  const random = options?.random ?? systemRandom;
+  if (scheme !== options) readOptions('split', scheme, splitScheme);
+  const random = readOptions('split', options, splitOptions).random ?? systemRandom;
   if (typeof random !== 'function') throw new InvalidInputError('options.random', 'must be a function');
   return { shares, threshold, random };
 }

@@ -1,13 +1,15 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
-import { copyOptions } from '../../core/copy-options.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { belongIn } from '../procedure-options.ts';
 import { withReusableShares } from '../shares/reusable-shares.ts';
 import {
   type CallablePlan,
   checkMigrationPlan,
   type MigrateSealOptions,
+  migrateSealOptions,
+  migrationPlanOptions,
   type SealMigrationPlan,
   type SealMigrationReport,
 } from './migration-plan.ts';
@@ -61,17 +63,17 @@ export async function migrateSeal(
 ): Promise<SealMigrationReport> {
   checkNodes(nodes);
   checkMigrationPlan(plan);
-  for (const argument of [plan, options]) checkOptions(argument, { rejects: ['planOnly'] });
-  const timeoutMs = checkTimeLimit('timeoutMs', options.timeoutMs ?? 120_000);
-  return await withReusableShares(plan.shares, async (shares = plan.shares) => {
+  const vault = nodes[0]?.vault;
+  const inOptions = belongIn('options', { plan, options }, ['takeOver']);
+  const inPlan = belongIn('plan', { plan, options }, Object.keys(migrationPlanOptions));
+  const ownPlan = readOptions('migrateSeal', plan, { ...inOptions, ...migrationPlanOptions }, vault);
+  const own = readOptions('migrateSeal', options, { ...inPlan, ...migrateSealOptions }, vault);
+  const timeoutMs = checkTimeLimit('timeoutMs', own.timeoutMs ?? 120_000);
+  return await withReusableShares(ownPlan.shares, async (shares = ownPlan.shares) => {
     const migration = new MigrationRun(
       nodes,
-      { ...copyOptions(plan, ['from', 'to', 'allowDowntime'], ['restart']), shares },
-      {
-        ...copyOptions(options, ['signal', 'takeOver'], ['onProgress']),
-        timeoutMs,
-        restartTimeoutMs: options.timeoutMs ?? undefined,
-      },
+      { ...ownPlan, shares },
+      { ...own, timeoutMs, restartTimeoutMs: own.timeoutMs ?? undefined },
     );
     try {
       return await migration.run();

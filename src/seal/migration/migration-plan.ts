@@ -1,5 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 
@@ -40,6 +41,15 @@ export interface SealMigrationPlan<Node = ClusterNode> {
   readonly allowDowntime?: boolean | undefined;
 }
 
+export const migrationPlanOptions: OptionTable<SealMigrationPlan> = {
+  from: 'value',
+  to: 'value',
+  shares: 'value',
+  restart: 'callback',
+  allowDowntime: 'strict flag',
+  planOnly: cannot.plan,
+};
+
 export interface SealMigrationProgress {
   readonly step: 'shares-proven' | 'stepping-down' | 'restarting' | 'unsealed' | 'migrated';
   /** The ID of the node. For `shares-proven` and `migrated`, it is the ID of the leader. */
@@ -67,6 +77,14 @@ export interface MigrateSealOptions {
    */
   readonly takeOver?: boolean | undefined;
 }
+
+export const migrateSealOptions: OptionTable<MigrateSealOptions> = {
+  signal: 'value',
+  onProgress: 'callback',
+  timeoutMs: 'value',
+  takeOver: 'flag',
+  planOnly: cannot.plan,
+};
 
 export interface SealMigrationReport {
   /**

@@ -5,14 +5,15 @@ import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { ceremonyCall } from '../ceremony.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import { ceremonyCall, ceremonyOptions } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { readClusterAddresses } from './cluster-addresses.ts';
 import { completeReport } from './complete-report.ts';
 import { oldSharesStillValid, sharesOf } from './new-shares.ts';
-import { checkRekeyPlan, type RekeyPlan } from './rekey-plan.ts';
+import { planInOptions, type RekeyPlan, readRekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
 import { withRekeyPermission } from './rekey-routes.ts';
 import { type RekeyProgress, type RekeyRun, replaceShares } from './rekey-run.ts';
@@ -39,6 +40,8 @@ export interface RekeyOptions {
    */
   readonly takeOver?: boolean | undefined;
 }
+
+const rekeyOptions: OptionTable<RekeyOptions> = { ...ceremonyOptions, onProgress: 'callback' };
 
 const where = 'rekeyCluster';
 const started: RekeyProgress = { step: 'started', done: 0, total: 2 };
@@ -77,10 +80,10 @@ export async function rekeyCluster(
   options: RekeyOptions = {},
 ): Promise<RekeyReport> {
   const vault = clientOf(source);
-  checkRekeyPlan(plan, options);
-  const call = ceremonyCall(vault, where, options);
-  return await reportSilence(options, started, (signal, onProgress) =>
-    rekey(vault, plan, { ...call, signal, onProgress }),
+  const call = ceremonyCall(vault, where, options, { ...planInOptions(plan, options), ...rekeyOptions });
+  const own = readRekeyPlan(plan, options, vault);
+  return await reportSilence(call, started, (signal, onProgress) =>
+    rekey(vault, own, { ...call, signal, onProgress }),
   );
 }
 

@@ -1,7 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { checkOptions } from '../../http/request/check-options.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { type AnyTable, cannot, type OptionTable } from '../../core/options/table.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import { checkPgpKey } from '../check-pgp-key.ts';
+import { belongIn } from '../procedure-options.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { type ClusterKeys, checkKeyStore, type KeyStore } from '../stores/key-store.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
@@ -48,14 +50,38 @@ export interface RekeyPlan {
   readonly allowSingleShare?: boolean | undefined;
 }
 
-/** Rejects a plan that would fail or lose keys, before any request is sent. */
-export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
-  checkOptions(plan, { rejects: ['planOnly', 'wrapTtl'] });
-  for (const name of ['compromised', 'newShares', 'pgp_keys'] as const) {
-    if ((options as Partial<RekeyPlan>)[name] && !plan[name])
-      throw new InvalidInputError(`options.${name}`, 'has no effect here; pass it with the plan');
-  }
-  checkInit(plan);
+const rekeyPlanOptions: OptionTable<RekeyPlan> = {
+  shares: 'value',
+  secret_shares: 'protective value',
+  secret_threshold: 'protective value',
+  pgp_keys: 'protective value',
+  keyStore: 'protective value',
+  onKeys: 'protective callback',
+  newShares: 'protective value',
+  datePolicy: 'value',
+  compromised: 'safeguard',
+  allowSingleShare: 'strict flag',
+  recovery_pgp_keys: { ignored: 'a rekey takes "pgp_keys", also for recovery keys' },
+  planOnly: cannot.plan,
+  wrapTtl: cannot.wrap,
+};
+
+/** Returns the rules for the keys of a plan among the options. Without some, the rekey would be less safe. */
+export function planInOptions(plan: RekeyPlan, options: object): AnyTable {
+  const rules = { ...belongIn('plan', { plan, options }, Object.keys(rekeyPlanOptions)) };
+  for (const name of ['compromised', 'newShares', 'pgp_keys'] as const)
+    if (!plan?.[name] && plan !== options)
+      rules[name] = { rejected: 'has no effect here; pass it with the plan', argument: 'options' };
+  return rules;
+}
+
+/** Reads a plan, and rejects one that would fail or lose keys, before any request is sent. */
+export function readRekeyPlan(given: RekeyPlan, options: object, vault: object): RekeyPlan {
+  if (given?.onKeys && typeof given.onKeys !== 'function' && given.keyStore === undefined)
+    throw noDestination();
+  const table = { ...belongIn('options', { plan: given, options }, ['takeOver']), ...rekeyPlanOptions };
+  const plan = readOptions('rekeyCluster', given, table, vault);
+  checkInit(given ?? plan);
   for (const [index, key] of (plan.pgp_keys ?? []).entries()) checkPgpKey(key, `pgp_keys[${index}]`);
   if (plan.keyStore) checkKeyStore('keyStore', plan.keyStore);
   checkStoreScheme(plan.keyStore, plan);
@@ -65,15 +91,25 @@ export function checkRekeyPlan(plan: RekeyPlan, options: object): void {
       'is 1 of 1: if this one share is lost, the cluster can never be unsealed again. Use 2 of 3 or more, or set "allowSingleShare"',
     );
   }
-  if (plan.keyStore === undefined && typeof plan.onKeys !== 'function')
-    throw new InvalidInputError(
-      'keyStore',
-      'is missing: pass "keyStore" or "onKeys", or the new shares are lost',
-    );
+  if (!plan.keyStore && typeof plan.onKeys !== 'function') throw noDestination();
   if ((plan.pgp_keys ?? []).length > 0 && plan.newShares === undefined) {
     throw new InvalidInputError(
       'newShares',
       'is missing: with "pgp_keys" only the holders can read the new shares, and must supply them before the old ones are invalidated',
     );
   }
+  return {
+    ...plan,
+    // A program may set these in `onKeys`, because they do not exist before.
+    get newShares() {
+      return given.newShares;
+    },
+  };
+}
+
+function noDestination(): InvalidInputError {
+  return new InvalidInputError(
+    'keyStore',
+    'is missing: pass "keyStore" or "onKeys", or the new shares are lost',
+  );
 }

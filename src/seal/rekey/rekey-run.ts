@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { withoutAbort } from '../../cluster/report-silence.ts';
+import { checkMethods } from '../../core/check-methods.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
@@ -78,12 +79,16 @@ function checkNewShares(source: ShareSource): void {
 
 /** Returns `false` if the store holds keys already. */
 async function prepareStore({ plan, call }: RekeyRun): Promise<boolean> {
+  const expectMethod = (name: string): void =>
+    plan.keyStore && checkMethods('keyStore', plan.keyStore, [name], `a key store with a method "${name}"`);
+  expectMethod('prepare');
   try {
     await plan.keyStore?.prepare({ signal: call.signal });
   } catch (error) {
     if (isVaultError(error) && error.name === 'KeysExistError') return false;
     throw error;
   }
+  expectMethod('save');
   await reserveSpace(plan.onKeys);
   checkStoreScheme(plan.keyStore, plan); // A store that has just opened has a scheme to check.
   return true;

@@ -124,7 +124,7 @@ async function finishRekey(
 ): Promise<PendingRekey | undefined> {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   const { api, status } = await onActiveNode(vault, call, async leader => {
-    const { api } = await rekeyRoutes(leader, call.where, call);
+    const { api } = await rekeyRoutes(leader, call.where, { signal: call.signal, timeoutMs: call.timeoutMs });
     return { api, status: await api.status({ signal: call.signal }) };
   });
   if (!status.verification_nonce || status.n !== shares || status.t !== threshold) {

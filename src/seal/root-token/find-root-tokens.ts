@@ -4,6 +4,8 @@ import type { VaultClient } from '../../client.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 
 /**
  * A root token that is still valid. `vault.auth.token.revokeAccessor` revokes it with its child tokens and leases, so
@@ -35,6 +37,11 @@ export interface FindRootTokensOptions {
     | undefined;
 }
 
+export const findRootTokensOptions: OptionTable<FindRootTokensOptions> = {
+  signal: 'value',
+  onProgress: 'callback',
+};
+
 /** The number of concurrent lookups. */
 const concurrency = 8;
 
@@ -62,10 +69,9 @@ export async function findRootTokens(
   options: FindRootTokensOptions = {},
 ): Promise<readonly RootTokenInfo[]> {
   const client = clientOf(source);
+  const own = readOptions('findRootTokens', options, findRootTokensOptions, client);
   const initial = { looked: 0, tokens: 1, done: 0, total: 1 };
-  return await reportSilence(options, initial, (signal, onProgress) =>
-    search(client, { signal, onProgress }),
-  );
+  return await reportSilence(own, initial, (signal, onProgress) => search(client, { signal, onProgress }));
 }
 
 async function search(

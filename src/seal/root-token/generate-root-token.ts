@@ -12,7 +12,7 @@ import type { ShareIntake } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { revokedWithIt } from './revoked-with-it.ts';
-import { type GenerateRootOptions, RootAttempt } from './root-attempt.ts';
+import { type GenerateRootOptions, generateRootOptions, RootAttempt } from './root-attempt.ts';
 
 const where = 'generateRootToken';
 
@@ -54,7 +54,7 @@ export async function generateRootToken(
   options: GenerateRootOptions = {},
 ): Promise<Secret> {
   const vault = clientOf(source);
-  const call = ceremonyCall(vault, where, options);
+  const call = ceremonyCall(vault, where, options, generateRootOptions);
   const { signal, onEvent } = call;
   const attempt = new RootAttempt(vault, call);
   const threshold = await attempt.threshold();

@@ -1,8 +1,11 @@
 import type { VaultClient } from '../../client.ts';
+import { checkDurations } from '../../cluster/check-durations.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
-import { withOptions } from '../../http/request/with-options.ts';
-import { checkSealOptions } from '../check-options.ts';
+import { readPlan } from '../../core/options/read-plan.ts';
+import type { OptionTable } from '../../core/options/table.ts';
+import type { CallOptions } from '../../routes.ts';
+import { keyProcedureOptions } from '../procedure-options.ts';
 import { revokeWithRetries } from './with-root-token.ts';
 
 export interface RevokeRootTokenOptions {
@@ -10,6 +13,11 @@ export interface RevokeRootTokenOptions {
   readonly successor: VaultClient;
   readonly signal?: AbortSignal | undefined;
 }
+
+const revokeOptions: OptionTable<Parameters<typeof revokeRootToken>[1]> = {
+  successor: 'value',
+  ...keyProcedureOptions,
+};
 
 /**
  * Revokes a root token, after verifying that its successor can administer the cluster without it.
@@ -38,11 +46,11 @@ export async function revokeRootToken(
   plan: Omit<RevokeRootTokenOptions, 'successor'> & { readonly successor: ClientOrSession<VaultClient> },
   more?: { readonly signal?: AbortSignal | undefined },
 ): Promise<void> {
-  const options = withOptions(plan, more);
   const root = clientOf(source, 'root');
-  checkSealOptions(options);
+  const options = readPlan('revokeRootToken', plan, more, revokeOptions, root);
+  checkDurations(options as CallOptions, 'timeoutMs');
   const { signal } = options;
-  const successor = clientOf(plan.successor, 'successor');
+  const successor = clientOf(options.successor, 'successor');
   const own = await root.auth.token.lookupSelf({ signal });
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');

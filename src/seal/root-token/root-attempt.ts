@@ -6,12 +6,13 @@ import { isVaultError, VaultError } from '../../core/errors.ts';
 import { globalState } from '../../core/global-state.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { GenerateRootApi } from '../../sys/generate-root.ts';
 import type { GenerateRootStatus } from '../../sys/key-routes.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
-import { isDenied } from '../ceremony.ts';
+import { ceremonyOptions, isDenied } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 import { isServerVerdict } from '../rejection.ts';
@@ -32,6 +33,11 @@ export interface GenerateRootOptions {
    */
   readonly takeOver?: boolean | undefined;
 }
+
+export const generateRootOptions: OptionTable<GenerateRootOptions> = {
+  ...ceremonyOptions,
+  takeOver: 'strict flag',
+};
 
 interface PendingAttempt {
   readonly api: GenerateRootApi;

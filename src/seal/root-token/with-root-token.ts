@@ -1,14 +1,15 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { sleep } from '../../core/wait.ts';
 import type { CeremonyEvent } from '../ceremony-event.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { generateRootToken } from './generate-root-token.ts';
 import { revokedWithIt } from './revoked-with-it.ts';
-import type { GenerateRootOptions } from './root-attempt.ts';
+import { type GenerateRootOptions, generateRootOptions } from './root-attempt.ts';
 
 /**
  * Generates a root token from key shares, runs `work` with it, and revokes it, whether `work` succeeds,
@@ -43,7 +44,13 @@ export async function withRootToken<Result>(
   options: GenerateRootOptions = {},
 ): Promise<Result> {
   const vault = clientOf(source);
-  const root = vault.withToken(await generateRootToken(vault, shares, options));
+  const own = readOptions('withRootToken', options, generateRootOptions, vault);
+  if (typeof work !== 'function')
+    throw new InvalidInputError(
+      'work',
+      'must be a function, as in withRootToken(vault, shares, async root => {})',
+    );
+  const root = vault.withToken(await generateRootToken(vault, shares, own));
   let result: Result;
   try {
     result = await work(root);
@@ -52,7 +59,7 @@ export async function withRootToken<Result>(
     throw error;
   }
   await revokeWithRetries(root, 'withRootToken');
-  notify<CeremonyEvent>(event => options.onEvent?.(event), {
+  notify<CeremonyEvent>(own.onEvent, {
     type: 'step',
     at: new Date(vault.clock.nowMs()),
     step: 'root-token-revoked',

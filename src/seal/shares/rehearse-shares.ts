@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { RekeyStatus } from '../../sys/key-routes.ts';
-import { ceremonyCall } from '../ceremony.ts';
+import { ceremonyCall, ceremonyOptions } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
 import { currentScheme } from '../current-scheme.ts';
 import { SharesRejectedError } from '../errors.ts';
@@ -74,7 +74,7 @@ export async function rehearseShares(
   options: RehearseOptions = {},
 ): Promise<Rehearsal> {
   const vault = clientOf(source);
-  const call = ceremonyCall(vault, 'rehearseShares', options);
+  const call = ceremonyCall(vault, 'rehearseShares', options, ceremonyOptions);
   const state = (): string =>
     'The current shares are still valid. Log in again, and run this again with "takeOver"';
   return await withRekeyPermission(vault, call, state, status => rehearse(vault, shares, status, call));

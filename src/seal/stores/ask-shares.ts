@@ -1,3 +1,6 @@
+import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { withPrompter } from '../shares/prompter.ts';
 import type { HeldShare } from '../shares/share-source.ts';
 import { HolderPrompts } from './holder-prompts.ts';
@@ -40,6 +43,18 @@ export interface AskSharesOptions {
   readonly ask: (question: ShareQuestion) => Promise<string | undefined>;
 }
 
+const askOptions: OptionTable<AskSharesOptions> = {
+  threshold: 'value',
+  ask: 'callback',
+  holders: 'value',
+  checks: 'value',
+  // The rest of a `holders.json`, which callers spread.
+  cluster: 'unused',
+  publicKeys: 'unused',
+  set: 'unused',
+  mark: 'unused',
+};
+
 /**
  * Creates a share source that prompts the holders one after another.
  *
@@ -62,7 +77,9 @@ export interface AskSharesOptions {
  * ```
  */
 export function askShares(options: AskSharesOptions): AsyncGenerator<HeldShare, void, undefined> {
-  const { ask } = options;
-  const prompts = new HolderPrompts(options, question => ask(question));
+  if (typeof options?.ask !== 'function')
+    throw new InvalidInputError('ask', 'must be a function, as in askShares({ threshold, ask })');
+  const { ask, ...holders } = readOptions('askShares', options, askOptions);
+  const prompts = new HolderPrompts(holders, question => ask(question));
   return withPrompter(prompts.shares(), prompts);
 }

@@ -1,9 +1,11 @@
-import { warn } from '#warn';
+import { warn } from '../../core/warn.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError, isVaultError, VaultError, type VaultErrorOptions } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, checkKeyStore, type KeyStore, KeysExistError } from './key-store.ts';
@@ -44,6 +46,13 @@ export interface KeyStoresOptions {
   readonly onProblem?: ((problem: KeyStoreProblem) => void) | undefined;
   readonly clock?: Clock | undefined;
 }
+
+const keyStoresOptions: OptionTable<KeyStoresOptions> = {
+  atLeast: 'value',
+  timeoutMs: 'value',
+  onProblem: 'callback',
+  clock: 'value',
+};
 
 /**
  * Thrown when too few stores have saved the keys. `stored` lists those that have, and they are not rolled
@@ -96,7 +105,8 @@ export function keyStores(
 ): KeyStore {
   if (!Array.isArray(given as unknown))
     throw new InvalidInputError('stores', 'must be an array of key stores');
-  const { atLeast = given.length, timeoutMs = 30_000, clock = systemClock } = options;
+  const own = readOptions('keyStores', options, keyStoresOptions);
+  const { atLeast = given.length, timeoutMs = 30_000, onProblem, clock = systemClock } = own;
   // `instanceof Promise` would fail under Jest, where the promises of Node's modules come from another realm.
   const stores = given.map((store, at) =>
     typeof store === 'object' && 'then' in store ? pendingStore(store, at) : store,
@@ -106,7 +116,7 @@ export function keyStores(
   for (const [at, store] of stores.entries())
     if (typeof store === 'string') checkKeyStore(`stores[${at}]`, store);
   checkInteger('atLeast', atLeast, { min: 1, max: stores.length });
-  checkDurations(options, 'timeoutMs');
+  checkDurations(own, 'timeoutMs');
   rejectSameLocation(stores);
   rejectMixedSchemes(stores);
 
@@ -135,7 +145,7 @@ export function keyStores(
     return results;
   };
   const report = (problems: readonly KeyStoreProblem[]): void => {
-    for (const problem of problems) notify(options.onProblem, problem);
+    for (const problem of problems) notify(onProblem, problem);
   };
 
   let copies: StoreCopies | undefined;
@@ -168,7 +178,7 @@ export function keyStores(
       missing: [...problems, ...holders.flatMap(store => copiesOf(store)?.missing ?? [])],
       plaintext: [...plaintextWarnings(), ...holders.flatMap(stepsForPlaintextCopies)],
     };
-    if (options.onProblem === undefined && fresh.length > 0)
+    if (onProblem === undefined && fresh.length > 0)
       warn(`keyStores: a copy of the keys is missing: ${listProblems(fresh)}`, 'KEYS');
   };
 

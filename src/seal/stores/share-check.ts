@@ -1,4 +1,5 @@
 import { toHex } from '../../core/bytes.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 
 /** Check codes are stored, so this text must not change: a different text gives different codes. */
 const purpose = 'vault-lifecycle: check code of a key share, version 1';
@@ -13,6 +14,11 @@ const purpose = 'vault-lifecycle: check code of a key share, version 1';
  * ```
  */
 export async function shareCheck(share: Uint8Array): Promise<string> {
+  if (typeof share === 'string')
+    throw new InvalidInputError(
+      'share',
+      'must be a Uint8Array; parseShare creates one from hex or base64 text',
+    );
   const algorithm = { name: 'HMAC', hash: 'SHA-256' };
   const bytes = Uint8Array.from(share);
   const key = await crypto.subtle.importKey('raw', bytes, algorithm, false, ['sign']);

@@ -45,6 +45,11 @@ interface Content {
 export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: string, path: string): KeyStore {
   const vault = clientOf(source);
   const kv = vault.kv(mount);
+  if (typeof mount !== 'string' || typeof path !== 'string')
+    throw new InvalidInputError(
+      'path',
+      "must follow the mount, as in vaultKeyStore(vault, 'secret', 'clusters/prod')",
+    );
   const place = `${mount.replace(/\/+$/, '')}/${path.replace(/^\/+/, '')}`;
   const name = `${vault.nodes[0]} ${place}`;
 

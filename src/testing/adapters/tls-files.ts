@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { makeCertificate } from './certificate.ts';
 
 /**
@@ -12,6 +14,8 @@ export interface TlsFiles {
   /** If set, clients must present a certificate that this CA has signed. */
   readonly clientCa?: string;
 }
+
+const tlsFilesOptions: OptionTable<TlsFiles> = { cert: 'value', key: 'value', clientCa: 'protective value' };
 
 export interface ServerTls {
   readonly options: TlsOptions;
@@ -25,7 +29,7 @@ export interface ServerTls {
  */
 export function serverTls(given: true | TlsFiles, names: readonly string[] = localNames): ServerTls {
   const generated = given === true ? makeCertificate(names) : undefined;
-  const files = given === true ? undefined : given;
+  const files = given === true ? undefined : readOptions('listen.tls', given, tlsFilesOptions);
   const cert = generated?.certPem ?? readPem('tls.cert', files?.cert);
   const key = generated?.keyPem ?? readPem('tls.key', files?.key);
   const clientCa = files?.clientCa === undefined ? undefined : readPem('tls.clientCa', files.clientCa);

@@ -1,3 +1,5 @@
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { AuditedLine } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
 
@@ -25,9 +27,12 @@ export interface AuditWhich {
   readonly node?: string;
 }
 
+const whichOptions: OptionTable<AuditWhich> = { device: 'value', node: 'value' };
+
 export function auditTap(harness: Harness): AuditTap {
   let hasWarned = false;
-  const lines = ({ device, node }: AuditWhich = {}): readonly string[] => {
+  const lines = (where: string, which: AuditWhich | undefined): readonly string[] => {
+    const { device, node } = readOptions(where, which, whichOptions);
     const isWanted = (path: string): boolean =>
       device === undefined || path === device || path === `${device}/`;
     const found = harness.auditLines.entries.filter(line => isWanted(line.device));
@@ -38,9 +43,11 @@ export function auditTap(harness: Harness): AuditTap {
     return found.filter(line => node === undefined || line.node === node).map(line => line.line);
   };
   return {
-    lines,
+    lines: which => lines('audit.lines', which),
     entries: which =>
-      lines(which).map(line => JSON.parse(line.slice(line.indexOf('{'))) as Record<string, unknown>),
+      lines('audit.entries', which).map(
+        line => JSON.parse(line.slice(line.indexOf('{'))) as Record<string, unknown>,
+      ),
     on: listener => harness.auditLines.listen(listener),
     clear() {
       harness.auditLines.entries.length = 0;
@@ -69,7 +76,6 @@ export function warnOfIgnoredDevices({ facts, declaredAudit }: Harness): void {
     warn('the fake enables only the last device of each path in "audit"; give each its own path');
 }
 
-/** The fake shares no code with the client, so it has its own function. */
 function warn(message: string): void {
   process.emitWarning(message, { code: 'VAULT_LIFECYCLE_INPUT' });
 }

@@ -1,5 +1,6 @@
 import { toBase64, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 import { bringUp } from '../cluster/bring-up.ts';
 import { elect, stepDown } from '../cluster/election.ts';
 import { type FakeSeal, shamir } from '../cluster/kms.ts';
@@ -91,8 +92,8 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
    */
   initAndUnseal(config: { readonly shares?: number; readonly threshold?: number } = {}): FakeInitResult {
     this.world.life.check('initAndUnseal');
-    const { shares = 5, threshold = 3 } = config;
     checkMembers('initAndUnseal', config, { shares: wholeNumber(1, 255), threshold: wholeNumber(1, 255) });
+    const { shares = 5, threshold = 3 } = config;
     checkShares('initAndUnseal', { shares, threshold });
     const [first, ...others] = this.world.nodes;
     if (first === undefined || first.initialized)
@@ -131,6 +132,7 @@ export class FakeCluster<F extends FakeFlavor = Flavor> extends Fake<F> {
   ): void {
     // `ids.forEach(cluster.restart, cluster)` passes an index here.
     if (typeof changes !== 'object') {
+      readOptions<object>('restart', changes, { flavor: 'value', seal: 'value', previousSeal: 'value' });
       this.#changeNode('restart', id, node => node.restart());
       return;
     }

@@ -143,7 +143,8 @@ export function openKeyring(store: Readable, rootKey: Uint8Array): Keyring | und
 }
 
 export function splitKey(key: Uint8Array, config: SealConfig, random: Random): readonly Uint8Array[] {
-  return split(key, config, { random: bytes => bytes.set(random.bytes(bytes.length)) });
+  const { shares, threshold } = config;
+  return split(key, { shares, threshold }, { random: bytes => bytes.set(random.bytes(bytes.length)) });
 }
 
 /** Combines shares into the unseal key, or returns the server's error message. Wrong shares produce a wrong key. */

@@ -15,8 +15,12 @@ describe('over a network with a round-trip time of 2 s', () => {
         return Response.json({ ha_enabled: true, is_self, leader_address: 'https://b' });
       },
     });
-    const call = { where: 'test', timeoutMs: 60_000 };
-    const found = await Promise.all([findLeader(vault, call), activeNode(vault, call), findLeader(vault)]);
+    const call = { timeoutMs: 60_000 };
+    const found = await Promise.all([
+      findLeader(vault, call),
+      activeNode(vault, { ...call, where: 'test' }),
+      findLeader(vault),
+    ]);
     expect(found.map(({ nodes }) => nodes)).toEqual(Array(3).fill(['https://b']));
   });
 });

@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { leastPolicy } from '../../../src/policy/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { clientWith, isAllowed, policyOf } from './policy-helpers.ts';
+
+allowWarnings(/Policy "other" does not exist/);
 
 function setUp() {
   const fake = createFakeVault({ rootToken: 'root' });

@@ -8,9 +8,12 @@ import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure, failureOf } from '../../support/failure.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { AbortProbe, unabortedRekeyRequests } from './abort-probe.ts';
 import { type InterceptedCluster, interceptedCluster } from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
+
+allowWarnings(/Policy "admin" does not exist/);
 
 type Procedure = (
   cluster: InterceptedCluster & { readonly successor: VaultClient },

@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { bootstrapCluster, type KeyStore, storedShares, unsealNode } from '../../../src/lifecycle/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { scriptedTransport } from '../http/scripted-transport.ts';
+
+allowWarnings(/the safe does not say which cluster it is for/);
 
 function setUp(hasKeys: boolean) {
   const fake = createFakeVault({ rootToken: 'root' });

@@ -6,9 +6,12 @@ import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.
 import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure } from '../../support/failure.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { networkError } from '../http/scripted-transport.ts';
 import { openCluster } from './open-cluster.ts';
+
+allowWarnings(/Policy "audit" does not exist/);
 
 function failing(end: string, status: number, message: string, times = Number.POSITIVE_INFINITY) {
   let failed = 0;

@@ -16,12 +16,17 @@ describe('the ./shamir bundle', () => {
       metafile: true,
     });
 
-  it('contains only src/shamir and three files of core', () => {
+  it('contains only src/shamir and what it needs from core to check its input', () => {
     const inputs = Object.keys(build(false).metafile!.inputs);
-    expect(inputs.filter(path => !path.includes('src/shamir/'))).toEqual([
+    expect(inputs.filter(path => !/src\/(?:shamir|core\/options)\//.test(path)).sort()).toEqual([
       'src/core/brand.ts',
-      'src/core/errors.ts',
       'src/core/check-number.ts',
+      'src/core/errors.ts',
+      'src/core/global-state.ts',
+      'src/core/properties-of.ts',
+      'src/core/secret.ts',
+      'src/core/warn-once.ts',
+      'src/core/warn.ts',
     ]);
   });
 

@@ -1,4 +1,4 @@
-import { warn } from '#warn';
+import { warn } from '../../../core/warn.ts';
 import { InvalidInputError } from '../../../core/errors.ts';
 import { withoutColours } from '../../shares/pasted-share.ts';
 import type { ClusterKeys } from '../key-store.ts';
