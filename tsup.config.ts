@@ -32,11 +32,9 @@ const entries: Readonly<Record<string, readonly string[]>> = {
   'src/testing/index.ts': fake,
   'src/testing/msw/index.ts': core,
   'src/testing/launcher/vault-fake.ts': core,
-  // What `#platform` and `#warn` of package.json choose from; src/package.json says the same for the sources.
+  // What `#platform` of package.json chooses from; src/package.json says the same for the sources.
   'src/node/platform.ts': core,
   'src/http/platform.ts': core,
-  'src/node/warn.ts': [],
-  'src/core/warn.ts': [],
 };
 
 /** What the fake loads with `import()` when a test needs it: most engines, PGP keys, ports. */
@@ -89,7 +87,7 @@ const config: ReturnType<typeof defineConfig> = defineConfig({
   entry: Object.fromEntries(Object.keys(entries).map(file => [file.replace(/^src\/|\.ts$/g, ''), file])),
   format: 'esm',
   platform: 'neutral',
-  external: ['#platform', '#warn', /^node:/],
+  external: ['#platform', /^node:/],
   esbuildPlugins: [wholeModules, versionOnly],
   // Below `await using`, so that it is written out for Node 20.
   target: 'node20',

@@ -28,8 +28,8 @@ const requireCopies: Plugin = {
   name: 'require-copies',
   setup({ onResolve }) {
     onResolve({ filter: /^\..*\.js$/ }, ({ path }) => ({ path: path.replace(/js$/, 'cjs'), external: true }));
-    onResolve({ filter: /^#/ }, ({ path, resolveDir }) => ({
-      path: `./${relative(resolveDir, join(dist, `node/${path.slice(1)}.cjs`)).replaceAll(sep, '/')}`,
+    onResolve({ filter: /^#platform$/ }, ({ resolveDir }) => ({
+      path: `./${relative(resolveDir, join(dist, 'node/platform.cjs')).replaceAll(sep, '/')}`,
       external: true,
     }));
   },

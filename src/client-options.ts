@@ -3,7 +3,7 @@ import { checkInteger, checkTimeLimit } from './core/check-number.ts';
 import { type Clock, type Random, systemClock } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { readOptions } from './core/options/read-options.ts';
-import { misplacedIn, type OptionTable } from './core/options/table.ts';
+import { misplacedIn, type OptionTable, wrongForm } from './core/options/table.ts';
 import { propertiesOf } from './core/properties-of.ts';
 import { Secret } from './core/secret.ts';
 import type { PipelineOptions } from './http/context.ts';
@@ -151,6 +151,7 @@ const retryTable: OptionTable<NonNullable<VaultClientOptions['retry']>> = {
   forMs: 'value',
   baseDelayMs: 'value',
   maxDelayMs: 'value',
+  [wrongForm]: () => 'pass { attempts }, with 1 for no retries',
 };
 
 export const clientOptions: OptionTable<AnyClientOptions> = {
@@ -191,8 +192,7 @@ export function createScope(given: AnyClientOptions): Scope {
   const openTransport = defaultTransportOf(given) ?? defaultTransport;
   return {
     pipeline: new Pipeline({
-      // The reader may copy `tls`, and only the original from `fromEnv` reloads its files.
-      transport: ownTransport(options) ?? openTransport(given.tls) ?? fetchTransport(),
+      transport: ownTransport(options) ?? openTransport(options.tls) ?? fetchTransport(),
       origins: [...new Set(origins)],
       headers: headers === undefined || typeof headers === 'function' ? headers : clientHeaders(headers),
       timeoutMs: checkTimeLimit('timeoutMs', timeoutMs),

@@ -1,3 +1,4 @@
+import { InvalidInputError } from './errors.ts';
 import { notify } from './notify.ts';
 
 /**
@@ -26,6 +27,12 @@ export class EventFeed<Event> implements AsyncIterable<Event> {
    * throws are ignored.
    */
   listen(listener: (event: Event) => void): () => void {
+    // The listener of `onEvent('renewed', listener)`, as for an EventEmitter, would never be called.
+    if (listener && typeof listener !== 'function')
+      throw new InvalidInputError(
+        'listener',
+        'must be a function; it gets every event, as in onEvent(event => …)',
+      );
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }

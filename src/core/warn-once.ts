@@ -1,6 +1,6 @@
-import { warn } from '#warn';
 import { globalState } from './global-state.ts';
 import type { WarningTopic } from './warn.ts';
+import { warn } from './warn.ts';
 
 type Kind = 'input' | 'options' | 'server';
 

@@ -1,56 +1,21 @@
 /**
  * The Node entry point of `./raft/archive`. It has the same exports, but uses Node's native checksums by
  * default. The portable entry point cannot import them from `#platform`, because a browser that loads it
- * without a bundler cannot resolve that import. For the same reason only this one reads options with
- * `readOptions`, whose warnings need `#warn`.
+ * without a bundler cannot resolve that import.
  */
 
 import { readOptions } from '../core/options/read-options.ts';
 import type { OptionTable } from '../core/options/table.ts';
 import * as portable from '../raft/archive/index.ts';
+import { inspectOptions } from '../raft/archive/inspect-snapshot.ts';
+import { entriesOptions } from '../raft/archive/snapshot-entries.ts';
+import { verifierOptions } from '../raft/archive/snapshot-verifier.ts';
+import { verifyOptions } from '../raft/archive/verify-snapshot.ts';
 import { writeArchive } from '../raft/archive/write-snapshot.ts';
 import { nativeChecksums } from './platform.ts';
 
 // The functions below override the exports of the same name.
 export * from '../raft/archive/index.ts';
-
-const verifierOptions: OptionTable<portable.SnapshotReadOptions> = {
-  expectedSha256: 'protective value',
-  unsealKey: 'protective value',
-  maxArchiveBytes: 'protective value',
-  maxUnpackedBytes: 'protective value',
-  maxSmallMemberBytes: 'value',
-  hasher: 'value',
-  crc32: 'value',
-};
-
-const verifyOptions: OptionTable<portable.VerifySnapshotOptions> = {
-  ...verifierOptions,
-  signal: 'value',
-  onProgress: 'callback',
-};
-
-const inspectOptions: OptionTable<portable.InspectSnapshotOptions> = {
-  depth: 'value',
-  filter: 'value',
-  maxPrefixes: 'value',
-  ...verifyOptions,
-};
-
-const entriesOptions: OptionTable<portable.SnapshotEntriesOptions> = {
-  prefix: 'value',
-  maxValueBytes: 'value',
-  ...verifyOptions,
-};
-
-const writeOptions: OptionTable<portable.WriteSnapshotOptions> = {
-  flavor: 'value',
-  meta: 'value',
-  entries: 'value',
-  unsealKey: 'value',
-  modifiedAtMs: 'value',
-  nonce: 'value',
-};
 
 export const verifySnapshot: typeof portable.verifySnapshot = async (source, options = {}) =>
   await portable.verifySnapshot(source, withNativeChecksums('verifySnapshot', options, verifyOptions));
@@ -68,7 +33,7 @@ export const verifyThrough: typeof portable.verifyThrough = (options = {}) =>
   portable.verifyThrough(withNativeChecksums('verifyThrough', options, verifierOptions));
 
 export const writeSnapshot: typeof portable.writeSnapshot = options =>
-  writeArchive(readOptions('writeSnapshot', options, writeOptions), nativeChecksums.hasher);
+  writeArchive(options, nativeChecksums.hasher);
 
 function withNativeChecksums<Options extends portable.SnapshotReadOptions>(
   where: string,

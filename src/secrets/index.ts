@@ -15,13 +15,8 @@ export {
   type ReadFolderOptions,
   readFolder,
 } from './folders/read-folder.ts';
-export {
-  type CopyFolderOptions,
-  copyFolder,
-  type FolderPlace,
-  type MoveFolderOptions,
-  moveFolder,
-} from './folders/transfer-folder.ts';
+export { copyFolder, moveFolder } from './folders/transfer-folder.ts';
+export type { CopyFolderOptions, FolderPlace, MoveFolderOptions } from './folders/transfer-options.ts';
 export type { AnyKv, AnyKvSecret } from './kv/any-kv.ts';
 export { Kv1 } from './kv/kv1.ts';
 export { Kv2, type Kv2ReadOptions, type Kv2WriteOptions } from './kv/kv2.ts';

@@ -27,6 +27,7 @@ import type { SessionOptions } from './session-options.ts';
 
 const closeOptions: OptionTable<CloseOptions> = {
   revoke: 'protective flag',
+  token: 'unused',
   timeoutMs: 'value',
 };
 
@@ -96,11 +97,6 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   onEvent(listener: (event: SessionEvent) => void): () => void {
-    if (listener && typeof listener !== 'function')
-      throw new InvalidInputError(
-        'listener',
-        'must be a function, as in onEvent(event => …); it gets every event',
-      );
     const unsubscribe = this.#renewal.report.feed.listen(listener);
     const release = this.#outliveFirstLogin();
     return () => {
@@ -141,7 +137,12 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
   }
 
   async currentToken(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<Secret> {
-    const { signal } = readOptions('session.currentToken', options, { signal: 'value' }, this);
+    const { signal } = readOptions(
+      'session.currentToken',
+      options,
+      { signal: 'value', token: 'unused' },
+      this,
+    );
     const renewal = this.#renewal;
     for (;;) {
       if (signal?.aborted) throw abortedError(signal, 'session');

@@ -53,8 +53,12 @@ function isReady(given: unknown, table: AnyTable): boolean {
   if (!isPlain(given)) return false;
   for (const key in given) {
     const rule = table[key];
-    if (rule === 'value' || rule === 'undeclared' || given[key] === undefined) continue;
-    if (rule !== 'protective value' && rule !== 'protective undeclared') return false;
+    if (rule === 'value' || rule === 'undeclared' || rule === 'protective value') continue;
+    const value = given[key];
+    const isBoolean =
+      typeof value === 'boolean' && typeof rule === 'string' && /flag|guard|boolean/.test(rule);
+    if (!isBoolean && rule !== 'protective undeclared' && (value !== undefined || isStrict(table)))
+      return false;
   }
   return true;
 }
@@ -117,7 +121,7 @@ function readValue(reading: Reading, name: string, rule: Rule, value: unknown, o
   // An empty variable leaves each flag as a missing one would, or turns it off.
   if (value === '') return value;
   const meaning = meaningOf(value);
-  const flag = rule === 'strict flag' ? false : rule === 'safeguard' ? Boolean(value) : meaning;
+  const flag = rule === 'strict flag' ? false : rule.endsWith('safeguard') ? Boolean(value) : meaning;
   if (flag === undefined || flag !== meaning)
     report(
       reading,
@@ -127,12 +131,21 @@ function readValue(reading: Reading, name: string, rule: Rule, value: unknown, o
   return flag ?? value;
 }
 
-/** What has another form stays as it is, for the function's own checks. */
+/**
+ * Keeps the caller's own object unless a value must change, because the `tls` of `fromEnv` reloads its files only as
+ * that object. What has another form stays too, for the function's own checks.
+ */
 function readNested(reading: Reading, value: unknown): unknown {
-  if (value === null || isReady(value, reading.table)) return value;
-  if (hasForm(value, reading.table)) return read(reading, value as object);
-  warnOfForm(reading, value, adviceOnForm(reading, value));
-  return value;
+  const { table } = reading;
+  if (value === null || isReady(value, table)) return value;
+  if (!hasForm(value, table)) {
+    if (value || table[wrongForm]) warnOfForm(reading, value, adviceOnForm(reading, value));
+    return value;
+  }
+  const options = read(reading, value as object);
+  return isPlain(value) && Object.keys(options).every(name => options[name] === value[name])
+    ? value
+    : options;
 }
 
 /** A bound function lacks the properties of the original, and a key store is a function with methods. */
@@ -169,7 +182,7 @@ function checkOtherKey(reading: Reading, key: string, given: Fields, options: Fi
 /** Returns whether ignoring this value of an option could lose or expose something. */
 function protects(rule: string, value: unknown): boolean {
   if (rule === 'protective flag') return value !== undefined && meaningOf(value) === false;
-  return (rule === 'safeguard' || rule.startsWith('protective')) && isSet(value);
+  return rule.startsWith('protective') && isSet(value);
 }
 
 function reject(

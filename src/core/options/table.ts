@@ -21,8 +21,9 @@ type FlagKind =
   | 'protective flag'
   /** Only `true` turns it on, because on is the riskier setting. */
   | 'strict flag'
-  /** It is protective, and no text turns it off, because off is the riskier setting. */
+  /** No text turns it off, because off is the riskier setting. */
   | 'safeguard'
+  | 'protective safeguard'
   /** Anything but `true` and `false` is rejected. */
   | 'boolean'
   | 'protective boolean';

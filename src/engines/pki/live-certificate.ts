@@ -52,8 +52,12 @@ const minLifetimeMs = 1000;
 /** These delays are shorter than after a denied login, because there is no lockout to wait for. */
 const deniedBackoff = { minMs: 1000, maxMs: 30_000 };
 
-const readyOptions: OptionTable<CallOptions> = { signal: 'value', timeoutMs: 'value' };
-const renewOptions: OptionTable<Pick<CallOptions, 'signal'>> = { signal: 'value', planOnly: cannot.plan };
+const readyOptions: OptionTable<CallOptions> = { signal: 'value', timeoutMs: 'value', token: 'unused' };
+const renewOptions: OptionTable<Pick<CallOptions, 'signal'>> = {
+  signal: 'value',
+  planOnly: cannot.plan,
+  token: 'unused',
+};
 
 /** Runs the state machine of `renewal/` for one certificate, with a "login" issuing a new certificate. */
 export class LiveCertificate implements CertificateHandle {

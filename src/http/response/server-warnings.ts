@@ -10,6 +10,10 @@ const routine: readonly RegExp[] = [
   /^Mount move has been queued/,
   /^Upgrading (?:mount from version|from non-versioned)/,
   /^A login request was issued that is subject to MFA validation/,
+  // A user may get all policies from the auth method's own users and groups.
+  /^no (?:LDAP|Okta) groups found/,
+  // A secret's metadata that was read has this, even if the engine requires check-and-set.
+  /cas_required" set to false, but is mandated by backend config/,
   /^Read access to this endpoint should be controlled/,
   // A root CA cannot have these URLs before it exists.
   /^This mount hasn't configured any authority information access/,

@@ -1,10 +1,10 @@
-import { warn } from '#warn';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { type PollOptions, pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
+import { warn } from '../../core/warn.ts';
 import type { RaftConfiguration, RaftServer } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';

@@ -26,7 +26,7 @@ export interface MembershipOptions {
 }
 
 export const membershipOptions: OptionTable<MembershipOptions> = {
-  planOnly: 'safeguard',
+  planOnly: 'protective safeguard',
   stepDown: 'flag',
   signal: 'value',
   timeoutMs: 'value',

@@ -9,7 +9,6 @@ import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import type { BackupManifest } from '../backups/backup-manifest.ts';
 import type { BackupStore } from '../backups/backup-store.ts';
-import { where } from './upgrade-run.ts';
 import { isVersion } from './versions.ts';
 
 export interface UpgradePlan {
@@ -123,7 +122,7 @@ const planOptions: OptionTable<UpgradePlan> = {
 };
 
 const upgradeOptions: OptionTable<UpgradeOptions> = {
-  planOnly: 'safeguard',
+  planOnly: 'protective safeguard',
   takeOver: 'strict flag',
   signal: 'value',
   timeoutMs: 'value',
@@ -145,7 +144,7 @@ export function readUpgradeOptions(
       'has no effect here; pass it in the plan, beside "restart"',
     );
   const table = { ...upgradeOptions, restart: 'unused', wrapTtl: cannot.wrap } as const;
-  const options = readOptions(where, given, table, client);
+  const options = readOptions('upgradeCluster', given, table, client);
   return {
     ...options,
     timeoutMs: checkTimeLimit('timeoutMs', options.timeoutMs ?? 300_000),
@@ -160,7 +159,7 @@ export function readUpgradePlan(given: UpgradePlan, client: VaultClient): Upgrad
     key => key === 'planOnly' || key in propertiesOf(given),
   );
   const table = { ...Object.fromEntries(misplaced.map(key => [key, misplacedIn('plan')])), ...planOptions };
-  const plan = readOptions(where, given, table, client);
+  const plan = readOptions('upgradeCluster', given, table, client);
   if (typeof plan.restart !== 'function')
     throw new InvalidInputError('restart', 'must be a function that restarts one node');
   const { shares, backup, admin } = plan;

@@ -11,9 +11,9 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
+import { warn } from '../../core/warn.ts';
 import { unreadable } from '../files/read-small-file.ts';
 import { redactPath, rejectKeyAsPath } from '../files/redact-path.ts';
-import { warn } from '../warn.ts';
 import { type FileEvent, LogFollower } from './log-follower.ts';
 import { readPosition } from './position-file.ts';
 

@@ -1,11 +1,11 @@
 import { checkInteger, checkTimeLimit } from '../../core/check-number.ts';
 import type { Clock, Random } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import { type OptionTable, otherKeys } from '../../core/options/table.ts';
 import { credentialText } from '../../core/secret.ts';
 import { tlsOptions } from '../../http/tls-options.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
-import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { AwsMethodOptions } from '../logins/aws-options.ts';
 
 export interface BackupBucketOptions

@@ -6,15 +6,15 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError, onAbort } from '../../core/on-abort.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import { cannot, type OptionTable } from '../../core/options/table.ts';
+import { warn } from '../../core/warn.ts';
 import type {
   CertificateHealth,
   CertificateVersion,
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
-import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { rejectKeyAsPath } from '../files/redact-path.ts';
-import { warn } from '../warn.ts';
 import { checkCertificate } from './follow-certificate.ts';
 import { writeVersion } from './write-version.ts';
 

@@ -2,12 +2,12 @@ import type { SecureContextOptions } from 'node:tls';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { type OptionTable, otherKeys } from '../../core/options/table.ts';
+import { warn } from '../../core/warn.ts';
 import type {
   CertificateHandle,
   CertificateVersion,
   RenewingCertificate,
 } from '../../engines/pki/certificate-types.ts';
-import { warn } from '../warn.ts';
 
 /** Node's TLS options, without those that the certificate supplies. */
 export type WithCertificate<Options> = Omit<Options, 'cert' | 'key' | 'pfx' | 'secureContext'> & {

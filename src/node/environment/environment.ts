@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { strayCharacters, strayProblem } from '../../core/stray-characters.ts';
-import { warn } from '../warn.ts';
+import { warn } from '../../core/warn.ts';
 
 /** Environment variables by name, such as `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;

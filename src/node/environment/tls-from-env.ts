@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { Secret } from '../../core/secret.ts';
+import { warn } from '../../core/warn.ts';
 import type { TlsOptions } from '../../http/transport.ts';
 import { readSmallFileSync, unreadable } from '../files/read-small-file.ts';
 import { decodePem, isDer, pemBlocks, splitCertificates } from '../transport/pem.ts';
 import { tlsSettings } from '../transport/tls-settings.ts';
-import { warn } from '../warn.ts';
 import { type Environment, readBoolean, readSetting, type Setting } from './environment.ts';
 
 /** Larger than any bundle of certificates. */

@@ -6,8 +6,8 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
+import { warn } from '../../core/warn.ts';
 import type { CredentialContext, CredentialSource } from '../../session/methods/credential-source.ts';
-import { warn } from '../warn.ts';
 import { redactPath } from './redact-path.ts';
 import { readSettledFile } from './settled-file.ts';
 

@@ -3,6 +3,7 @@ import { rm, stat } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import { revealAll } from '../../core/json.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
+import { warn } from '../../core/warn.ts';
 import {
   type ClusterKeys,
   checkClusterKeys,
@@ -21,7 +22,6 @@ import { retryWhileLocked } from '../files/locked-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { checkPath, rejectKeyAsPath } from '../files/redact-path.ts';
 import { replaceFile } from '../files/replace-file.ts';
-import { warn } from '../warn.ts';
 import { mayHaveKeys, publishKeys, recoverLeftover, reservePartial } from './partial-key-file.ts';
 import { newPartialName } from './partial-name.ts';
 

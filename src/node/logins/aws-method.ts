@@ -1,9 +1,9 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import { Secret } from '../../core/secret.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import { mountOf, optionalText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
-import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { awsCredentialSourcesOf, awsCredentialsOf } from './aws-credentials.ts';
 import { type AwsMethodOptions, awsOptions } from './aws-options.ts';
 import { signAwsRequest } from './sign-aws-request.ts';

@@ -1,11 +1,11 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { reveal } from '../../core/secret.ts';
 import type { AuthMethod, LoginContext } from '../../session/methods/auth-method.ts';
 import { type Credential, normalizeCredential } from '../../session/methods/credential-source.ts';
 import { type MountOption, mountOf, requiredText } from '../../session/methods/login-options.ts';
 import { sendLogin } from '../../session/methods/send-login.ts';
-import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { Environment } from '../environment/environment.ts';
 import { watchedCredential } from '../files/watched-credential.ts';
 import { pemBlocks } from '../transport/pem.ts';

@@ -1,7 +1,7 @@
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import type { TlsOptions, Transport } from '../../http/transport.ts';
 import { requiredText } from '../../session/methods/login-options.ts';
-import { readRequiredOptions } from '../../session/read-required-options.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
 import {

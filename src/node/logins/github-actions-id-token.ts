@@ -1,9 +1,9 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import { otherKeys } from '../../core/options/table.ts';
 import { credentialText, Secret } from '../../core/secret.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { optionalText } from '../../session/methods/login-options.ts';
-import { readRequiredOptions } from '../../session/read-required-options.ts';
 import type { Environment } from '../environment/environment.ts';
 import { parseStringFields, providerAddress, requestProvider } from './provider-request.ts';
 

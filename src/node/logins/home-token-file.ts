@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { warn } from '../../core/warn.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import { type CredentialFileOptions, watchedCredential } from '../files/watched-credential.ts';
-import { warn } from '../warn.ts';
 
 /**
  * Returns a source for `~/.vault-token`. On Windows that can be two files: the CLIs write under `HOME` in a shell

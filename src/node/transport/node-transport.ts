@@ -68,8 +68,7 @@ export function nodeTransport(options?: NodeTransportOptions<string | Uint8Array
 // `Parameters` takes the last overload, and programs read the fields of that type.
 export function nodeTransport(options?: NodeTransportOptions): Transport;
 export function nodeTransport(options: NodeTransportOptions<string | Uint8Array> = {}): Transport {
-  // The reader may copy `tls`, and only the original from `fromEnv` reloads its files.
-  return openNodeTransport({ ...readOptions('nodeTransport', options, transportOptions), tls: options?.tls });
+  return openNodeTransport(readOptions('nodeTransport', options, transportOptions));
 }
 
 /** Creates the transport for a function that has already read these options. */

@@ -1,8 +1,8 @@
 import { annotateError } from '../../core/annotate-error.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
+import { warn } from '../../core/warn.ts';
 import type { ConnectionWatch } from '../../http/connection-watch.ts';
 import { type AnyTlsOptions, type Transport, transportErrorCode } from '../../http/transport.ts';
-import { warn } from '../warn.ts';
 import { ConnectionExpiry } from './connection-expiry.ts';
 import { ConnectionObserver } from './connection-observer.ts';
 import { http1Transport } from './http1/http1-transport.ts';

@@ -1,11 +1,13 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { parseJson } from '../../core/json.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { ByteSource } from './byte-source.ts';
 import { noteOrigin, type SnapshotOrigin } from './snapshot-origin.ts';
 import { archiveReader } from './snapshot-verifier.ts';
 import { type StateRecord, stateReader } from './state-entries.ts';
 import type { SnapshotVerdict } from './verdict.ts';
-import { readThrough, type VerifySnapshotOptions } from './verify-snapshot.ts';
+import { readThrough, type VerifySnapshotOptions, verifyOptions } from './verify-snapshot.ts';
 
 export interface InspectSnapshotOptions extends VerifySnapshotOptions {
   /** How many path segments of a key form its prefix, or 0 for complete keys. Default 2. */
@@ -18,6 +20,13 @@ export interface InspectSnapshotOptions extends VerifySnapshotOptions {
    */
   readonly maxPrefixes?: number | undefined;
 }
+
+export const inspectOptions: OptionTable<InspectSnapshotOptions> = {
+  depth: 'value',
+  filter: 'value',
+  maxPrefixes: 'value',
+  ...verifyOptions,
+};
 
 export interface KeyCount {
   readonly count: number;
@@ -89,7 +98,8 @@ export async function inspectSnapshot(
   source: ByteSource,
   options: InspectSnapshotOptions = {},
 ): Promise<SnapshotInspection> {
-  const { depth = 2, filter = '', maxPrefixes = 10_000 } = options;
+  const own = readOptions('inspectSnapshot', options, inspectOptions);
+  const { depth = 2, filter = '', maxPrefixes = 10_000 } = own;
   checkInteger('depth', depth, { min: 0 });
   const counts = new Map<string, Counter>();
   const total = { count: 0, bytes: 0 };
@@ -121,7 +131,7 @@ export async function inspectSnapshot(
   }
 
   const state = stateReader({ onRecord, wanted: key => key === sealConfigKey, maxValueBytes: 1 << 20 });
-  const verdict = await readThrough(source, archiveReader(options, state), options, 'inspectSnapshot');
+  const verdict = await readThrough(source, archiveReader(own, state), own, 'inspectSnapshot');
   const prefixes = [...counts]
     .map(([prefix, { count, bytes }]) => ({ prefix, count, bytes }))
     .sort((a, b) => b.count - a.count || (a.prefix < b.prefix ? -1 : 1));

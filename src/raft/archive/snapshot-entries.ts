@@ -1,9 +1,11 @@
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { type ByteSource, chunksOf } from './byte-source.ts';
 import { archiveReader } from './snapshot-verifier.ts';
 import { type SnapshotEntry, stateReader } from './state-entries.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from './verdict.ts';
-import type { VerifySnapshotOptions } from './verify-snapshot.ts';
+import { type VerifySnapshotOptions, verifyOptions } from './verify-snapshot.ts';
 
 export interface SnapshotEntriesOptions extends VerifySnapshotOptions {
   /** Yields only the keys that begin with this prefix. */
@@ -14,6 +16,12 @@ export interface SnapshotEntriesOptions extends VerifySnapshotOptions {
    */
   readonly maxValueBytes?: number | undefined;
 }
+
+export const entriesOptions: OptionTable<SnapshotEntriesOptions> = {
+  prefix: 'value',
+  maxValueBytes: 'value',
+  ...verifyOptions,
+};
 
 /**
  * Yields the storage entries of a snapshot in the order of their keys, and returns the verdict at the end.
@@ -35,7 +43,8 @@ export async function* snapshotEntries(
   source: ByteSource,
   options: SnapshotEntriesOptions = {},
 ): AsyncGenerator<SnapshotEntry, GoodSnapshot, undefined> {
-  const { signal, onProgress, prefix = '', maxValueBytes = 64 << 20 } = options;
+  const own = readOptions('snapshotEntries', options, entriesOptions);
+  const { signal, onProgress, prefix = '', maxValueBytes = 64 << 20 } = own;
   let ready: SnapshotEntry[] = [];
   const state = stateReader({
     maxValueBytes,
@@ -44,7 +53,7 @@ export async function* snapshotEntries(
       if (value !== undefined) ready.push({ key, value });
     },
   });
-  const reader = archiveReader(options, state);
+  const reader = archiveReader(own, state);
   for await (const chunk of chunksOf(source, { signal, where: 'snapshotEntries' })) {
     // A large chunk is processed in slices, so that its entries do not pile up in memory.
     for (let at = 0; at < chunk.length && !reader.stopped; at += stepBytes) {

@@ -1,5 +1,7 @@
 import { concatBytes, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { Crc32 } from './crc32.ts';
 import { gzipReader } from './gzip-reader.ts';
 import { DamagedArchiveError, problem, type SnapshotMemberName, type SnapshotProblem } from './problem.ts';
@@ -45,6 +47,16 @@ export interface SnapshotReadOptions {
    */
   readonly crc32?: Crc32 | undefined;
 }
+
+export const verifierOptions: OptionTable<SnapshotReadOptions> = {
+  expectedSha256: 'protective value',
+  unsealKey: 'protective value',
+  maxArchiveBytes: 'protective value',
+  maxUnpackedBytes: 'protective value',
+  maxSmallMemberBytes: 'value',
+  hasher: 'value',
+  crc32: 'value',
+};
 
 /** Verifies an archive incrementally, as its bytes are written. */
 export interface SnapshotVerifier {
@@ -98,7 +110,7 @@ const maxProblems = 16;
  * ```
  */
 export function snapshotVerifier(options: SnapshotReadOptions = {}): SnapshotVerifier {
-  return archiveReader(options);
+  return archiveReader(readOptions('snapshotVerifier', options, verifierOptions));
 }
 
 /**

@@ -1,6 +1,13 @@
 import { notify } from '../../core/notify.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { type ByteSource, chunksOf } from './byte-source.ts';
-import { type SnapshotReadOptions, type SnapshotVerifier, snapshotVerifier } from './snapshot-verifier.ts';
+import {
+  archiveReader,
+  type SnapshotReadOptions,
+  type SnapshotVerifier,
+  verifierOptions,
+} from './snapshot-verifier.ts';
 import type { SnapshotVerdict } from './verdict.ts';
 
 /**
@@ -19,6 +26,12 @@ export interface VerifySnapshotOptions extends SnapshotReadOptions {
   /** Called after each chunk of the source. */
   readonly onProgress?: ((progress: SnapshotReadProgress) => void) | undefined;
 }
+
+export const verifyOptions: OptionTable<VerifySnapshotOptions> = {
+  ...verifierOptions,
+  signal: 'value',
+  onProgress: 'callback',
+};
 
 /**
  * Verifies the structure, metadata and checksums of a raft snapshot. It reads the snapshot once, in constant
@@ -43,7 +56,8 @@ export async function verifySnapshot(
   source: ByteSource,
   options: VerifySnapshotOptions = {},
 ): Promise<SnapshotVerdict> {
-  return readThrough(source, snapshotVerifier(options), options, 'verifySnapshot');
+  const own = readOptions('verifySnapshot', options, verifyOptions);
+  return readThrough(source, archiveReader(own), own, 'verifySnapshot');
 }
 
 /** Feeds a verifier from a source. */

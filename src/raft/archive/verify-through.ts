@@ -1,4 +1,5 @@
-import { type SnapshotReadOptions, snapshotVerifier } from './snapshot-verifier.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import { archiveReader, type SnapshotReadOptions, verifierOptions } from './snapshot-verifier.ts';
 import { type GoodSnapshot, SnapshotInvalidError } from './verdict.ts';
 
 /**
@@ -29,7 +30,7 @@ export interface VerifyingTransform {
  * ```
  */
 export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTransform {
-  const verifier = snapshotVerifier(options);
+  const verifier = archiveReader(readOptions('verifyThrough', options, verifierOptions));
   let settle: { resolve(good: GoodSnapshot): void; reject(error: unknown): void };
   const verified = new Promise<GoodSnapshot>((resolve, reject) => {
     settle = { resolve, reject };

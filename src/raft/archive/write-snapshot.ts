@@ -1,6 +1,8 @@
 import { toHex } from '../../core/bytes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { readOptions } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import { type GzipCompression, gzipChunks } from './gzip-writer.ts';
 import { checkSeal, encryptChecksums } from './sealed-checksums.ts';
 import { type Sha256, sha256 } from './sha256.ts';
@@ -30,6 +32,15 @@ export interface WriteSnapshotOptions {
   /** The 12-byte nonce for SHA256SUMS.sealed. Default: random. Never reuse a nonce with the same key. */
   readonly nonce?: Uint8Array | undefined;
 }
+
+const writeOptions: OptionTable<WriteSnapshotOptions> = {
+  flavor: 'value',
+  meta: 'value',
+  entries: 'value',
+  unsealKey: 'value',
+  modifiedAtMs: 'value',
+  nonce: 'value',
+};
 
 const compressionOf: Readonly<Record<SnapshotFlavor, GzipCompression>> = {
   'openbao-2.7': { stored: true, end: 'fixed' },
@@ -63,9 +74,10 @@ export function writeSnapshot(options: WriteSnapshotOptions): ReadableStream<Uin
 
 /** Like {@link writeSnapshot}, with a custom SHA-256 implementation. */
 export function writeArchive(
-  options: WriteSnapshotOptions,
+  given: WriteSnapshotOptions,
   hasher: () => Sha256 = sha256,
 ): ReadableStream<Uint8Array> {
+  const options = readOptions('writeSnapshot', given, writeOptions);
   const { entries, unsealKey, nonce } = options;
   checkSeal(unsealKey, nonce);
   checkNumber('modifiedAtMs', options.modifiedAtMs ?? 0, { min: 0, unit: 'milliseconds' });

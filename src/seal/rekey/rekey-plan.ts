@@ -59,7 +59,7 @@ const rekeyPlanOptions: OptionTable<RekeyPlan> = {
   onKeys: 'protective callback',
   newShares: 'protective value',
   datePolicy: 'value',
-  compromised: 'safeguard',
+  compromised: 'protective safeguard',
   allowSingleShare: 'strict flag',
   recovery_pgp_keys: { ignored: 'a rekey takes "pgp_keys", also for recovery keys' },
   planOnly: cannot.plan,

@@ -1,4 +1,3 @@
-import { warn } from '../../core/warn.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { checkInteger } from '../../core/check-number.ts';
 import { type Clock, systemClock } from '../../core/clock.ts';
@@ -6,6 +5,7 @@ import { InvalidInputError, isVaultError, VaultError, type VaultErrorOptions } f
 import { notify } from '../../core/notify.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
+import { warn } from '../../core/warn.ts';
 import { compareKeyGenerations } from '../key-generation/key-mark.ts';
 import { chooseKeys, holdsOtherShares } from './choose-keys.ts';
 import { type ClusterKeys, checkKeyStore, type KeyStore, KeysExistError } from './key-store.ts';

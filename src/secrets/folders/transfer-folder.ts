@@ -9,41 +9,18 @@ import { mapInOrder } from '../map-in-order.ts';
 import { FolderIncompleteError, type FolderReport, type LeftSecret } from './folder-report.ts';
 import { openFolder, pathsIn, readLive } from './open-folder.ts';
 import type { ReadFolderOptions } from './read-folder.ts';
-import { checkPlaces, copyPlan, movePlan } from './transfer-options.ts';
+import {
+  type CopyFolderOptions,
+  checkPlaces,
+  copyPlan,
+  type MoveFolderOptions,
+  movePlan,
+  type WithSession,
+} from './transfer-options.ts';
 import { type Transfer, transferSecret } from './transfer-secret.ts';
-
-export interface FolderPlace {
-  readonly mount: string;
-  /** The folder, or `''` for the entire engine. */
-  readonly path: string;
-}
-
-export interface CopyFolderOptions extends Omit<ReadFolderOptions, 'onError'> {
-  readonly from: FolderPlace;
-  /** The target folder. Set `vault` to a client for another namespace or cluster to copy there. */
-  readonly to: FolderPlace & { readonly vault?: LeaderReader | undefined };
-  /**
-   * Whether to replace different data at the target. KV v2 keeps that data as an older version; KV v1 does
-   * not.
-   */
-  readonly overwrite?: boolean | undefined;
-}
-
-export interface MoveFolderOptions extends CopyFolderOptions {
-  /**
-   * For KV v2, whether to permanently remove each original with its name and its older versions, which are
-   * not copied.
-   */
-  readonly purge?: boolean | undefined;
-}
 
 /** The options that may be passed either in the plan or in the argument after it. */
 type RunOptions = Omit<ReadFolderOptions, 'onError'>;
-
-/** The target may be a session too. */
-export type WithSession<Options> = Omit<Options, 'to'> & {
-  readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
-};
 
 /**
  * Copies the newest data of every secret below a folder, between KV engines of either version, and reads each

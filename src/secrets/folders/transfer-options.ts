@@ -1,9 +1,41 @@
+import type { ClientOrSession } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { asFolder } from '../kv/walk-folders.ts';
-import type { CopyFolderOptions, FolderPlace, MoveFolderOptions, WithSession } from './transfer-folder.ts';
+import type { LeaderReader } from '../leader-reader.ts';
+import type { ReadFolderOptions } from './read-folder.ts';
+
+export interface FolderPlace {
+  readonly mount: string;
+  /** The folder, or `''` for the entire engine. */
+  readonly path: string;
+}
+
+export interface CopyFolderOptions extends Omit<ReadFolderOptions, 'onError'> {
+  readonly from: FolderPlace;
+  /** The target folder. Set `vault` to a client for another namespace or cluster to copy there. */
+  readonly to: FolderPlace & { readonly vault?: LeaderReader | undefined };
+  /**
+   * Whether to replace different data at the target. KV v2 keeps that data as an older version; KV v1 does
+   * not.
+   */
+  readonly overwrite?: boolean | undefined;
+}
+
+export interface MoveFolderOptions extends CopyFolderOptions {
+  /**
+   * For KV v2, whether to permanently remove each original with its name and its older versions, which are
+   * not copied.
+   */
+  readonly purge?: boolean | undefined;
+}
+
+/** The target may be a session too. */
+export type WithSession<Options> = Omit<Options, 'to'> & {
+  readonly to: FolderPlace & { readonly vault?: ClientOrSession<LeaderReader> | undefined };
+};
 
 const unsupported = { planOnly: cannot.plan, cas: cannot.checkAndSet };
 

@@ -10,7 +10,6 @@ import { warnOnce } from '../../core/warn-once.ts';
 import { readingUnwrapped } from '../../http/request/call-options.ts';
 import { checkRenewalFraction } from '../../renewal/plan.ts';
 import type { CallOptions } from '../../routes.ts';
-import { checkListener } from '../check-listener.ts';
 import type { SecretData } from '../routes.ts';
 import type { IssuedLease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
@@ -62,6 +61,7 @@ const issueOptions: OptionTable<CallOptions> = { ...readingUnwrapped, planOnly: 
 
 const closeOptions: OptionTable<{ readonly revoke?: boolean | undefined }> = {
   revoke: 'protective flag',
+  token: 'unused',
   planOnly: cannot.plan,
 };
 
@@ -125,7 +125,7 @@ export class LeaseSet implements AsyncDisposable {
 
   /** Calls `listener` for every event. Returns a function that unsubscribes it. */
   onEvent(listener: (event: LeaseEvent) => void): () => void {
-    return this.#keeper.feed.listen(checkListener(listener));
+    return this.#keeper.feed.listen(listener);
   }
 
   /**

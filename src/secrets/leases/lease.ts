@@ -149,11 +149,14 @@ export const readyOptions: OptionTable<ReadyOptions> = {
   signal: 'value',
   verify: 'flag',
   isBackground: 'undeclared',
+  // A handle works as its creator, so the token of a shared object cannot matter.
+  token: 'unused',
 };
 
 /** @internal */
 export const listenerOptions: OptionTable<NonNullable<Parameters<RenewingLease['onChange']>[1]>> = {
   onError: 'callback',
+  token: 'unused',
 };
 
 /** An event of a lease, for logs and metrics. It has the path of the credentials, never the credentials. */

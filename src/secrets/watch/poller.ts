@@ -8,7 +8,6 @@ import { sessionOf } from '../../core/session-link.ts';
 import { abortable } from '../../core/wait.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { CallerFallback, type Send } from '../caller-fallback.ts';
-import { checkListener } from '../check-listener.ts';
 import { isPastDeadline } from '../deadline.ts';
 import { WatchReport } from './watch-report.ts';
 import type { PollOptions, WatchHandle, WatchSecretClient, WatchSource } from './watch-types.ts';
@@ -100,7 +99,7 @@ export class Poller {
     const { feed } = this.report;
     return {
       events: feed,
-      onEvent: listener => feed.listen(checkListener(listener)),
+      onEvent: listener => feed.listen(listener),
       health: () => this.report.health(this.closed),
       check: () => inForeground(this.#callers.during(() => this.#inContext(() => this.#enqueue(check)))),
       close: () => this.#close(),

@@ -1,12 +1,12 @@
 import { AppRoleApi, underEitherName } from '../../auth/approle.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { Secret } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
 import { withheldFor } from '../../renewal/classify-failure.ts';
-import { readRequiredOptions } from '../read-required-options.ts';
 import { type AuthMethod, alreadyRejectedError, withheldMsOf } from './auth-method.ts';
 import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 

@@ -1,7 +1,7 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
-import { readRequiredOptions } from '../read-required-options.ts';
 import type { AuthMethod } from './auth-method.ts';
 import { type Credential, type NormalizedCredential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, optionalText, requiredText } from './login-options.ts';

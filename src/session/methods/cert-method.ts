@@ -1,5 +1,5 @@
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
-import { readRequiredOptions } from '../read-required-options.ts';
 import type { AuthMethod } from './auth-method.ts';
 import { type MountOption, mountOf, optionalText } from './login-options.ts';
 import { sendLogin } from './send-login.ts';

@@ -1,8 +1,8 @@
 import { toHex } from '../../core/bytes.ts';
 import { notify } from '../../core/notify.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { sleep } from '../../core/wait.ts';
-import { readRequiredOptions } from '../read-required-options.ts';
 import type { AuthMethod, LoginContext } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 import { mountOf, optionalText } from './login-options.ts';

@@ -1,12 +1,12 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { AuthInfo } from '../../core/envelope.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
 import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import { withheldFor } from '../../renewal/classify-failure.ts';
 import { type PasswordType, wrongPassword } from '../../renewal/wrong-password.ts';
-import { readRequiredOptions } from '../read-required-options.ts';
 import { type AuthMethod, alreadyRejectedError, type LoginContext, withheldMsOf } from './auth-method.ts';
 import { type Credential, normalizeCredential } from './credential-source.ts';
 import { type MountOption, mountOf, requiredText } from './login-options.ts';

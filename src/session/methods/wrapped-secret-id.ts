@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
-import { readRequiredOptions } from '../read-required-options.ts';
 import { type Credential, type CredentialSource, normalizeCredential } from './credential-source.ts';
 import { DeliveredSecretId } from './delivered-secret-id.ts';
 

@@ -244,7 +244,7 @@ describe('an option that prevents a write or a leak is never silently ignored', 
   );
   const cannotWrap =
     'This method cannot return a wrapping token. List the fields of `data` or `auth` that it reads in ' +
-    "`needs`, or call checkOptions(options, { rejects: ['wrapTtl'] }) if the response may lack them";
+    '`needs`, or read its options with `readingUnwrapped` or `writingUnwrapped` if the response may lack them';
   it.each(named(returning))('the method %s honours or rejects wrapTtl', async (_, method) => {
     const outcome = await tryCall(method, {
       change: { path: [placeOfOptions(method), 'wrapTtl'], value: '1h' },

@@ -17,6 +17,8 @@ export type Samples = Readonly<Record<string, unknown>>;
 export interface Change {
   readonly path: readonly string[];
   readonly value: unknown;
+  /** A field beside it to leave out. */
+  readonly without?: string;
 }
 
 /** Builds valid arguments from their types: what is required, a `signal`, and one change. */
@@ -50,7 +52,8 @@ export function sampleArguments(signature: Signature, samples: Samples, change?:
   const changed = (field: Field | undefined, [name, ...rest]: readonly string[]): unknown => {
     if (field === undefined || name === undefined) return change?.value;
     const inner = fieldsOf(field.type).find(candidate => candidate.name === name);
-    return { ...(sample(field) as object), [name]: changed(inner, rest) };
+    const { [change?.without ?? '']: _, ...others } = { ...(sample(field) as Samples) };
+    return { ...others, [name]: changed(inner, rest) };
   };
 
   const values = signature.parameters.map((field, index) => {

@@ -78,15 +78,24 @@ export function isFunction(type: ts.Type): boolean {
   return type.getCallSignatures().length > 0;
 }
 
-/** Each overload of each function and class, without errors and the fake. */
-export const allExports: readonly Export[] = [...exported].flatMap(([name, { from, symbol }]) => {
+const callables: readonly Export[] = [...exported].flatMap(([name, { symbol }]) => {
   const file = symbol.valueDeclaration?.getSourceFile().fileName;
-  if (file === undefined || from.includes('/testing') || name.endsWith('Error')) return [];
+  if (file === undefined || name.endsWith('Error')) return [];
   const type = checker.getTypeOfSymbol(symbol);
   const isClass = !isFunction(type);
   const signatures = isClass ? type.getConstructSignatures() : type.getCallSignatures();
   return signatures.map(signature => ({ ...signatureOf(name, signature), isClass, file }));
 });
+
+/** Each overload of each function and class, without errors and the fake. */
+export const allExports: readonly Export[] = callables.filter(
+  ({ name }) => !exported.get(name)?.from.includes('/testing'),
+);
+
+/** The functions and classes that create a fake. */
+export const fakeExports: readonly Export[] = callables.filter(({ name }) =>
+  /^(?:create)?Fake(?:Vault|Cluster)$/.test(name),
+);
 
 export interface Option extends Field {
   /** The position of the argument, then the names that lead to the option. */

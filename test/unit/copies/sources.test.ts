@@ -15,7 +15,7 @@ const localState: Readonly<Record<string, string>> = {
   'engines/database/pg-client.ts: needsCheck': 'stays inside one pool',
   'hcl/hcl-tree.ts: endOfText': 'stays inside the parser',
   'http/request/build-url.ts: invisible': 'a cache',
-  'http/request/check-options.ts: normalizedKeys': 'a cache',
+  'core/options/form.ts: lastIndexes': 'a map calls the function of one copy',
   'http/request/route.ts: parsed': 'a cache',
   'http/response/list-keys.ts: supportByClient': 'a cache',
   'core/method-group.ts: groups': 'other copies reach it through the client',

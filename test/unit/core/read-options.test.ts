@@ -11,7 +11,7 @@ const table: AnyTable = {
   clusterId: 'protective value',
   timeoutMs: 'value',
   retry: { nested: { attempts: 'value' } },
-  planOnly: 'safeguard',
+  planOnly: 'protective safeguard',
   force: 'flag',
   purge: 'strict flag',
   overwrite: 'boolean',

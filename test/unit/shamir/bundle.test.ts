@@ -31,7 +31,8 @@ describe('the ./shamir bundle', () => {
   });
 
   it('uses no Node or network APIs', () => {
-    const code = build(true).outputFiles[0]!.text;
+    // `core/warn.ts` checks whether there is a process, and works without one.
+    const code = build(true).outputFiles[0]!.text.replace(/(?<=globalThis,|toStringTag\]===)"process"/g, '');
     for (const word of [
       'node:',
       'require',

@@ -1,10 +1,10 @@
 import { InvalidInputError, VaultError } from '../../../core/errors.ts';
 import { readOptions } from '../../../core/options/read-options.ts';
+import { readRequiredOptions } from '../../../core/options/read-required-options.ts';
 import { parseMark } from '../../../seal/key-generation/key-mark.ts';
 import { compareKeys } from '../../../seal/stores/compare-keys.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../seal/stores/key-store.ts';
 import { checkClusterKeys, parseClusterKeys } from '../../../seal/stores/parse-cluster-keys.ts';
-import { readRequiredOptions } from '../../../session/read-required-options.ts';
 import { decodeText } from '../../files/decode-text.ts';
 import { prepareOptions } from '../prepare-options.ts';
 import { type KubernetesKeyStoreOptions, storeOptions } from './connection.ts';
@@ -39,8 +39,7 @@ const markAnnotation = 'vault-lifecycle/mark';
  */
 export function kubernetesKeyStore(name: string, options: KubernetesKeyStoreOptions = {}): KeyStore {
   const own = readRequiredOptions('kubernetesKeyStore', options, storeOptions);
-  // The reader may copy `tls`, and only the original from `fromEnv` reloads its files.
-  const api = new SecretApi(name, { ...own, tls: options.tls });
+  const api = new SecretApi(name, own);
   const { location } = api;
   const load = async (signal?: AbortSignal): Promise<ClusterKeys | undefined> => {
     const secret = await api.get(signal);

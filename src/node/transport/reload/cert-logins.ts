@@ -1,10 +1,10 @@
+import { warn } from '../../../core/warn.ts';
 import {
   isTlsFailure,
   type TlsOptions,
   type TransportRequest,
   type TransportResponse,
 } from '../../../http/transport.ts';
-import { warn } from '../../warn.ts';
 
 /** How the `cert` auth method rejects a certificate at a login or a renewal. */
 const rejections =

@@ -2,9 +2,9 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../../core/errors.ts';
 import { messageOf } from '../../../core/is-error.ts';
+import { warn } from '../../../core/warn.ts';
 import type { TlsOptions } from '../../../http/transport.ts';
 import { unreadable } from '../../files/read-small-file.ts';
-import { warn } from '../../warn.ts';
 
 /** A renewal replaces all files within this time, so a shorter problem needs no warning. */
 const renewalMs = 60_000;

@@ -1,5 +1,5 @@
+import { warn } from '../../../core/warn.ts';
 import type { TlsOptions, Transport, TransportRequest } from '../../../http/transport.ts';
-import { warn } from '../../warn.ts';
 import { probeTls } from './probe-tls.ts';
 
 /** The two parts of the TLS settings that are renewed independently. They are compared by reference. */

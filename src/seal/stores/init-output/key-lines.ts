@@ -1,5 +1,5 @@
-import { warn } from '../../../core/warn.ts';
 import { InvalidInputError } from '../../../core/errors.ts';
+import { warn } from '../../../core/warn.ts';
 import { withoutColours } from '../../shares/pasted-share.ts';
 import type { ClusterKeys } from '../key-store.ts';
 import { isShare, isToken, isUuid, looksRandom, wordsOf } from './key-text.ts';

@@ -81,7 +81,7 @@ describe.each(['openbao-2.7.2', 'vault-2.0.1'] as const)('on %s', flavor => {
     const outfile = join(folder, 'program.mjs');
     await build({
       entryPoints: [join(import.meta.dirname, 'program.ts')],
-      alias: { '#platform': './src/node/platform.ts', '#warn': './src/node/warn.ts' },
+      alias: { '#platform': './src/node/platform.ts' },
       bundle: true,
       platform: 'node',
       target: 'node20',

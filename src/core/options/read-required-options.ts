@@ -1,7 +1,7 @@
-import { InvalidInputError } from '../core/errors.ts';
-import { formOf } from '../core/options/form.ts';
-import { readOptions } from '../core/options/read-options.ts';
-import { type OptionTable, wrongForm } from '../core/options/table.ts';
+import { InvalidInputError } from '../errors.ts';
+import { formOf } from './form.ts';
+import { readOptions } from './read-options.ts';
+import { type OptionTable, wrongForm } from './table.ts';
 
 /**
  * Reads the options of a function that is useless without them, so that a string or `null` in their place is
