@@ -137,7 +137,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
       router.succeeded(request, target, response, body);
       if (warnings.length > 0) {
         warnOfIgnoredParameters(call, body);
-        emitServerWarnings(call, warnings, count > 1);
+        if (!(result instanceof Error)) emitServerWarnings(call, warnings);
       }
       warnOfInheritedRoot(call, body);
       warnOfShadowedFields(request);

@@ -3,9 +3,11 @@ import { api } from '../../src/api/index.ts';
 import type { VaultClient } from '../../src/client.ts';
 import { rotateSecretId } from '../../src/lifecycle/index.ts';
 import { mountLogin } from '../support/logins/describe-login.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
+import { allowWarnings, captureWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
+
+allowWarnings(/Policy "\S+" does not exist/, /Explicit max TTL specified both/);
 
 const access = { token_policies: ['app'], token_ttl: '1h', display_name: 'ci' };
 let root: VaultClient;

@@ -6,11 +6,13 @@ import { LeaseSet, watchSecret } from '../../src/secrets/index.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
 import { createUserSql, findPostgres } from '../servers/start-postgres.ts';
 import { notRun } from '../support/needs-program.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
+import { allowWarnings, captureWarnings } from '../support/process-warnings.ts';
 import { startUsers, type Users } from './database-users.ts';
 import { failure, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
 import { target } from './target.ts';
+
+allowWarnings(/"rotation_(?:schedule|window)" has no effect/);
 
 describe('the database engine', () => {
   const { flavor } = target();

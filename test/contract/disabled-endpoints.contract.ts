@@ -1,8 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { start } from './target.ts';
+
+allowWarnings(/Policy "\S+" does not exist/);
 
 const share = `${'ca'.repeat(32)}07`;
 const secretId = 'canary-secret-id-for-a-disabled-endpoint';

@@ -18,9 +18,12 @@ import {
   withRootToken,
 } from '../../src/lifecycle/index.ts';
 import { keyFile } from '../../src/node/keys/key-file.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './errors.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
+
+allowWarnings(/is outdated, or belongs to another cluster/);
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { pki } from '../../src/engines/index.ts';
 import { appRole, VaultClient } from '../../src/index.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
+import { allowWarnings, captureWarnings } from '../support/process-warnings.ts';
 import { kvWith } from './kv-fixtures.ts';
 import { sharedNode, unique } from './shared.ts';
+
+allowWarnings(/^token.createWrapped: the field "displayName"/);
 
 const request = { policies: ['default'], ttl: '1m', displayName: 'ci' };
 

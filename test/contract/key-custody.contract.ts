@@ -9,9 +9,12 @@ import { keyStores } from '../../src/seal/stores/key-stores.ts';
 import { storedShares } from '../../src/seal/stores/stored-shares.ts';
 import { vaultKeyStore } from '../../src/seal/stores/vault-key-store.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
+
+allowWarnings(/has key shares in plaintext/);
 
 /** Public keys from age-keygen. */
 const holders = [

@@ -2,10 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { RaftConfiguration } from '../../src/raft/routes.ts';
 import type { InitResult } from '../../src/sys/routes.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { sharedNode } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';
+
+allowWarnings(/^autopilot.configure: "\w+" has no effect/);
 
 /* One cluster grows and then shrinks. The tests depend on each other and must run in order. */
 let subject: Subject;

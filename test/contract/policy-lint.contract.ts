@@ -1,9 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { lintPolicy } from '../../src/policy/index.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { clientWith, isAllowed, policyOf } from '../unit/policy/policy-helpers.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
+
+allowWarnings(/Policy "\S+" does not exist/);
 
 const product = target().line.startsWith('vault') ? 'vault' : 'openbao';
 const kv = unique('kv');

@@ -7,12 +7,15 @@ import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { envelopeStore, memoryStore } from '../unit/seal/memory-store.ts';
 import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
 import { failure } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
+
+allowWarnings(/^readKeyAges: "\w+" has no effect/);
 
 describe('rekeyCluster', () => {
   let subject: ReadySubject;

@@ -1,9 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { Secret } from '../../src/core/secret.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
+
+allowWarnings(/Policy "\S+" does not exist/);
 
 let subject: ReadySubject;
 let root: VaultClient;

@@ -143,9 +143,8 @@ function readNested(reading: Reading, value: unknown): unknown {
     return value;
   }
   const options = read(reading, value as object);
-  return isPlain(value) && Object.keys(options).every(name => options[name] === value[name])
-    ? value
-    : options;
+  const isSame = isPlain(value) && Object.keys(value).every(name => options[name] === value[name]);
+  return isSame ? value : options;
 }
 
 /** A bound function lacks the properties of the original, and a key store is a function with methods. */

@@ -14,6 +14,8 @@ const routine: readonly RegExp[] = [
   /^no (?:LDAP|Okta) groups found/,
   // A secret's metadata that was read has this, even if the engine requires check-and-set.
   /cas_required" set to false, but is mandated by backend config/,
+  // These follow every use of a documented value.
+  /^Supplying a custom ID for the token|^default-\w+ has no useful meaning/,
   /^Read access to this endpoint should be controlled/,
   // A root CA cannot have these URLs before it exists.
   /^This mount hasn't configured any authority information access/,
@@ -39,17 +41,17 @@ const capped = /value is capped accordingly/;
  * Emits each warning of a server as a process warning, once, if the method's result has no place for it.
  *
  * @param warnings - They are already redacted.
- * @param isRetry - An earlier attempt may have been applied.
  */
-export function emitServerWarnings(call: Call, warnings: readonly string[], isRetry: boolean): void {
+export function emitServerWarnings(call: Call, warnings: readonly string[]): void {
   const { methodName, returnsWarnings, body } = call;
   if (methodName === undefined || returnsWarnings) return;
-  const { ttl, lease, period } = propertiesOf(body);
+  const { ttl, lease, period, accessor } = propertiesOf(body);
   for (const text of warnings) {
     if (routine.some(pattern => pattern.test(text))) continue;
     // Every renewal near the maximum is capped, and so is the mount's default TTL under a role with a lower maximum.
     if (capped.test(text) && !(ttl || lease || period)) continue;
-    if (isRetry && text.startsWith('No token found')) continue;
+    // Revoking a token twice is correct, but passing a token in place of its accessor is not.
+    if (text.startsWith('No token found') && !/^(?:hv)?[sbr]\./.test(String(accessor))) continue;
     const message = `${methodName}: the server warns: ${text}`;
     warnOnce(message, message, 'SERVER', 'server');
   }

@@ -6,6 +6,7 @@ import type { Secret } from '../../core/secret.ts';
 import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import type { SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import type { JoinPlan } from '../members/join-node.ts';
+import { joinTlsOptions } from '../members/join-plan.ts';
 import type { RestoreProgress } from './restore-options.ts';
 
 /**
@@ -50,8 +51,7 @@ export const drillPlanOptions: OptionTable<RestoreDrillPlan<string | Secret>> = 
   source: 'value',
   start: 'callback',
   shares: 'value',
-  // `joinNode` reads it as its `tls`.
-  join: 'value',
+  join: { nested: joinTlsOptions },
   login: 'callback',
   canary: 'callback',
   planOnly: cannot.plan,

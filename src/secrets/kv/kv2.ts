@@ -481,6 +481,6 @@ function versionNumber(where: string, value: unknown): number {
 
 function versionNumbers(values: readonly number[]): readonly number[] {
   if (!Array.isArray(values) || values.length === 0)
-    throw new InvalidInputError('versions', 'must contain at least one version, in an array such as [2]');
+    throw new InvalidInputError('versions', 'must contain at least one version');
   return values.map((value, index) => versionNumber(`versions[${index}]`, value));
 }

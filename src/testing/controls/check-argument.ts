@@ -1,5 +1,7 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { formOf } from '../../core/options/form.ts';
+import { readOptions } from '../../core/options/read-options.ts';
 
 /** A constraint on an argument: the end of the error message, and the check. */
 export interface Rule {
@@ -27,6 +29,8 @@ export function checkArgument(where: string, value: unknown, rule: Rule): void {
 /** Throws for unknown options and for wrong values. An option that is `undefined` counts as left out. */
 export function checkMembers<T extends object>(where: string, given: T, rules: Rules<T>): void {
   checkArgument(where, given, anObject);
+  // A promise or a stream has no keys that the loop could reject.
+  if (formOf(given) !== undefined) readOptions<object>(where, given, {});
   const known = Object.keys(rules);
   for (const [name, value] of Object.entries(given)) {
     if (!known.includes(name))

@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import { moveFolder } from '../../../src/secrets/index.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 import { procedures } from './causes/procedures.ts';
 import { Site } from './causes/site.ts';
+
+allowWarnings(/"planOnly" has no effect; the options are/);
 
 /** Returns what a class with private fields gives: no own properties, and getters that work only on the instance. */
 function instanceWith<Values extends object>(values: Values, read = new Set<string>()): Values {

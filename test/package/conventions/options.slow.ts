@@ -151,13 +151,13 @@ describe("another client's token", () => {
   );
   /** These send no token of the client. */
   const anonymous =
-    /^(?:vault\.(?:sys\.(?:initialized|init|sealStatus|unseal|health|leader|wrapping\.unwrap)|auth\.approle\.login)|openSession)$/;
+    /^(?:vault\.(?:sys\.(?:initialized|init|sealStatus|unseal|health|leader|wrapping\.unwrap)|auth\.approle\.login)|openSession|unsealNode|keepUnsealed)$/;
 
   it.each(acting.filter(({ one }) => !anonymous.test(one.name)))(
     'in $title is rejected',
     async ({ one, index }) => {
       const reaction = await reactionTo(one, { path: [index, 'token'], value: token });
-      expect(verdict(reaction, 'withToken')).toBe('rejected');
+      expect(verdict(reaction, 'token: is not an option')).toBe('rejected');
     },
   );
 });

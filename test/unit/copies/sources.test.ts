@@ -15,6 +15,8 @@ const localState: Readonly<Record<string, string>> = {
   'engines/database/pg-client.ts: needsCheck': 'stays inside one pool',
   'hcl/hcl-tree.ts: endOfText': 'stays inside the parser',
   'http/request/build-url.ts: invisible': 'a cache',
+  'core/options/table.ts: otherKeys': 'a table stays in its copy',
+  'core/options/table.ts: wrongForm': 'a table stays in its copy',
   'core/options/form.ts: lastIndexes': 'a map calls the function of one copy',
   'http/request/route.ts: parsed': 'a cache',
   'http/response/list-keys.ts: supportByClient': 'a cache',

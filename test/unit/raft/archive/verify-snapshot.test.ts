@@ -79,7 +79,9 @@ describe.each(fixtures)('an archive of $server', ({ bytes, index, term, sha256, 
 
 describe('a valid archive that no server would write', () => {
   it('may have its tar members in any order, and is then reported with usualOrder: false', async () => {
-    const verdict = await verifySnapshot(archiveOf(filesOf(openbao.bytes).reverse()), openbao);
+    const verdict = await verifySnapshot(archiveOf(filesOf(openbao.bytes).reverse()), {
+      unsealKey: openbao.unsealKey,
+    });
     expect(verdict).toMatchObject({ ok: true, usualOrder: false, sealedSums: 'opened' });
   });
 
