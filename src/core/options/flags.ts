@@ -1,5 +1,4 @@
-/** `undefined` and `null` are what a template or `String` makes of a variable that is not set. */
-const no = /^\s*(?:false|f|no|n|off|0|undefined|null)\s*$/i;
+const no = /^\s*(?:false|f|no|n|off|0)\s*$/i;
 const yes = /^\s*(?:true|t|yes|y|on|1)\s*$/i;
 
 /** Returns what the value of a flag means, which may be the text of a variable, or `undefined` if that is unclear. */

@@ -1,5 +1,6 @@
 /** What other client libraries and the CLIs call our options, in normalized form. */
 const aliases: Readonly<Record<string, readonly string[]>> = {
+  dry: ['planOnly'],
   dryrun: ['planOnly'],
   checkandset: ['cas'],
   pgpkey: ['pgp_keys'],
@@ -37,13 +38,19 @@ export function normalize(name: string): string {
   return name.toLowerCase().replace(/[_-]|(?:ms|seconds)$/g, '');
 }
 
-/** Returns the name of which `key` is another spelling. A slip of one letter counts only in a long name. */
+/**
+ * Returns the name of which `key` is another spelling. A slip of one letter counts only in a long name, and not as a
+ * suffix, because `unsealKeys` is another word than `unsealKey`.
+ */
 export function respell(key: string, names: readonly string[]): string | undefined {
   const given = normalize(key);
   return (
     names.find(name => normalize(name) === given) ??
     (Object.hasOwn(aliases, given) ? aliases[given]?.find(name => names.includes(name)) : undefined) ??
-    names.find(name => name.length >= 8 && distance(given, normalize(name)) === 1)
+    names.find(
+      name =>
+        name.length >= 8 && !given.startsWith(normalize(name)) && distance(given, normalize(name)) === 1,
+    )
   );
 }
 
@@ -53,7 +60,8 @@ export function nearestName(key: string, names: readonly string[]): string | und
   return (
     respell(key, names) ??
     names.find(name => distance(given, normalize(name)) <= Math.min(2, name.length / 4)) ??
-    names.find(name => given.length >= 4 && normalize(name).includes(given))
+    names.find(name => given.length >= 4 && normalize(name).includes(given)) ??
+    names.find(name => name.length >= 4 && given.startsWith(normalize(name)))
   );
 }
 

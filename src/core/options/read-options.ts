@@ -66,8 +66,9 @@ function isReady(given: unknown, table: AnyTable): boolean {
 /** A function or a stream can hold options too, as a class does in its static members. */
 function hasForm(given: unknown, table: AnyTable): boolean {
   if (formOf(given) === undefined) return true;
-  const isOption = (name: string): boolean => !(name in Function.prototype) && name in (given as object);
-  return Object(given) === given && !Array.isArray(given) && namesOf(table).some(isOption);
+  const isOption = (name: string): boolean =>
+    table[name] !== 'undeclared' && !(name in Function.prototype) && name in (given as object);
+  return Object(given) === given && !Array.isArray(given) && Object.keys(table).some(isOption);
 }
 
 function read(reading: Reading, given: object): Fields {
@@ -120,6 +121,8 @@ function readValue(reading: Reading, name: string, rule: Rule, value: unknown, o
   if (rule.endsWith('boolean')) throw new InvalidInputError(path, 'must be true or false');
   // An empty variable leaves each flag as a missing one would, or turns it off.
   if (value === '') return value;
+  // A template makes this text of a variable that is not set.
+  if ((value === 'undefined' || value === 'null') && !rule.endsWith('safeguard')) return undefined;
   const meaning = meaningOf(value);
   const flag = rule === 'strict flag' ? false : rule.endsWith('safeguard') ? Boolean(value) : meaning;
   if (flag === undefined || flag !== meaning)
@@ -159,7 +162,11 @@ function bind(callback: CallableFunction, owner: object): unknown {
 function checkOtherKey(reading: Reading, key: string, given: Fields, options: Fields): void {
   const { table, path, where } = reading;
   const value = given[key];
-  const name = value === undefined || value === null ? undefined : respell(key, Object.keys(table));
+  const spelling = value === undefined || value === null ? undefined : respell(key, Object.keys(table));
+  // A class's `_keyStore` is its own state. Its `_dryRun` is likely to have a getter, which no loop finds.
+  const isPrivate =
+    !isPlain(given) && key.startsWith('_') && !/^(?:planOnly|cas|versions?|wrapTtl)$/.test(spelling ?? '');
+  const name = isPrivate ? undefined : spelling;
   const rule = name === undefined ? undefined : table[name];
   if (typeof rule === 'object' && 'rejected' in rule && isSet(value)) reject(reading, key, rule);
   if (typeof rule === 'string' && protects(rule, value) && !protects(rule, options[name as string]))
@@ -167,7 +174,7 @@ function checkOtherKey(reading: Reading, key: string, given: Fields, options: Fi
   if (isStrict(table))
     throw new InvalidInputError(
       path.slice(0, -1) || where,
-      `has no option "${key}"; there are ${namesOf(table).join(', ')}`,
+      `has ${isPlainName(key) ? `no option "${key}"` : 'an unknown option (name not shown, it may be a secret)'}; there are ${namesOf(table).join(', ')}`,
     );
   // The other keys of a class instance are its own state.
   if (value === undefined || shared.has(key) || table[otherKeys] === 'pass' || !isPlain(given)) return;

@@ -1,7 +1,8 @@
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
-import { formOf } from '../../core/options/form.ts';
+import { formOf, isPlain } from '../../core/options/form.ts';
+import { nearestName } from '../../core/options/names.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import {
   type AnyTable,
@@ -10,6 +11,7 @@ import {
   otherKeys,
   wrongForm,
 } from '../../core/options/table.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import {
   type BackupManifest,
   checkPrefix,
@@ -91,6 +93,7 @@ export async function pruneBackups(
   options: PruneOptions = {},
 ): Promise<readonly string[]> {
   if (typeof retention === 'object') readOptions<object>('pruneBackups', retention, inRetention);
+  rejectLostFilter(propertiesOf(options));
   const own = readOptions('pruneBackups', options, pruneOptions);
   checkDurations(own, 'nowMs', 'unfinishedMs');
   if (own.prefix !== undefined) checkPrefix(own.prefix);
@@ -204,4 +207,20 @@ function namesOf({ snapshot }: { readonly snapshot: string }): string[] {
 function unknownNames({ names, backups, orphans, unreadable }: Inventory): string[] {
   const known = new Set([...backups, ...orphans, ...unreadable].flatMap(namesOf));
   return names.filter(name => !known.has(name));
+}
+
+/** A warning would come after the deletion, so here a name that only resembles a filter or a dry run is rejected too. */
+function rejectLostFilter(options: Readonly<Record<string, unknown>>): void {
+  if (!isPlain(options)) return;
+  for (const [key, value] of Object.entries(options)) {
+    const name = nearestName(key, filtersLike([value].flat()[0]));
+    if (name !== undefined && options[name] === undefined)
+      throw new InvalidInputError(key, `has no effect; the option is called "${name}"`);
+  }
+}
+
+/** Returns the options that could have this value. The `cluster` of a shared configuration is a name, and no ID. */
+function filtersLike(value: unknown): readonly string[] {
+  if (typeof value !== 'string' || value === '') return value === true ? ['planOnly'] : [];
+  return /^[\da-f-]{36}$/.test(value) ? ['clusterId', 'prefix'] : ['prefix'];
 }

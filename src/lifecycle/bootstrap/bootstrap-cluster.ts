@@ -116,8 +116,8 @@ export async function bootstrapCluster(
 ): Promise<BootstrapReport> {
   checkNodes(nodes);
   const own = readArguments(plan, options, nodes[0]?.vault);
-  return await reportSilence(own.options, notStarted(), (signal, onProgress) =>
-    bootstrap(nodes, own.plan, { ...own.options, signal, onProgress }),
+  return await reportSilence(own, notStarted(), (signal, onProgress) =>
+    bootstrap(nodes, plan, { ...own, signal, onProgress }),
   );
 }
 

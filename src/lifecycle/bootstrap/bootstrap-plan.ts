@@ -129,7 +129,7 @@ export interface BootstrapPlan<Text = string> {
 export const planOptions: OptionTable<AnyBootstrapPlan> = {
   init: 'value',
   keyStore: 'protective value',
-  // It is not bound, because it may be the same store as `keyStore`.
+  // `checkPlan` rejects one that is no function, unless there is a `keyStore`.
   onKeys: 'protective value',
   openShares: 'protective callback',
   join: { nested: joinTlsOptions },
@@ -236,8 +236,7 @@ function checkAt(where: string, check: () => void): void {
 }
 
 function checkEmergencyLogin({ deliver, appRoles = {} }: AnyBootstrapPlan): void {
-  if (deliver === undefined)
-    throw new InvalidInputError('emergencyLogin', 'needs "deliver" to store its credentials');
+  if (!deliver) throw new InvalidInputError('emergencyLogin', 'needs "deliver" to store its credentials');
   // `deliver` often derives a file name from the role alone, so two roles of that name would overwrite each
   // other.
   if (Object.values(appRoles).some(roles => 'emergency' in roles))

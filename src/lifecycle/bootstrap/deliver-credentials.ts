@@ -22,7 +22,7 @@ export async function deliverCredentials(
 ): Promise<void> {
   const { deliver } = run.plan;
   const { ledger } = run;
-  if (deliver === undefined || ledger.isStopped) return;
+  if (!deliver || ledger.isStopped) return;
   for (const [mount, roles] of Object.entries(appRoles)) {
     const approle = root.auth.approle(mount);
     for (const [role, request] of Object.entries(roles)) {

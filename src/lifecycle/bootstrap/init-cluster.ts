@@ -76,6 +76,7 @@ function checkInitOptions(node: ClusterNode, request: InitRequest, options: Init
   const table = {
     ...misplacedPgpKeys(request, 'the request'),
     ...initOptions,
+    ...(onKeys ? {} : { onKey: lost, store: lost, keyFile: lost }),
     keyStore: onKeys ? beside : lost,
   };
   readOptions('initCluster', options, table, node.vault);

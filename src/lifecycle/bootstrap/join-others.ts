@@ -11,6 +11,7 @@ import { isAboutNodeId } from '../members/join-tracker.ts';
 import { describeZoneStandby } from '../members/redundancy-zones.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
+import { joinOf } from './read-arguments.ts';
 
 /**
  * Joins and unseals every other node, and waits until all are voters and autopilot reports a healthy cluster.
@@ -35,7 +36,7 @@ export async function joinOthers(
     member,
     leaderApiAddress: active.apiAddress ?? addressOf(active),
     shares: needed ? await keys.shares() : undefined,
-    tls: run.plan.join,
+    tls: joinOf(run.plan),
   };
   // If two new nodes have the same node_id, either may be left sealed and would wait until the timeout. So an
   // error about an ID aborts all joins.

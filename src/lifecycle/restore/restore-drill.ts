@@ -76,12 +76,13 @@ export async function restoreDrill(
 ): Promise<RestoreDrillReport> {
   // One object may serve as both arguments.
   const both = options === plan ? { ...drillPlanOptions, ...drillOptions } : undefined;
-  const ownPlan = readOptions(where, plan, both ?? drillPlanOptions);
+  // The drill keeps the caller's plan, because `start` may change it.
+  const { shares } = readOptions(where, plan, both ?? drillPlanOptions);
   const own = readOptions(where, options, both ?? drillOptions);
   checkDurations(own, 'timeoutMs');
-  if (ownPlan.shares) checkMethods('shares', ownPlan.shares, ['map'], 'an array of key shares');
+  if (shares) checkMethods('shares', shares, ['map'], 'an array of key shares');
   return await reportSilence(own, notStarted, (signal, onProgress) =>
-    new Drill(ownPlan, { ...own, signal, onProgress }).run(),
+    new Drill(plan, { ...own, signal, onProgress }).run(),
   );
 }
 

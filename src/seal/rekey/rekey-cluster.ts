@@ -13,7 +13,7 @@ import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { readClusterAddresses } from './cluster-addresses.ts';
 import { completeReport } from './complete-report.ts';
 import { oldSharesStillValid, sharesOf } from './new-shares.ts';
-import { planInOptions, type RekeyPlan, readRekeyPlan } from './rekey-plan.ts';
+import { checkRekeyPlan, planInOptions, type RekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
 import { withRekeyPermission } from './rekey-routes.ts';
 import { type RekeyProgress, type RekeyRun, replaceShares } from './rekey-run.ts';
@@ -81,9 +81,9 @@ export async function rekeyCluster(
 ): Promise<RekeyReport> {
   const vault = clientOf(source);
   const call = ceremonyCall(vault, where, options, { ...planInOptions(plan, options), ...rekeyOptions });
-  const own = readRekeyPlan(plan, options, vault);
+  checkRekeyPlan(plan, options, vault);
   return await reportSilence(call, started, (signal, onProgress) =>
-    rekey(vault, own, { ...call, signal, onProgress }),
+    rekey(vault, plan, { ...call, signal, onProgress }),
   );
 }
 

@@ -75,8 +75,11 @@ export function planInOptions(plan: RekeyPlan, options: object): AnyTable {
   return rules;
 }
 
-/** Reads a plan, and rejects one that would fail or lose keys, before any request is sent. */
-export function readRekeyPlan(given: RekeyPlan, options: object, vault: object): RekeyPlan {
+/**
+ * Rejects a plan that would fail or lose keys, before any request is sent. The run keeps the caller's own plan, because
+ * `onKeys` may set its `newShares`.
+ */
+export function checkRekeyPlan(given: RekeyPlan, options: object, vault: object): void {
   if (given?.onKeys && typeof given.onKeys !== 'function' && given.keyStore === undefined)
     throw noDestination();
   const table = { ...belongIn('options', { plan: given, options }, ['takeOver']), ...rekeyPlanOptions };
@@ -98,13 +101,6 @@ export function readRekeyPlan(given: RekeyPlan, options: object, vault: object):
       'is missing: with "pgp_keys" only the holders can read the new shares, and must supply them before the old ones are invalidated',
     );
   }
-  return {
-    ...plan,
-    // A program may set these in `onKeys`, because they do not exist before.
-    get newShares() {
-      return given.newShares;
-    },
-  };
 }
 
 function noDestination(): InvalidInputError {

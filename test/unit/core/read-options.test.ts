@@ -47,6 +47,7 @@ it.each([
 
 it.each([
   [{ cluster_id: 'a', clusterId: 'a' }, '"cluster_id" has no effect; did you mean "clusterId"?'],
+  [{ clusterIds: ['a'] }, 'did you mean "clusterId"?'],
   [{ dryRun: false }, 'did you mean "planOnly"?'],
   [{ revoke_root_token: true }, 'did you mean "revokeRootToken"?'],
   [{ timeout: 5 }, 'did you mean "timeoutMs"?'],
@@ -89,7 +90,8 @@ it.each([
   ['force', 'false', false, 0],
   ['force', ' NO ', false, 0],
   ['force', '0', false, 0],
-  ['force', 'undefined', false, 0],
+  ['force', 'undefined', undefined, 0],
+  ['revokeRootToken', 'undefined', undefined, 0],
   ['force', 'true', true, 0],
   ['force', 1, true, 0],
   ['force', 'please', 'please', 1],
@@ -140,6 +142,15 @@ describe('a class instance', () => {
     });
   });
 
+  it('may have private state that resembles an option, unless that is a dry run', () => {
+    expect(read(Object.assign(new Job(), { _onKeys: () => {} })).warnings).toEqual([]);
+    expect(() => read(Object.assign(new Job(), { _dryRun: true }))).toThrow('_dryRun');
+  });
+
+  it('may be a function with properties', () => {
+    expect(() => read(Object.assign(() => {}, { cas: 1 }))).toThrow('cannot check and set');
+  });
+
   it('has a misspelt protective option rejected', () => {
     expect(() => read(Object.assign(new Job(), { dryRun: true }))).toThrow('dryRun');
   });
@@ -157,6 +168,7 @@ it('a table can pass or reject the keys that it lacks', () => {
     warnings: [],
   });
   expect(() => read({ ciphers: 'a' }, { ...table, [otherKeys]: 'reject' })).toThrow('no option "ciphers"');
+  expect(() => read({ 'hvs.CAES1': 1 }, { ...table, [otherKeys]: 'reject' })).toThrow('name not shown');
 });
 
 describe('a token or a namespace that the call cannot obey', () => {

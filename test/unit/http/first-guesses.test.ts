@@ -66,11 +66,7 @@ it.each<[string, string, Guess]>([
   [
     'version',
     '{ versions }',
-    vault =>
-      api(vault, 'kv2', 'secret').delete(
-        'data/{+path}' as never,
-        ...([{ path: 'app', version: 1 }] as never as [never]),
-      ),
+    vault => Object(api(vault, 'kv2', 'secret')).delete('data/{+path}', { path: 'app', version: 1 }),
   ],
   ['namespace', 'withNamespace', vault => vault.delete('secret/data/app', { namespace: 'team' })],
   ['token', 'withToken', vault => vault.auth.token.revoke(own, { token: other })],

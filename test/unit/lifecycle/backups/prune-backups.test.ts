@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { formatManifest } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { listBackups, pruneBackups, takeBackup } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, ScriptedCluster } from '../scripted-cluster.ts';
@@ -157,6 +158,9 @@ it.each<[string, unknown, unknown, string]>([
   ['options that were not awaited', { last: 1 }, Promise.resolve({ planOnly: true }), 'options'],
   ['a misspelt rule beside a valid one', { last: 1, keepLast: 3 }, { nowMs }, 'keep.keepLast'],
   ['a dry run among the rules', { last: 1, dryRun: true }, { nowMs }, 'retention.dryRun'],
+  ['a cluster ID under another name', { last: 1 }, { cluster: crypto.randomUUID() }, 'cluster'],
+  ['a list of prefixes', { last: 1 }, { prefixes: ['staging'] }, 'prefixes'],
+  ['a dry run under another name', { last: 1 }, { dry: true }, 'dry'],
   ['null as the rules', null, { nowMs }, 'keep'],
 ])('pruneBackups rejects %s and deletes nothing', async (_, keep, options, where) => {
   const [store] = await threeBackups();
@@ -166,4 +170,10 @@ it.each<[string, unknown, unknown, string]>([
 
 it('pruneBackups treats the false of "condition && options" as no options', async () => {
   await expect(pruneBackups(new MemoryStore(), { last: 1 }, false as never)).resolves.toEqual([]);
+});
+
+it('pruneBackups only warns of the name of a cluster in a shared object', async () => {
+  const warnings = captureWarnings();
+  await pruneBackups(new MemoryStore(), { last: 1 }, { cluster: 'production' } as never);
+  expect(warnings).toEqual([expect.stringContaining('"cluster" has no effect')]);
 });

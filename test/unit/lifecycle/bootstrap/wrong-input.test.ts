@@ -9,6 +9,8 @@ const pending = Promise.resolve(() => {});
 
 it.each<[string, object, unknown]>([
   ['keyStore', {}, { keyStore }],
+  ['keyFile', {}, { keyFile: 'keys.json' }],
+  ['onKey', {}, { onKey() {} }],
   ['request.keyStore', { keyStore }, {}],
   ['request.onKeys', { onKeys() {} }, {}],
   ['onKeys', {}, { onKeys: pending }],
@@ -30,6 +32,7 @@ it('initCluster without onKeys returns the keys', async () => {
 
 it.each<[string, object]>([
   ['revoke_root_token', { revoke_root_token: false }],
+  ['init.revokeRootToken', { init: { ...init, revokeRootToken: false } }],
   ['init.pgpKeys', { init: { ...init, pgpKeys: ['a', 'b', 'c'] } }],
   ['pgp_keys', { pgp_keys: ['a', 'b', 'c'] }],
   ['keyStore', { onKeys: undefined, keyStore: null }],
@@ -43,6 +46,30 @@ it.each<[string, object]>([
   const { nodes, run } = emptyServers();
   expect(await failure(run(plan))).toMatchObject({ code: 'INVALID_INPUT', where });
   expect(await nodes[0]!.vault.sys.initialized()).toBe(false);
+});
+
+it('bootstrapCluster rejects revoke_root_token: false among its options', async () => {
+  const running = bootstrapCluster(emptyServers().nodes, { init, onKeys() {} }, {
+    revoke_root_token: false,
+  } as never);
+  expect(await failure(running)).toMatchObject({ where: 'options.revoke_root_token' });
+});
+
+it('bootstrapCluster keeps the root token if configure changes the plan to say so', async () => {
+  const { nodes } = emptyServers();
+  const tokens = { root: '', admin: '' };
+  const plan: Parameters<typeof bootstrapCluster>[1] = {
+    init,
+    onKeys: keys => void Object.assign(tokens, { root: keys.root_token }),
+    policies: { admin: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }' },
+    async configure(root) {
+      tokens.admin = (await root.auth.token.create({ policies: ['admin'] }, { orphan: true })).client_token;
+      Object.assign(plan, { revokeRootToken: false });
+    },
+    admin: async vault => vault.withToken(tokens.admin),
+  };
+  await bootstrapCluster(nodes, plan);
+  expect((await nodes[0]!.vault.withToken(tokens.root).auth.token.lookupSelf()).policies).toEqual(['root']);
 });
 
 it('bootstrapCluster needs no place for the keys of a cluster that exists', async () => {
