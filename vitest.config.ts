@@ -20,7 +20,7 @@ const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = 
   test: () => [unitProject(), contractProject(defaultFake, 'leader')].map(withLeakGuard),
   slow: () => [
     slowProject('slow:ci', slowInCi),
-    slowProject('slow', ['test/**/*.slow.ts'], slowInCi),
+    withIncidents(slowProject('slow', ['test/**/*.slow.ts'], slowInCi)),
     ...fakeTargets.filter(id => id !== defaultFake).map(id => contractProject(id, 'leader')),
     ...fakeTargets.flatMap(throughOtherEntries),
   ],
@@ -32,8 +32,11 @@ const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = 
     ]),
     harnessProject(),
   ],
-  interop: () => [interopProject()],
-  long: () => selectedFlavors().flatMap(id => [longProject(id), historiesProject(id), loadProject(id)]),
+  interop: () => [interopProject()].map(withIncidents),
+  long: () =>
+    selectedFlavors()
+      .flatMap(id => [longProject(id), historiesProject(id), loadProject(id)])
+      .map(withIncidents),
 };
 
 const config: ViteUserConfigFnObject = ({ mode }) => {
@@ -71,6 +74,12 @@ export default config;
 /** Only `npm test` has the guard. In other modes, files share real servers or measure memory. */
 function withLeakGuard({ test }: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
   return { test: { ...test, setupFiles: ['test/support/leak-guard.ts', test?.setupFiles ?? []].flat() } };
+}
+
+function withIncidents({ test }: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
+  return {
+    test: { ...test, setupFiles: ['test/support/allow-incident-warnings.ts', test?.setupFiles ?? []].flat() },
+  };
 }
 
 function unitProject(): TestProjectInlineConfiguration {

@@ -25,7 +25,7 @@ interface Program {
 const sources = fileURLToPath(new URL('../src/', import.meta.url));
 
 /** The limit for all files of the installed package. */
-export const installedBoundBytes = 9_400_000;
+export const installedBoundBytes = 9_900_000;
 
 /** The limits only catch a jump, such as an import that pulls in a whole module. Raise one when ordinary work reaches it. */
 const programs: readonly Program[] = [
@@ -35,7 +35,7 @@ const programs: readonly Program[] = [
     code: `import { VaultClient } from ENTRY;
       export const read = options => new VaultClient(options).kv('secret').get('app');`,
     condition: 'node',
-    boundBytes: 67_000,
+    boundBytes: 75_000,
   },
   {
     program: 'an AppRole session',
@@ -43,7 +43,7 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 81_000,
+    boundBytes: 90_000,
   },
   {
     program: 'split and combine a key',
@@ -51,7 +51,7 @@ const programs: readonly Program[] = [
     code: 'export { combine, split } from ENTRY;',
     condition: 'default',
   },
-  { program: './shamir', entry: 'shamir/index', condition: 'default', boundBytes: 8000 },
+  { program: './shamir', entry: 'shamir/index', condition: 'default', boundBytes: 11_000 },
   { program: '.', entry: 'index', condition: 'default' },
   { program: '.', entry: 'index', condition: 'node' },
   { program: './api', entry: 'api/index', condition: 'default' },

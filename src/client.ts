@@ -261,7 +261,11 @@ export class VaultClient implements Requester {
     return authority !== undefined && !authority.isFixed && linkedSession(this) === undefined;
   }
 
-  /** @internal */
+  /**
+   * Returns whether this client sends that token, or `undefined` if it has none or cannot know.
+   *
+   * @internal
+   */
   usesToken(token: string): boolean | undefined {
     return this.#scope.authority?.usesToken?.(token);
   }

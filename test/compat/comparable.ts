@@ -19,6 +19,10 @@ export function comparable(text: string): string {
       .replaceAll(/^\s+(?:#private;|private .*;)$|\bprotected /gm, '')
       // Two copies of a conditional type with an open argument never fit. `Routes` and `VaultErrorOf` are compared instead.
       .replaceAll(/\brequest<Route extends .*;/g, 'request(route: string, ...call: any[]): Promise<any>;')
+      // The same holds for an engine's operations, which `api-operations.slow.ts` compares one by one.
+      .replace(/(?<=function api)<Name extends EngineName>(.*)/, (_, rest) =>
+        rest.replaceAll(/\bName\b/g, "'transit'"),
+      )
       .replaceAll('error is VaultErrorOf<Code>', 'error is VaultError & { readonly code: Code }'),
   );
 }

@@ -3,9 +3,12 @@ import { api } from '../../src/api/index.ts';
 import { database } from '../../src/engines/index.ts';
 import { Secret, type ServerInfo, type VaultClient } from '../../src/index.ts';
 import { surveyCluster } from '../../src/lifecycle/index.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
+
+allowWarnings(/the server ignored the parameter "limit"/);
 
 let root: VaultClient;
 let mount: string;

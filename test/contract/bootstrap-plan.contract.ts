@@ -1,14 +1,18 @@
 /** `VAULT_LIFECYCLE_PLANS=300` plays more pairs of random plans. */
+
 import fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { type BootstrapPlan, bootstrapCluster } from '../../src/lifecycle/index.ts';
 import { writeShareDate } from '../../src/seal/shares/share-date.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { type State, stateOf } from '../unit/lifecycle/bootstrap/cluster-state.ts';
 import { randomSettings } from '../unit/lifecycle/bootstrap/random-plans.ts';
 import { policyOf } from '../unit/policy/policy-helpers.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import { target } from './target.ts';
+
+allowWarnings(/has no effect on Vault/);
 
 const numRuns = Number(process.env['VAULT_LIFECYCLE_PLANS'] ?? 5);
 const isVault = target().line.startsWith('vault');

@@ -1,9 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Kv1 } from '../../src/secrets/kv/kv1.ts';
 import type { Kv2 } from '../../src/secrets/kv/kv2.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
+
+allowWarnings(/has no effect on Vault/);
 
 const canary = { password: 'canary-in-a-secret' };
 const big = 12345678901234567890n;

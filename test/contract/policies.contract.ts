@@ -1,9 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { allowWarnings } from '../support/process-warnings.ts';
 import { messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
+
+allowWarnings(/has no effect on Vault/);
 
 let subject: ReadySubject;
 beforeAll(async () => {

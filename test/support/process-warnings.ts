@@ -2,12 +2,13 @@ import { onTestFinished, vi } from 'vitest';
 import { globalState } from '../../src/core/global-state.ts';
 
 /** The state of `warning-guard.ts`. */
-export const guard: { emitWarning?: typeof process.emitWarning; allowed: RegExp[] } = globalState(
-  'warning-guard',
-  {
-    allowed: [],
-  },
-);
+export const guard: {
+  emitWarning?: typeof process.emitWarning;
+  allowed: RegExp[];
+  allowedCodes?: RegExp | undefined;
+} = globalState('warning-guard', {
+  allowed: [],
+});
 
 /** Lets the package emit again what it emits only once. */
 export function forgetWarnings(): void {

@@ -8,14 +8,17 @@ import { forgetWarnings, guard } from './process-warnings.ts';
 // This file runs again for each test file, but the workers are shared.
 guard.emitWarning ??= process.emitWarning;
 guard.allowed = [];
+guard.allowedCodes = undefined;
 const listeners = process.listenerCount('warning');
 const unexpected: string[] = [];
 
 process.emitWarning = (warning: string | Error, ...rest: unknown[]) => {
-  const isOurs = String(Object(rest[0]).code).startsWith('VAULT_LIFECYCLE_');
+  const code = String(Object(rest[0]).code);
+  const isOurs = code.startsWith('VAULT_LIFECYCLE_');
   if (!isOurs || process.listenerCount('warning') > listeners)
     Reflect.apply(guard.emitWarning as CallableFunction, process, [warning, ...rest]);
-  else if (!guard.allowed.some(pattern => pattern.test(String(warning)))) unexpected.push(String(warning));
+  else if (!guard.allowedCodes?.test(code) && !guard.allowed.some(pattern => pattern.test(String(warning))))
+    unexpected.push(String(warning));
 };
 
 function check(): void {

@@ -21,7 +21,11 @@ export type Reads = 'own-writes' | 'leader' | 'any';
 export interface TokenAuthority {
   /** @internal True if the token is the same for every request. */
   readonly isFixed?: boolean;
-  /** @internal Returns whether this is one of the tokens that it supplies. */
+  /**
+   * Returns whether this is one of the tokens that it supplies.
+   *
+   * @internal
+   */
   usesToken?(token: string): boolean;
   /** Returns the token to send. */
   current(signal: AbortSignal | undefined): string | undefined | Promise<string | undefined>;

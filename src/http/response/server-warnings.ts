@@ -15,7 +15,7 @@ const routine: readonly RegExp[] = [
   // A secret's metadata that was read has this, even if the engine requires check-and-set.
   /cas_required" set to false, but is mandated by backend config/,
   // These follow every use of a documented value.
-  /^Supplying a custom ID for the token|^default-\w+ has no useful meaning/,
+  /^Supplying a custom ID for the token|^default-\w+ has no useful meaning|^policy name was converted/,
   /^Read access to this endpoint should be controlled/,
   // A root CA cannot have these URLs before it exists.
   /^This mount hasn't configured any authority information access/,

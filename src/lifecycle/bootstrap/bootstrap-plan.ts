@@ -144,6 +144,8 @@ export const planOptions: OptionTable<AnyBootstrapPlan> = {
   admin: 'protective callback',
   revokeRootToken: 'protective flag',
   wrapTtl: cannot.wrap,
+  // A plan from a file also has the addresses for the first argument.
+  nodes: 'unused',
 };
 
 /** Rejects a plan that cannot succeed, before any request is sent. */

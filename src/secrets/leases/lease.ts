@@ -10,7 +10,7 @@ import type { SecretData } from '../routes.ts';
 export interface LeaseClient extends Requester {
   readonly clock: Clock;
   readonly random: Random;
-  /** @internal */
+  /** True if the token may depend on the caller's async context. */
   readonly hasCallerTokens?: boolean;
 }
 

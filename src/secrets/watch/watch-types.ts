@@ -7,7 +7,7 @@ import type { LeaderReader } from '../leader-reader.ts';
 /** The client that a watch needs. `VaultClient` satisfies it. */
 export interface WatchSecretClient extends LeaderReader {
   readonly random: Random;
-  /** @internal */
+  /** True if the token may depend on the caller's async context. */
   readonly hasCallerTokens?: boolean;
 }
 

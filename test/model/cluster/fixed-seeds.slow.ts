@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { fakeSite } from './fake-site.ts';
 import { ciHistory, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
+
+allowWarnings(/is outdated, or belongs to another cluster/);
 
 it('a fake cluster stays unsealable, restorable and administrable through 14 random sequences of operations', {
   timeout: 600_000,

@@ -2,6 +2,7 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { inspections } from '../../contract/inspections.ts';
+import { allowWarnings } from '../../support/process-warnings.ts';
 import { sources } from '../public-api.ts';
 import { allGroups, allMethods } from './methods.ts';
 import type { Change } from './sample-arguments.ts';
@@ -20,6 +21,8 @@ import {
   variantsOf,
 } from './signatures.ts';
 import { type Callee, isRejected, tryCall, verdict } from './try-call.ts';
+
+allowWarnings(/"(?:planOnly|cas)" has no effect; the options are/);
 
 const named = <One extends Signature>(all: readonly One[]): [string, One][] =>
   all.map(one => [one.name, one]);

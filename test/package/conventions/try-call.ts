@@ -111,6 +111,7 @@ function plainSamples(): Samples {
     secret_threshold: 2,
     entries: [],
     threshold: 2,
+    Scheme: { shares: 3, threshold: 2 },
     'lintPolicy.text': 'path "a" { capabilities = ["read"] }',
     'holderFiles.holders': ['Alice', 'Bob'].map(name => ({ name, passphrase: true })),
     'tokenEntries.entries': [{ time: '', type: 'request', request: { operation: 'read', path: 'a' } }],

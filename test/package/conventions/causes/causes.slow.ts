@@ -4,6 +4,7 @@ import type ts from 'typescript';
 import { assert, describe, expect, it, onTestFinished } from 'vitest';
 import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { failureOf } from '../../../support/failure.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { isGroup } from '../methods.ts';
 import { allExports, fieldsOf, has, isClient, signatureOf } from '../signatures.ts';
 import { causes, usualNeeds } from './causes.ts';
@@ -11,6 +12,8 @@ import { expectNamed, expectText, textOf } from './expect-named.ts';
 import { handles, type Running } from './handles.ts';
 import { type Call, type Procedure, procedures } from './procedures.ts';
 import { Site } from './site.ts';
+
+allowWarnings(/^certificateFiles: folder: cannot write/);
 
 /** The complete table takes minutes, so one part runs for every change, and the rest nightly. */
 const isNightly = process.env['VAULT_LIFECYCLE_CAUSES'] === 'nightly';
