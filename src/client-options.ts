@@ -175,11 +175,13 @@ export const clientOptions: OptionTable<AnyClientOptions> = {
 };
 
 /** Validates the options of a new client, and creates its scope. */
-export function createScope(given: AnyClientOptions): Scope {
+export function createScope(given: AnyClientOptions, extraArgument: object | undefined): Scope {
   if (typeof given !== 'object' || given === null || given instanceof URL)
     throw new InvalidInputError('options', 'must be an object with an address');
   const options = readOptions('VaultClient', given, clientOptions);
   warnOfClientOptions(propertiesOf(given));
+  if (extraArgument !== given)
+    readOptions('VaultClient', extraArgument, { namespace: { ignored: 'pass it in the first argument' } });
   const { address, nodes = [], token, namespace, headers, timeoutMs = 60_000, retry, onEvent } = options;
   const origins = [
     parseAddress(address),

@@ -16,6 +16,7 @@ import { InvalidInputError } from './core/errors.ts';
 import { methodGroup } from './core/method-group.ts';
 import { isPlain } from './core/options/form.ts';
 import { readOptions } from './core/options/read-options.ts';
+import type { AnyTable } from './core/options/table.ts';
 import type { Secret } from './core/secret.ts';
 import { linkedSession, linkSession } from './core/session-link.ts';
 import { parseAddress } from './http/request/build-url.ts';
@@ -41,6 +42,12 @@ import { Kv2 } from './secrets/kv/kv2.ts';
 import { Sys } from './sys/sys.ts';
 
 export type { ReadableHeaders, VaultClientOptions } from './client-options.ts';
+
+/** A cache's `kv` takes `namespace` in this place. */
+const afterMount: AnyTable = {
+  ...afterLastArgument,
+  namespace: { rejected: 'has no effect here; use vault.withNamespace(namespace).kv(mount)' },
+};
 
 /** Wraps a scope, so that the constructor can tell it from a user's options. */
 class Derived {
@@ -77,8 +84,8 @@ export class VaultClient implements Requester {
   constructor(options: VaultClientOptions<AnyClientOptions['headers'], string | Uint8Array>);
   // `ConstructorParameters` takes the last overload, and programs read the fields of that type.
   constructor(options: VaultClientOptions<ReadableHeaders>);
-  constructor(options: AnyClientOptions | Derived) {
-    this.#scope = options instanceof Derived ? options.scope : createScope(options);
+  constructor(options: AnyClientOptions | Derived, extraArgument?: object) {
+    this.#scope = options instanceof Derived ? options.scope : createScope(options, extraArgument);
     shareKvVersions(this, this.#scope);
   }
 
@@ -126,7 +133,7 @@ export class VaultClient implements Requester {
    */
   kv(mount: string): Kv2;
   kv(mount: string, extraArgument?: object): Kv2 {
-    readOptions('vault.kv', extraArgument, afterLastArgument, this);
+    readOptions('vault.kv', extraArgument, afterMount, this);
     return methodGroup(Kv2, this, mount);
   }
 
@@ -142,7 +149,7 @@ export class VaultClient implements Requester {
    */
   kv1(mount: string): Kv1;
   kv1(mount: string, extraArgument?: object): Kv1 {
-    readOptions('vault.kv1', extraArgument, afterLastArgument, this);
+    readOptions('vault.kv1', extraArgument, afterMount, this);
     return methodGroup(Kv1, this, mount);
   }
 
@@ -157,7 +164,7 @@ export class VaultClient implements Requester {
    */
   secrets(mount: string): AnyKv;
   secrets(mount: string, extraArgument?: object): AnyKv {
-    readOptions('vault.secrets', extraArgument, afterLastArgument, this);
+    readOptions('vault.secrets', extraArgument, afterMount, this);
     return methodGroup(AnyKv, this, mount);
   }
 

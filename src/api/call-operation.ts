@@ -30,7 +30,12 @@ export interface OperationOptions extends CallOptions, Pick<RequestOptions, 'wra
 
 const passedOn = { repeat: 'value', wrapTtl: 'protective value', expect: 'undeclared' } as const;
 const notFields = { ignored: 'pass the fields as the second argument' };
-const queryOptions: OptionTable<OperationOptions> = { ...reading, ...passedOn, query: notFields };
+const queryOptions: OptionTable<OperationOptions> = {
+  ...reading,
+  ...passedOn,
+  query: notFields,
+  version: notFields,
+};
 const bodyOptions: OptionTable<OperationOptions> = {
   ...writing,
   ...passedOn,

@@ -46,7 +46,7 @@ export function checkFields(call: FieldsOfCall): object | undefined {
     warnOnce(`${where} fields`, `${where}: the second argument ${problem}; pass { version: 2 } or the like`);
     return undefined;
   }
-  const { data, cas, options, signal, namespace } = propertiesOf(fields);
+  const { data, cas, options, signal, namespace, token } = propertiesOf(fields);
   // KV version 2 ignores a `cas` beside `data`, and overwrites the secret.
   const hasLostCas = cas !== undefined && typeof data === 'object' && propertiesOf(options).cas === undefined;
   if (isBody && hasLostCas && path.includes('/data/'))
@@ -57,6 +57,8 @@ export function checkFields(call: FieldsOfCall): object | undefined {
     // Servers ignore an unknown field in a body, so the write still succeeds.
     warnOnce(`${where} signal`, `signal: ${problem}`);
   }
+  // KV has no such parameter, and the token would be logged with the URL.
+  if (!isBody && token !== undefined && isKv2Path(`${path}/name`)) checkIdentity('token', token, call.client);
   if (verb !== 'delete') return fields;
   readOptions(where, fields, isKv2Path(path) ? { ...inAnyDelete, ...inKvDelete } : inAnyDelete);
   if (namespace !== undefined) checkNamespaceField(call, namespace);

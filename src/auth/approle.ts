@@ -17,7 +17,7 @@ import {
   writing,
   writingUnwrapped,
 } from '../http/request/call-options.ts';
-import { secretIdLimits, withRoleLimits } from '../http/request/check-limits.ts';
+import { appRoleLimits, checkLimits, secretIdLimits, withRoleLimits } from '../http/request/check-limits.ts';
 import { checkRequest, checkRole } from '../http/request/check-request.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping, wrappingOptions } from '../http/request/wrapping-options.ts';
@@ -166,6 +166,8 @@ export class AppRoleApi {
     request: WithSecrets<AppRoleRequest, 'role_id'> | EditedRole,
     options?: CallOptions,
   ): Promise<void> {
+    // The `ttl` of shared options may be meant for a wrapping token.
+    checkLimits(appRoleLimits, request, { ...options, ttl: undefined });
     const own = readCall('approle.writeRole', options, writing, this.#requester);
     checkRole('approle.writeRole', request ?? {}, '{ token_policies, token_ttl }');
     const route = 'POST /auth/{+approle}/role/{role}';

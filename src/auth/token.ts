@@ -2,6 +2,7 @@ import type { Duration } from '../core/duration.ts';
 import type { AuthEnvelope, AuthInfo, Envelope, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { methodGroup } from '../core/method-group.ts';
+import { checkIdentity } from '../core/options/identity.ts';
 import { misplacedIn, type OptionTable, wrongForm } from '../core/options/table.ts';
 import { propertiesOf } from '../core/properties-of.ts';
 import { revealToken, type Secret, type WithSecrets } from '../core/secret.ts';
@@ -188,6 +189,8 @@ export class TokenApi {
    * Request: `POST /auth/token/revoke-self`. Permissions: any. Retries: only when nothing was sent.
    */
   async revokeSelf(options?: CallOptions): Promise<void> {
+    // A caller who names another token does not want to lose the client's own.
+    checkIdentity('token', options, this.#requester);
     const own = readCall('token.revokeSelf', options, writing, this.#requester);
     await this.#requester.request('POST /auth/token/revoke-self', own);
   }

@@ -1,3 +1,4 @@
+import { InvalidInputError } from '../core/errors.ts';
 import { revealToken, type Secret } from '../core/secret.ts';
 import { aboutToken, readCall, writing } from '../http/request/call-options.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -26,7 +27,7 @@ export class CapabilitiesApi {
    */
   async self(paths: readonly string[], options?: CallOptions): Promise<Capabilities> {
     const own = readCall('sys.capabilities.self', options, writing, this.#requester);
-    const call = { ...own, needs: ['data'], body: { paths }, repeat: 'safe' } as const;
+    const call = { ...own, needs: ['data'], body: { paths: checkPaths(paths) }, repeat: 'safe' } as const;
     return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities-self', call)).data);
   }
 
@@ -44,7 +45,7 @@ export class CapabilitiesApi {
     const call = {
       ...own,
       needs: ['data'],
-      body: { token: revealToken(token), paths },
+      body: { token: revealToken(token), paths: checkPaths(paths) },
       repeat: 'safe',
     } as const;
     return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities', call)).data);
@@ -57,7 +58,12 @@ export class CapabilitiesApi {
    */
   async ofAccessor(accessor: string, paths: readonly string[], options?: CallOptions): Promise<Capabilities> {
     const own = readCall('sys.capabilities.ofAccessor', options, writing, this.#requester);
-    const call = { ...own, needs: ['data'], body: { accessor, paths }, repeat: 'safe' } as const;
+    const call = {
+      ...own,
+      needs: ['data'],
+      body: { accessor, paths: checkPaths(paths) },
+      repeat: 'safe',
+    } as const;
     return pickPaths(paths, (await this.#requester.request('POST /sys/capabilities-accessor', call)).data);
   }
 }
@@ -65,4 +71,9 @@ export class CapabilitiesApi {
 /** For a single path, the server repeats the result as `capabilities`. */
 function pickPaths(paths: readonly string[], found: Capabilities): Capabilities {
   return Object.fromEntries(paths.map(path => [path, found[path] ?? []]));
+}
+
+function checkPaths(paths: readonly string[]): readonly string[] {
+  if (Array.isArray(paths)) return paths;
+  throw new InvalidInputError('paths', 'must be an array, such as ["secret/data/app"]');
 }

@@ -53,6 +53,10 @@ export async function enableMount(
     if (isRequested(value) && !isSame(value, applied)) warnOfNoEffect(method, field, advice);
   };
   check('config.user_lockout_config', config.user_lockout_config, 'pass it to sys.auth.tune');
+  const { version, default_lease_ttl, max_lease_ttl } = propertiesOf(request);
+  check('version', version && String(version), 'pass it in "options"', String(request.options?.version));
+  check('default_lease_ttl', default_lease_ttl, 'pass it in "config"', config.default_lease_ttl);
+  check('max_lease_ttl', max_lease_ttl, 'pass it in "config"', config.max_lease_ttl);
   check('config.description', config.description, 'pass it beside "config"', request.description);
   check('config.options', config.options, 'pass it beside "config"', request.options);
   check('plugin_version', request.plugin_version, 'pass it in "config"', config.plugin_version);
@@ -95,6 +99,8 @@ export async function tuneMount(
   }
   const body = withLockoutConfig(withoutFields(tune, ['force_no_cache', 'external_entropy_access']));
   await vault.request(`POST /sys/${table}/{+path}/tune`, { ...call, body, repeat: 'safe' });
+  if (isRequested(propertiesOf(given).config))
+    warnOfNoEffect(method, 'config', 'move its settings one level up');
   for (const name of ['allowed_managed_keys', 'delegated_auth_accessors'] as const) {
     if (table === 'auth' && isRequested(body?.[name]))
       warnOfNoEffect(method, name, 'it can only be tuned for a secrets engine');

@@ -17,6 +17,7 @@ const aliases: Readonly<Record<string, readonly string[]>> = {
   vaultaddr: ['address'],
   addresses: ['nodes'],
   vaulttoken: ['token'],
+  revoketoken: ['revoke'],
   rolename: ['role'],
   mountpath: ['mount'],
   mountpoint: ['mount'],
@@ -30,7 +31,7 @@ const plainName = /^(?:[A-Za-z][a-z]{0,15}|TTL)(?:[A-Z_-][a-z]{1,15}){0,6}(?:TTL
 
 /** Returns whether a key can be shown in a message. */
 export function isPlainName(key: string): boolean {
-  return plainName.test(key);
+  return plainName.test(key.replace(/(?<=sha)256$/i, ''));
 }
 
 /** Returns a name without what spellings differ in: case, `_`, `-` and a unit such as `Ms`. */
@@ -39,18 +40,21 @@ export function normalize(name: string): string {
 }
 
 /**
- * Returns the name of which `key` is another spelling. A slip of one letter counts only in a long name, and not as a
- * suffix, because `unsealKeys` is another word than `unsealKey`.
+ * Returns whether a key is a name with a slip of one letter. That counts only in a long name, and not as a suffix,
+ * because `unsealKeys` is another word than `unsealKey`.
  */
+export function isSlip(key: string, name: string): boolean {
+  const [given, right] = [normalize(key), normalize(name)];
+  return name.length >= 8 && !given.startsWith(right) && distance(given, right) === 1;
+}
+
+/** Returns the name of which `key` is another spelling. */
 export function respell(key: string, names: readonly string[]): string | undefined {
   const given = normalize(key);
   return (
     names.find(name => normalize(name) === given) ??
     (Object.hasOwn(aliases, given) ? aliases[given]?.find(name => names.includes(name)) : undefined) ??
-    names.find(
-      name =>
-        name.length >= 8 && !given.startsWith(normalize(name)) && distance(given, normalize(name)) === 1,
-    )
+    names.find(name => isSlip(key, name))
   );
 }
 

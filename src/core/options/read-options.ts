@@ -3,7 +3,7 @@ import { warnOnce } from '../warn-once.ts';
 import { meaningOf } from './flags.ts';
 import { formOf, isIndexOfMap, isPlain } from './form.ts';
 import { checkIdentity } from './identity.ts';
-import { isPlainName, nearestName, respell } from './names.ts';
+import { isPlainName, nearestName, normalize, respell } from './names.ts';
 import { type AnyTable, type OptionTable, otherKeys, type Rule, wrongForm } from './table.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -94,7 +94,8 @@ function read(reading: Reading, given: object): Fields {
   for (const name of ['token', 'namespace'] as const) {
     if (Object.hasOwn(options, name) || table[name] === 'unused' || !isSet(fields[name])) continue;
     const advice = reading.path === '' ? checkIdentity(name, fields[name], reading.client) : 'leave it out';
-    if (advice !== undefined && (isPlain(given) || name === 'namespace')) warnOfKey(reading, name, advice);
+    if (advice !== undefined && (isPlain(given) || name === 'namespace'))
+      warnOfKey(reading, name, reading.client === undefined ? 'leave it out' : advice);
   }
   return options;
 }
@@ -176,6 +177,12 @@ function checkOtherKey(reading: Reading, key: string, given: Fields, options: Fi
       path.slice(0, -1) || where,
       `has ${isPlainName(key) ? `no option "${key}"` : 'an unknown option (name not shown, it may be a secret)'}; there are ${namesOf(table).join(', ')}`,
     );
+  if (
+    table.token === undefined &&
+    table[otherKeys] === undefined &&
+    /^(?:client|vault)token$/.test(normalize(key))
+  )
+    checkIdentity('token', value, reading.client);
   // The other keys of a class instance are its own state.
   if (value === undefined || shared.has(key) || table[otherKeys] === 'pass' || !isPlain(given)) return;
   const names = namesOf(table);

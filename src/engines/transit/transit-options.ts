@@ -17,6 +17,8 @@ import type {
 const common: OptionTable<CallOptions> = {
   signal: 'value',
   timeoutMs: 'value',
+  onEvent: 'unused',
+  onProgress: 'unused',
   [otherKeys]: 'pass',
   [wrongForm]: given => {
     // Text or bytes in this place are most likely a context or associated data.

@@ -1,6 +1,6 @@
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { normalize } from '../../core/options/names.ts';
+import { isSlip, normalize } from '../../core/options/names.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 
 /** A field that restricts a new credential. */
@@ -28,7 +28,7 @@ export const tokenLimits: Limits = [
   },
   {
     field: 'ttl',
-    mistakenAs: ['token_ttl', 'lease_duration', 'creation_ttl'],
+    mistakenAs: ['token_ttl', 'lease_duration', 'creation_ttl', 'expires_in'],
     alternatives: ['lease', 'period'],
     isImplied: expiresWithin,
   },
@@ -56,6 +56,18 @@ export const secretIdLimits: Limits = [
     inRole: ['secret_id_bound_cidrs', 'bound_cidr_list'],
   },
   { field: 'token_bound_cidrs' },
+];
+
+/** Other kinds of role have these names, but an AppRole ignores them, and its response has no body to say so. */
+export const appRoleLimits: Limits = [
+  { field: 'token_ttl', mistakenAs: ['ttl'] },
+  { field: 'token_max_ttl', mistakenAs: ['max_ttl'] },
+  { field: 'secret_id_ttl' },
+  {
+    field: 'secret_id_num_uses',
+    mistakenAs: ['num_uses', 'secret_id_uses'],
+    alternatives: ['token_num_uses'],
+  },
 ];
 
 export const certificateLimits: Limits = [
@@ -126,11 +138,10 @@ export function findLimit(
   names: readonly string[],
   isKept?: (key: string, value: unknown) => boolean,
 ): string | undefined {
-  const wanted = names.map(normalize);
+  const isMeant = (key: string): boolean =>
+    names.some(name => normalize(name) === normalize(key) || isSlip(key, name));
   const entries = Object.entries(propertiesOf(given));
-  return entries.find(
-    ([key, value]) => wanted.includes(normalize(key)) && restricts(key, value) && !isKept?.(key, value),
-  )?.[0];
+  return entries.find(([key, value]) => isMeant(key) && restricts(key, value) && !isKept?.(key, value))?.[0];
 }
 
 /** Whether a token cannot outlive this duration, however often it is renewed. */

@@ -213,7 +213,8 @@ function unknownNames({ names, backups, orphans, unreadable }: Inventory): strin
 function rejectLostFilter(options: Readonly<Record<string, unknown>>): void {
   if (!isPlain(options)) return;
   for (const [key, value] of Object.entries(options)) {
-    const name = nearestName(key, filtersLike([value].flat()[0]));
+    const meant = /^(?:preview|simulate|what_?if)$/i.test(key) ? 'planOnly' : key;
+    const name = nearestName(meant, filtersLike([value].flat()[0]));
     if (name !== undefined && options[name] === undefined)
       throw new InvalidInputError(key, `has no effect; the option is called "${name}"`);
   }

@@ -4,6 +4,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { formOf } from '../../core/options/form.ts';
 import { cannot, type OptionTable } from '../../core/options/table.ts';
 import type { Secret } from '../../core/secret.ts';
+import { appRoleLimits, checkLimits } from '../../http/request/check-limits.ts';
 import { checkRequest, checkRole } from '../../http/request/check-request.ts';
 import type { AutopilotUpdate } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
@@ -213,6 +214,7 @@ function checkRequests({ init, autopilot, audit, mounts, policies, appRoles }: A
   for (const [where, role] of partsOf('appRoles', appRoles).flatMap(mount => partsOf(...mount))) {
     if (formOf(role) !== undefined)
       throw new InvalidInputError(where, 'must be a role, as in { approle: { app: { token_policies } } }');
+    checkAt(where, () => checkLimits(appRoleLimits, role));
     checkAt(where, () => checkRole('approle.writeRole', role, '{ token_policies }'));
   }
 }

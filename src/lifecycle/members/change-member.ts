@@ -143,6 +143,8 @@ async function change(
   handlers: ChangeHandlers,
 ): Promise<MembershipResult> {
   const client = clientOf(vault);
+  if (typeof requested.id === 'object' && requested.id !== null)
+    throw new InvalidInputError('id', 'must be the node ID, as a string');
   const own = readOptions(`${requested.kind}Node`, options, membershipOptions, client);
   return await resumable(`${requested.kind} ${requested.id}`, () =>
     reportSilence(own, planning(changeSteps, requested.id), (signal, onProgress) =>

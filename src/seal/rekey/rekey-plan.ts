@@ -61,6 +61,7 @@ const rekeyPlanOptions: OptionTable<RekeyPlan> = {
   datePolicy: 'value',
   compromised: 'protective safeguard',
   allowSingleShare: 'strict flag',
+  keys: { ignored: 'the old shares are called "shares"' },
   recovery_pgp_keys: { ignored: 'a rekey takes "pgp_keys", also for recovery keys' },
   planOnly: cannot.plan,
   wrapTtl: cannot.wrap,

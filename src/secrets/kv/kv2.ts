@@ -181,7 +181,14 @@ export class Kv2 {
    * const { version } = await vault.kv('secret').write('app/db', { user: 'app', password: 'hunter2' });
    * ```
    */
-  async write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<Kv2VersionInfo> {
+  write(path: string, data: SecretInput, options?: Kv2WriteOptions): Promise<Kv2VersionInfo>;
+  async write(
+    path: string,
+    data: SecretInput,
+    options?: Kv2WriteOptions,
+    surplus?: object,
+  ): Promise<Kv2VersionInfo> {
+    readOptions('kv.write', surplus, afterLastArgument, this.#requester);
     return await this.#write('POST /{+kv2}/data/{+path}', path, data, options);
   }
 
@@ -480,7 +487,7 @@ function versionNumber(where: string, value: unknown): number {
 }
 
 function versionNumbers(values: readonly number[]): readonly number[] {
-  if (!Array.isArray(values) || values.length === 0)
-    throw new InvalidInputError('versions', 'must contain at least one version');
+  if (!Array.isArray(values)) throw new InvalidInputError('versions', 'must be an array, such as [2]');
+  if (values.length === 0) throw new InvalidInputError('versions', 'must contain at least one version');
   return values.map((value, index) => versionNumber(`versions[${index}]`, value));
 }

@@ -74,6 +74,7 @@ describe.each([
 it.each(places)('$title takes the keys that programs share, and undefined ones', async ({ one, index }) => {
   const alone = await reactionTo(one, { path: [index, 'colour'], value: undefined });
   const shared = await reactionTo(one, { path: [index, 'onProgress'], value: () => {} });
+  expect(isRejected(shared, 'onProgress: is not an option')).toBe(false);
   expect([...alone.warnings, ...shared.warnings].filter(text => /colour|onProgress/.test(text))).toEqual([]);
 });
 

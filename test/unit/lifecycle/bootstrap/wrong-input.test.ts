@@ -39,6 +39,7 @@ it.each<[string, object]>([
   ['keyStore', { keyStore: { ...keyStore, save: undefined } }],
   ['deliver', { deliver: pending }],
   ['appRoles.approle.app.secretIdTtl', { appRoles: { approle: { app: { secretIdTtl: '1h' } } } }],
+  ['appRoles.approle.app.max_ttl', { appRoles: { approle: { app: { max_ttl: '1h' } } } }],
   ['appRoles.app.token_policies', { appRoles: { app: { token_policies: ['app'] } } }],
   ['mounts.secret', { mounts: { secret: 'kv-v2' } }],
   ['policies', { policies: Promise.resolve({}) }],
