@@ -15,10 +15,12 @@ import type { Clock, Random } from './core/clock.ts';
 import { InvalidInputError } from './core/errors.ts';
 import { methodGroup } from './core/method-group.ts';
 import { isPlain } from './core/options/form.ts';
+import { checkIdentity } from './core/options/identity.ts';
 import { readOptions } from './core/options/read-options.ts';
 import type { AnyTable } from './core/options/table.ts';
-import type { Secret } from './core/secret.ts';
+import { revealIfSecret, type Secret } from './core/secret.ts';
 import { linkedSession, linkSession } from './core/session-link.ts';
+import { warnOnce } from './core/warn-once.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { Call, Reads, Reply, TokenAuthority } from './http/request/call.ts';
 import { afterLastArgument, readRawCall } from './http/request/call-options.ts';
@@ -277,6 +279,24 @@ export class VaultClient implements Requester {
     return this.#scope.authority?.usesToken?.(token);
   }
 
+  /**
+   * Warns, because other libraries change their token this way.
+   *
+   * @internal
+   */
+  set token(value: unknown) {
+    keepAssigned(this, 'token', value, this.usesToken(String(revealIfSecret(value))) === true);
+  }
+
+  /**
+   * Warns, because other libraries change their namespace this way.
+   *
+   * @internal
+   */
+  set namespace(value: unknown) {
+    keepAssigned(this, 'namespace', value, checkIdentity('namespace', value, this) === undefined);
+  }
+
   /** @internal */
   get requestNamespace(): string | undefined {
     return this.#scope.namespace;
@@ -392,4 +412,20 @@ export class VaultClient implements Requester {
 function clientWith(scope: Scope): VaultClient {
   const derived: unknown = new Derived(scope);
   return linkSession(new VaultClient(derived as VaultClientOptions), linkedSession(scope.authority));
+}
+
+/** The value stays readable, because a subclass may keep it for its own use. */
+function keepAssigned(
+  client: object,
+  name: 'token' | 'namespace',
+  value: unknown,
+  isInEffect: boolean,
+): void {
+  Object.defineProperty(client, name, { value, writable: true, enumerable: true, configurable: true });
+  if (isInEffect || value === undefined || value === null) return;
+  const method = name === 'token' ? 'withToken' : 'withNamespace';
+  warnOnce(
+    `VaultClient.${name}`,
+    `VaultClient: assigning "${name}" has no effect; use the client that ${method} returns`,
+  );
 }

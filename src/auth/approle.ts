@@ -3,6 +3,7 @@ import type { AuthInfo, WrapInfo } from '../core/envelope.ts';
 import { InvalidInputError, isVaultError } from '../core/errors.ts';
 import { isSame } from '../core/json.ts';
 import type { OptionTable } from '../core/options/table.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import { credentialText, revealIfSecret, type Secret, type WithSecrets } from '../core/secret.ts';
 import { withoutFields } from '../core/without-fields.ts';
 import { describeRequest } from '../http/errors/describe-request.ts';
@@ -22,7 +23,7 @@ import { checkRequest, checkRole } from '../http/request/check-request.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping, wrappingOptions } from '../http/request/wrapping-options.ts';
 import { type ListOptions, listOptions, listPages } from '../http/response/list-keys.ts';
-import { warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
+import { warnOfNoEffect, warnOfUnsupportedFields } from '../http/response/unsupported-fields.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import { AuthMountMissingError } from './auth-mount-missing-error.ts';
@@ -193,6 +194,8 @@ export class AppRoleApi {
       const body = withoutFields(withEditedNames(call.body, current), unchanged);
       await this.#requester.request(route, { ...call, body });
     }
+    for (const name of ['policy', 'token_policy'])
+      if (propertiesOf(request)[name]) warnOfNoEffect('approle.writeRole', name, 'use "token_policies"');
     const ignoredBy = { openbao: { alias_metadata }, vault: { token_strictly_bind_ip } };
     await warnOfUnsupportedFields(this.#requester, 'approle.writeRole', ignoredBy, own);
   }

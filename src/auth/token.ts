@@ -203,6 +203,9 @@ export class TokenApi {
   async revoke(token: string | Secret, options?: CallOptions): Promise<void> {
     const own = readCall('token.revoke', options, writing, aboutToken(this.#requester, token));
     const call = { ...own, body: { token: revealToken(token) }, repeat: 'safe' } as const;
+    // Servers confirm the revocation of an unknown token. Only a custom ID can look like an accessor.
+    if (/^[A-Za-z0-9]{24}(?:\.\w+)?$/.test(call.body.token))
+      warnOfNoEffect('token.revoke', 'token', 'use revokeAccessor', 'if it is an accessor, as it seems');
     await this.#requester.request('POST /auth/token/revoke', call);
   }
 

@@ -6,6 +6,7 @@ import { readOptions } from '../../core/options/read-options.ts';
 import { type AnyTable, cannot, misplacedIn, otherKeys } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { placeholder } from '../../core/secret.ts';
+import { warnOnce } from '../../core/warn-once.ts';
 import type { Exchange } from '../errors/describe-request.ts';
 import type { OnStall, TransportRequest } from '../transport.ts';
 import { buildPath } from './build-url.ts';
@@ -76,6 +77,7 @@ export function prepare(
   const parsed = parseRoute(call.route);
   const writes = isWriteMethod(parsed.method);
   checkCall(call, writes, call.authority ?? sender.authority);
+  if (parsed.parts.length === 1 && call.methodName === undefined) warnOfUnusedParams(call);
   const path = buildPath(parsed, call.params, call.query);
   // If there is also a `body`, `rawBody` is just its exact serialization, and the request is not a stream.
   const streams = call.expect === 'stream' || (call.rawBody !== undefined && call.body === undefined);
@@ -141,6 +143,13 @@ function checkCall(call: Call, writes: boolean, authority: TokenAuthority | unde
   if (answerTimeoutMs !== undefined) checkTimeLimit('answerTimeoutMs', answerTimeoutMs);
   if (maxAnswerBytes !== undefined)
     checkNumber('maxAnswerBytes', maxAnswerBytes, { unit: 'bytes', max: Number.POSITIVE_INFINITY });
+}
+
+/** In other HTTP clients, `params` is the query. */
+function warnOfUnusedParams({ params }: Call): void {
+  if (params === undefined || Object.values(propertiesOf(params)).every(value => value === undefined)) return;
+  const problem = '"params" has no effect, because the route has no {name}; pass a query as "query"';
+  warnOnce('vault.send params', `vault.send: ${problem}`, 'INPUT', 'options');
 }
 
 /**
