@@ -284,7 +284,7 @@ export class VaultClient implements Requester {
    *
    * @internal
    */
-  set token(value: unknown) {
+  set token(value: string | Secret) {
     keepAssigned(this, 'token', value, this.usesToken(String(revealIfSecret(value))) === true);
   }
 
@@ -293,7 +293,7 @@ export class VaultClient implements Requester {
    *
    * @internal
    */
-  set namespace(value: unknown) {
+  set namespace(value: string) {
     keepAssigned(this, 'namespace', value, checkIdentity('namespace', value, this) === undefined);
   }
 

@@ -19,10 +19,8 @@ export function comparable(text: string): string {
       .replaceAll(/^\s+(?:#private;|private .*;)$|\bprotected /gm, '')
       // Two copies of a conditional type with an open argument never fit. `Routes` and `VaultErrorOf` are compared instead.
       .replaceAll(/\brequest<Route extends .*;/g, 'request(route: string, ...call: any[]): Promise<any>;')
-      // The same holds for an engine's operations, which `api-operations.slow.ts` compares one by one.
-      .replace(/(?<=function api)<Name extends EngineName>(.*)/, (_, rest) =>
-        rest.replaceAll(/\bName\b/g, "'transit'"),
-      )
+      // The same holds for the result of `api`. `EngineApi` is compared by itself, and each operation in `api-operations.slow.ts`.
+      .replace(/(?<=function api<.*): EngineApi<Name>;/, ': unknown;')
       .replaceAll('error is VaultErrorOf<Code>', 'error is VaultError & { readonly code: Code }'),
   );
 }

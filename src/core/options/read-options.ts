@@ -175,7 +175,7 @@ function checkOtherKey(reading: Reading, key: string, given: Fields, options: Fi
   if (isStrict(table))
     throw new InvalidInputError(
       path.slice(0, -1) || where,
-      `has ${isPlainName(key) ? `no option "${key}"` : 'an unknown option (name not shown, it may be a secret)'}; there are ${namesOf(table).join(', ')}`,
+      `has ${isPlainName(key) || name !== undefined ? `no option "${key}"` : 'an unknown option (name not shown, it may be a secret)'}; there are ${namesOf(table).join(', ')}`,
     );
   if (
     table.token === undefined &&
