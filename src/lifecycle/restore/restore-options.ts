@@ -119,7 +119,7 @@ export const restoreOptions: OptionTable<RestoreSnapshotOptions> = {
   timeoutMs: 'value',
   onProgress: 'callback',
   planOnly: cannot.plan,
-  expectedSha256: { rejected: 'this call compares no checksum; pass it to verifySnapshot first' },
+  expectedSha256: { ignored: 'this call compares no checksum; pass it to verifySnapshot first' },
 };
 
 export const notStarted: RestoreProgress = {

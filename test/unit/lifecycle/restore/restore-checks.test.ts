@@ -3,6 +3,7 @@ import { checkKeyChange } from '../../../../src/lifecycle/restore/key-change.ts'
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 import type { ScriptedCluster } from '../scripted-cluster.ts';
 import {
   clusterWith,
@@ -235,4 +236,12 @@ it.each([
   const cluster = clusterWith(plain, 'leader');
   expect(await verdictOn(cluster, {}, { force })).toBe('uploaded');
   expect(cluster.requests('raft/snapshot-force')).toHaveLength(path.endsWith('force') ? 1 : 0);
+});
+
+it('restoreSnapshot only warns of expectedSha256, because its options may also serve verifySnapshot', async () => {
+  const warnings = captureWarnings();
+  expect(await verdictOn(clusterWith(plain, 'leader'), {}, { expectedSha256: '0'.repeat(64) })).toBe(
+    'uploaded',
+  );
+  expect(warnings).toEqual([expect.stringContaining('"expectedSha256" has no effect')]);
 });
