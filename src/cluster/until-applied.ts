@@ -45,7 +45,16 @@ export function hasApplied({ appliedIndex }: Replica, index: bigint): boolean {
   return appliedIndex !== undefined && appliedIndex >= index;
 }
 
-/** Waits until the nodes have applied the raft entry at `index`. A timeout is a result, not an error. */
+/** Returns how many entries the nodes lack together. A node with an unknown index lacks all. */
+export function entriesBehind(nodes: readonly Replica[], index: bigint): number {
+  const lacking = ({ appliedIndex = 0n }: Replica): number => Math.max(0, Number(index - appliedIndex));
+  return nodes.reduce((sum, node) => sum + lacking(node), 0);
+}
+
+/**
+ * Waits until the nodes have applied the raft entry at `index`, or have come no closer for `timeoutMs`. A timeout is a
+ * result, not an error.
+ */
 export async function untilApplied<Node extends Replica>(
   index: bigint,
   wait: ReplicationWait<Node>,
@@ -57,5 +66,6 @@ export async function untilApplied<Node extends Replica>(
     return { index, nodes, behind, done: wait.isDone?.(behind, nodes) ?? behind.length === 0 };
   };
   const schedule = { ...wait, intervalMs: wait.intervalMs ?? 100, maxIntervalMs: wait.intervalMs ?? 1000 };
-  return await pollAtMost(poll, ({ done }) => done, schedule);
+  const remaining = ({ behind }: ReplicationStatus<Node>): number => entriesBehind(behind, index);
+  return await pollAtMost(poll, ({ done }) => done, { ...schedule, remaining });
 }

@@ -16,6 +16,48 @@ export function pollCall(
   return { signal, onRetry: failed };
 }
 
+interface Measured<State> {
+  /**
+   * Returns how much work is left, such as raft entries to apply, or `undefined` if a poll does not show it. The timeout
+   * starts again whenever that is less than ever before, so a large cluster gets the time that it needs.
+   */
+  readonly remaining?: ((state: State) => number | undefined) | undefined;
+}
+
+/** A timeout that starts again with each new minimum of the remaining work. Work that only fluctuates cannot prolong it. */
+export class Deadline {
+  readonly #clock: Clock;
+  readonly #timeoutMs: number;
+  #atMs: number;
+  #least: number | undefined;
+  #hasMoved = false;
+
+  constructor(clock: Clock, timeoutMs: number) {
+    this.#clock = clock;
+    this.#timeoutMs = timeoutMs;
+    this.#atMs = clock.monotonicMs() + timeoutMs;
+  }
+
+  /** The time until it expires, which is 0 or less afterwards. */
+  get leftMs(): number {
+    return this.#atMs - this.#clock.monotonicMs();
+  }
+
+  record(remaining: number | undefined): void {
+    if (remaining === undefined) return;
+    if (this.#least !== undefined && remaining < this.#least) {
+      this.#atMs = this.#clock.monotonicMs() + this.#timeoutMs;
+      this.#hasMoved = true;
+    }
+    this.#least = Math.min(remaining, this.#least ?? remaining);
+  }
+
+  /** Describes the expiry for an error message. */
+  describe(): string {
+    return `not reached within ${seconds(this.#timeoutMs)}${this.#hasMoved ? ' of the last progress' : ''}`;
+  }
+}
+
 interface PollSchedule extends WaitOptions {
   readonly clock: Clock;
   readonly timeoutMs: number;
@@ -30,10 +72,10 @@ interface PollSchedule extends WaitOptions {
 export async function pollAtMost<State>(
   poll: (failed: RecordFailure) => Promise<State>,
   done: (state: State) => boolean,
-  schedule: PollSchedule,
+  schedule: PollSchedule & Measured<State>,
+  deadline: Deadline = new Deadline(schedule.clock, schedule.timeoutMs),
 ): Promise<State> {
-  const { clock, timeoutMs, intervalMs, maxIntervalMs = intervalMs } = schedule;
-  const deadlineMs = clock.monotonicMs() + timeoutMs;
+  const { clock, intervalMs, maxIntervalMs = intervalMs } = schedule;
   let failure: VaultError | undefined;
   let current: VaultError | undefined;
   try {
@@ -42,7 +84,8 @@ export async function pollAtMost<State>(
       const state = await poll(error => {
         current = error;
       });
-      if (done(state) || clock.monotonicMs() >= deadlineMs) return state;
+      deadline.record(schedule.remaining?.(state));
+      if (done(state) || deadline.leftMs <= 0) return state;
       if (current !== undefined && current.message !== failure?.message) schedule.onFailure?.(current);
       failure = current;
       await sleep(clock, delayMs, schedule);
@@ -61,7 +104,7 @@ export function explainAbort(error: unknown, failure: unknown): unknown {
   return amendError(error, { message: withFailure(error.message, failure) });
 }
 
-export interface PollOptions<State> extends Pick<PollSchedule, 'onFailure'> {
+export interface PollOptions<State> extends Pick<PollSchedule, 'onFailure'>, Measured<State> {
   readonly clock: Clock;
   readonly where: string;
   /** The overall timeout. With 0, there is exactly one poll, however long it takes. */
@@ -97,15 +140,15 @@ export async function pollUntil<State>(
   options: PollOptions<State>,
 ): Promise<State> {
   const { clock, where, timeoutMs, signal, onPoll, missing } = options;
-  const { pollTimeoutMs = Number.POSITIVE_INFINITY } = options;
-  const deadlineMs = clock.monotonicMs() + timeoutMs;
+  const { pollTimeoutMs = Number.POSITIVE_INFINITY, remaining, ...schedule } = options;
+  const deadline = new Deadline(clock, timeoutMs);
   let last: State | undefined;
   let failure: VaultError | undefined;
   let limitMs = 0;
   const pollOnce = async (
     failed: RecordFailure,
   ): Promise<'done' | 'pending' | 'abandoned' | 'out-of-time'> => {
-    const remainingMs = Math.max(deadlineMs - clock.monotonicMs(), minPollTimeoutMs);
+    const remainingMs = Math.max(deadline.leftMs, minPollTimeoutMs);
     limitMs = timeoutMs > 0 ? Math.min(remainingMs, pollTimeoutMs) : pollTimeoutMs;
     let current: VaultError | undefined;
     const record: RecordFailure = error => {
@@ -125,14 +168,16 @@ export async function pollUntil<State>(
     if (result === undefined) return limitMs >= remainingMs ? 'out-of-time' : 'abandoned';
     last = result.value;
     if (done(last)) return 'done';
+    deadline.record(remaining?.(last));
     onPoll?.(last);
     return 'pending';
   };
-  const outcome = await pollAtMost(pollOnce, each => each === 'done' || each === 'out-of-time', options);
+  const isLast = (each: string): boolean => each === 'done' || each === 'out-of-time';
+  const outcome = await pollAtMost(pollOnce, isLast, schedule, deadline);
   if (outcome === 'done') return last as State;
   const timeoutNote =
     outcome === 'pending' ? '' : `; the last status check timed out after ${seconds(limitMs)}`;
-  const message = `${where}: not reached within ${seconds(timeoutMs)}: ${missing(last)}${timeoutNote}`;
+  const message = `${where}: ${deadline.describe()}: ${missing(last)}${timeoutNote}`;
   throw new VaultError('NOT_CONVERGED', withFailure(message, failure), { cause: failure });
 }
 

@@ -43,6 +43,35 @@ describe('pollUntil', () => {
     expect(await polling).toBe(4);
   });
 
+  it('waits past the timeout while the remaining work shrinks', async () => {
+    let left = 300;
+    const polling = poll(
+      async () => --left,
+      { remaining: seen => seen },
+      seen => seen === 0,
+    );
+    await pass(30_000);
+    expect(await polling).toBe(0);
+  });
+
+  it.each([
+    [
+      'stops shrinking',
+      (polls: number) => Math.max(0, 50 - polls),
+      15_000,
+      'within 10 s of the last progress: it',
+    ],
+    ['only fluctuates', (polls: number) => 6 - (polls % 2), 10_100, 'within 10 s: it'],
+    ['is unknown', () => undefined, 10_100, 'within 10 s: it'],
+  ])('times out if the remaining work %s', async (_, remaining, afterMs, text) => {
+    let polls = 0;
+    const polling = poll(async () => ++polls, { remaining });
+    await pass(afterMs - 300);
+    expect(vi.getTimerCount()).toBeGreaterThan(0);
+    await pass(300);
+    expect(await polling).toMatchObject({ code: 'NOT_CONVERGED', message: expect.stringContaining(text) });
+  });
+
   it('throws NOT_CONVERGED with the unmet condition at the timeout', async () => {
     const polling = poll(async () => false);
     await pass(10_100);
