@@ -37,6 +37,12 @@ export interface RestoreSnapshotOptions {
    */
   readonly force?: boolean | undefined;
   /**
+   * Throws `CLUSTER_MISMATCH` before the upload if the snapshot is another cluster's, or if that cannot be checked.
+   * `force` does not override it. Set it for every rollback: with a shared KMS key, servers accept any cluster's
+   * snapshot. Without it, such a snapshot gets a warning.
+   */
+  readonly rejectOtherCluster?: boolean | undefined;
+  /**
    * Accepts a snapshot from a newer server version or from the other product. That can leave the cluster
    * without an active node.
    *
@@ -109,6 +115,7 @@ export const restoreOptions: OptionTable<RestoreSnapshotOptions> = {
   restart: 'protective callback',
   shares: 'value',
   force: 'flag',
+  rejectOtherCluster: 'protective flag',
   allowVersionMismatch: 'strict flag',
   allowAuditMismatch: 'strict flag',
   allowDowntime: 'strict flag',
