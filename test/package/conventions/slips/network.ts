@@ -2,14 +2,18 @@ import { VaultClient } from '../../../../src/client.ts';
 import type { Clock } from '../../../../src/core/clock.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
+import { keyDecryptor, type SealedBlob } from '../../../../src/lifecycle/snapshot-reader/seals.ts';
 import { readFolder } from '../../../../src/secrets/index.ts';
+import { kmsKey } from '../../../../src/testing/cluster/kms.ts';
 import { createFakeCluster, type FakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { MemoryStore } from '../../../unit/lifecycle/memory-store.ts';
 import { memoryStore } from '../../../unit/seal/memory-store.ts';
 
-export const init = { secret_shares: 3, secret_threshold: 2 };
 export const ids = ['node1', 'node2', 'node3'] as const;
+
+/** With auto-unseal, all clusters use one KMS key, as a staging copy requires. The shares are then recovery shares. */
+export type Seal = 'shamir' | 'awskms';
 
 type Fake = FakeCluster<FakeFlavor>;
 
@@ -33,23 +37,43 @@ export class Network {
   readonly #fakes: Fake[] = [];
   /** A bootstrap records in the key store which cluster it is for, but takes longer than the fake's own setup. */
   readonly usesBootstrap: boolean;
+  readonly seal: Seal;
+  /** The restarts of members. */
   restarts = 0;
+  /** The snapshots that clients have uploaded. */
+  uploads = 0;
 
-  constructor(usesBootstrap: boolean) {
+  constructor(usesBootstrap: boolean, seal: Seal) {
     this.usesBootstrap = usesBootstrap;
+    this.seal = seal;
+  }
+
+  get init():
+    | { secret_shares: number; secret_threshold: number }
+    | { recovery_shares: number; recovery_threshold: number } {
+    return this.seal === 'shamir'
+      ? { secret_shares: 3, secret_threshold: 2 }
+      : { recovery_shares: 3, recovery_threshold: 2 };
+  }
+
+  /** Returns a function that decrypts as the clusters' KMS does. */
+  async kms(): Promise<(blob: SealedBlob) => Promise<Uint8Array>> {
+    const decrypt = await keyDecryptor(kmsKey({ type: this.seal })!);
+    return async blob => (await decrypt(blob))!;
   }
 
   /** Sites with the same arguments have the same keys and data. */
   async addSite(name: string, basePort: number): Promise<Site> {
     const timing = { restoreMs: 0, leaseMs: 0, joinUnsealMs: 0, autopilotMs: 500, firstReportMs: 200 };
-    const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: basePort, basePort, timing });
+    const seal = { type: this.seal };
+    const fake = createFakeCluster({ flavor: 'openbao-2.7', seed: basePort, basePort, timing, seal });
     fake.clock.freeze();
     this.#fakes.push(fake);
     for (const { id, url } of fake.nodes) this.route(url, fake, id);
     const nodes = ids.map(id => ({ id, vault: this.client([fake.node(id).url]) }));
     const keyStore = markedStore();
     if (this.usesBootstrap)
-      await lifecycle.bootstrapCluster(nodes, { init, keyStore, revokeRootToken: false });
+      await lifecycle.bootstrapCluster(nodes, { init: this.init, keyStore, revokeRootToken: false });
     else {
       const { keys, rootToken } = fake.initAndUnseal({ shares: 3, threshold: 2 });
       await keyStore.save({ keys: [...keys], root_token: rootToken });
@@ -60,10 +84,9 @@ export class Network {
       kv: { 'secret/app/db': { owner: name } },
       approle: { app: { role_id: name, secret_id: name } },
     });
-    const { keys: shares, root_token: token } = (await keyStore.load()) as {
-      keys: string[];
-      root_token: string;
-    } & lifecycle.ClusterKeys;
+    const stored = (await keyStore.load())!;
+    const token = stored.root_token!;
+    const shares = stored.recovery_keys?.length ? stored.recovery_keys : stored.keys!;
     const addresses = ids.map(id => fake.node(id).url) as [string, string, string];
     const backups = new MemoryStore();
     const { snapshot, clusterId } = await lifecycle.takeBackup(this.client(addresses, token), backups);
@@ -90,7 +113,7 @@ export class Network {
   restart(address: string, changes?: Parameters<Fake['restart']>[1]): void {
     const { fake, id } = this.#machines.get(address)!;
     fake.restart(id, changes);
-    this.restarts++;
+    if (id !== 'node4') this.restarts++;
   }
 
   client([address = '', ...nodes]: readonly string[], token?: string): VaultClient {
@@ -105,6 +128,7 @@ export class Network {
     };
     const transport: Transport = request => {
       const { fake, id } = this.#machines.get(request.origin)!;
+      if (request.method !== 'GET' && request.path.includes('/raft/snapshot')) this.uploads++;
       return fake.transport({ ...request, origin: fake.node(id).url });
     };
     return new VaultClient({ address, nodes, token, transport, clock, random: () => 0.5 });

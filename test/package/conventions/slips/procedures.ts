@@ -3,7 +3,7 @@ import { remount } from '../../../../src/engines/index.ts';
 import type { VaultClient, VaultError } from '../../../../src/index.ts';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { copyFolder, moveFolder } from '../../../../src/secrets/index.ts';
-import { ids, init, type Network } from './network.ts';
+import { ids, type Network } from './network.ts';
 import type { Inputs, Scene } from './slips.ts';
 
 /**
@@ -12,9 +12,10 @@ import type { Inputs, Scene } from './slips.ts';
  * - An error code: the procedure refuses, and has changed and restarted nothing.
  * - `harmless`: it has the same effect as without the slip.
  * - `no effect`: it resolves, and has changed nothing.
+ * - `warns`: it warns before it uploads a snapshot, and goes on. Only this outcome may change the other cluster.
  * - `stops safely`: it fails midway with all nodes up, and a run without the slip finishes the job.
  */
-type Outcome = 'harmless' | 'no effect' | 'stops safely' | VaultError['code'];
+type Outcome = 'harmless' | 'no effect' | 'warns' | 'stops safely' | VaultError['code'];
 
 export interface Procedure {
   /** Set if the key store must be one that a bootstrap has filled. */
@@ -22,6 +23,8 @@ export interface Procedure {
   prepare?(scene: Scene): unknown;
   run(given: Inputs, network: Network): Promise<unknown>;
   readonly outcomes: Readonly<Record<string, Outcome>>;
+  /** The outcomes that differ with auto-unseal. */
+  readonly withAutoUnseal?: Readonly<Record<string, Outcome>>;
 }
 
 const wait = { timeoutMs: 20_000 };
@@ -73,6 +76,8 @@ const onFirstAddress = {
   clone: 'harmless',
 } as const;
 const provesShares = { otherAddressAndToken: 'SHARES_REJECTED', otherShares: 'SHARES_REJECTED' } as const;
+const readsNoShares = { otherShares: 'harmless' } as const;
+const takesAnySnapshot = { otherAddressAndToken: 'warns', otherSnapshot: 'warns' } as const;
 const addsBackup = { otherAddressAndToken: 'harmless', otherBackups: 'harmless' } as const;
 const joins = {
   otherAddressAndToken: 'NOT_CONVERGED',
@@ -84,7 +89,7 @@ const joins = {
 /** Each name begins with that of an export. */
 export const procedures: Readonly<Record<string, Procedure>> = {
   initCluster: {
-    run: (given, network) => lifecycle.initCluster(spareOf(given, network), init, { onKeys() {} }),
+    run: (given, network) => lifecycle.initCluster(spareOf(given, network), network.init, { onKeys() {} }),
     outcomes: {
       spareIsForeign: 'ALREADY_INITIALIZED',
       spareIsMember: 'ALREADY_INITIALIZED',
@@ -95,7 +100,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     needsMark: true,
     run(given, network) {
       const plan = {
-        init,
+        init: network.init,
         keyStore: given.keyStore,
         revokeRootToken: false,
         policies: { wide: 'path "*" { capabilities = ["read"] }' },
@@ -123,6 +128,11 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       leaderTwice: 'no effect',
       standbyTwice: 'no effect',
       clone: 'no effect',
+    },
+    withAutoUnseal: {
+      otherAddressAndToken: 'no effect',
+      otherShares: 'no effect',
+      foreignStandby: 'no effect',
     },
   },
   keepUnsealed: {
@@ -180,10 +190,14 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       lifecycle.migrateSeal(
         nodesOf(given, network, given.token),
         {
-          from: 'shamir',
+          from: network.seal,
           to: 'transit',
           shares: given.shares,
-          restart: ({ address }) => network.restart(address, { seal: { type: 'transit' } }),
+          restart({ address }, { keepPreviousSeal }) {
+            const previous =
+              keepPreviousSeal && network.seal !== 'shamir' ? { previousSeal: { type: network.seal } } : {};
+            network.restart(address, { seal: { type: 'transit' }, ...previous });
+          },
         },
         wait,
       ),
@@ -201,12 +215,14 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       lifecycle.joinNode(spareOf(given, network), { member, shares: given.shares }, wait),
     ),
     outcomes: { ...onLeader, ...joins, spareIsClone: 'no effect' },
+    withAutoUnseal: readsNoShares,
   },
   addNode: {
     run: withClient((vault, given, network) =>
       lifecycle.addNode(vault, spareOf(given, network), { shares: given.shares }, wait),
     ),
     outcomes: { ...onLeader, ...joins, spareIsClone: 'NOT_CONVERGED' },
+    withAutoUnseal: readsNoShares,
   },
   replaceNode: {
     run: withClient((vault, given, network) =>
@@ -217,6 +233,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       ),
     ),
     outcomes: { ...onLeader, ...joins, spareIsClone: 'NOT_CONVERGED' },
+    withAutoUnseal: readsNoShares,
   },
   removeNode: {
     run: withClient(vault => lifecycle.removeNode(vault, 'node2', wait)),
@@ -288,6 +305,18 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       otherAddressAndToken: 'RESTORE_NOT_APPLIED',
       otherSnapshot: 'RESTORE_NOT_APPLIED',
     },
+    withAutoUnseal: takesAnySnapshot,
+  },
+  'restoreSnapshot, with rejectOtherCluster': {
+    prepare: changeSecret,
+    run: withClient((vault, { snapshot }) =>
+      lifecycle.restoreSnapshot(vault, snapshot, { ...wait, rejectOtherCluster: true }),
+    ),
+    outcomes: {
+      ...onOneCluster,
+      otherAddressAndToken: 'CLUSTER_MISMATCH',
+      otherSnapshot: 'CLUSTER_MISMATCH',
+    },
   },
   'restoreSnapshot, with restart': {
     prepare: changeSecret,
@@ -308,6 +337,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       standbyTwice: 'CLUSTER_MISMATCH',
       clone: 'QUORUM_AT_RISK',
     },
+    withAutoUnseal: { ...takesAnySnapshot, ...readsNoShares },
   },
   restoreDrill: {
     run(given, network) {
@@ -318,7 +348,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
         source: given.snapshot,
         shares: given.shares,
         start: async () => ({ nodes, stop: async () => {} }),
-        login: node => node,
+        login: node => node.withToken(given.token),
         canary: async () => true,
       });
     },
@@ -329,11 +359,13 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       spareIsMember: 'INVALID_INPUT',
       spareIsClone: 'INVALID_INPUT',
     },
+    withAutoUnseal: { otherShares: 'RESTORE_NOT_APPLIED', otherSnapshot: 'RESTORE_NOT_APPLIED' },
   },
   recoverSecrets: {
     prepare: changeSecret,
-    run: withClient(async (vault, { snapshot, shares }) => {
-      await using backup = await lifecycle.openSnapshot(snapshot, { shares });
+    run: withClient(async (vault, { snapshot, shares }, network) => {
+      const keys = network.seal === 'shamir' ? { shares } : { seal: await network.kms() };
+      await using backup = await lifecycle.openSnapshot(snapshot, keys);
       await lifecycle.recoverSecrets(vault, backup, { mount: 'secret', path: 'app/', overwrite: true });
     }),
     outcomes: {
@@ -342,6 +374,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       otherShares: 'SHARES_REJECTED',
       otherSnapshot: 'SHARES_REJECTED',
     },
+    withAutoUnseal: { ...readsNoShares, otherSnapshot: 'CLUSTER_MISMATCH' },
   },
   copyFolder: { run: withClient(vault => copyFolder(vault, folders)), outcomes: onFirstAddress },
   moveFolder: { run: withClient(vault => moveFolder(vault, folders)), outcomes: onFirstAddress },

@@ -36,7 +36,7 @@ const alias = ({ network, own }: Scene, id: string): string =>
 
 /** A clone has the ID, keys and raft index of node3, but no leader sends it entries. */
 async function clone({ network }: Scene): Promise<string> {
-  const { fake } = await new Network(network.usesBootstrap).addSite('own', 8200);
+  const { fake } = await new Network(network.usesBootstrap, network.seal).addSite('own', 8200);
   fake.partition(['node3']);
   return network.route('http://127.0.0.1:7300', fake, 'node3');
 }

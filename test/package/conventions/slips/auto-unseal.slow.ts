@@ -1,0 +1,3 @@
+import { describeSlips } from './describe-slips.ts';
+
+describeSlips('awskms');
