@@ -8,11 +8,12 @@ export interface KnownDefect {
   readonly fixedIn: readonly string[];
   /** Set if it is not known whether the versions before this one have the defect. */
   readonly unconfirmedBefore?: string;
+  readonly isEnterprise?: true;
   readonly what: string;
 }
 
 /** The day up to which `knownDefects` has been compared with each product's release notes or advisories. */
-export const defectsAsOf: Readonly<Record<Product, string>> = { openbao: '2026-11-19', vault: '2026-10-07' };
+export const defectsAsOf: Readonly<Record<Product, string>> = { openbao: '2026-11-19', vault: '2026-11-13' };
 
 /**
  * Each row names the vendor's own source, or says that it has none. HashiCorp writes Vault's CVE records itself.
@@ -57,6 +58,11 @@ export const knownDefects: Readonly<Record<Product, readonly KnownDefect[]>> = {
       fixedIn: ['2.6.6', '2.7.3'],
       what: 'forwarded requests bypass restrictions of the listener (GHSA-h8fh-pmch-cjww)',
     },
+    // Source: OpenBao's release notes of 2.6 and 2.7.
+    {
+      fixedIn: ['2.6.6', '2.7.3'],
+      what: 'aliases that differ only in case are one identity (GHSA-fgmw-h9wp-wc7g); existing auth mounts also need "case_sensitive_alias"',
+    },
   ],
   vault: [
     // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2025/4xxx/CVE-2025-4656.json
@@ -73,16 +79,57 @@ export const knownDefects: Readonly<Record<Product, readonly KnownDefect[]>> = {
     },
     // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/5xxx/CVE-2026-5807.json
     { fixedIn: ['2.0.0'], what: 'anyone can block rekeys and root token generation (CVE-2026-5807)' },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/5xxx/CVE-2026-5006.json
+    {
+      fixedIn: ['1.19.20', '1.20.14', '1.21.9', '2.0.4'],
+      what: 'a slash in an identity can widen a templated policy (CVE-2026-5006); the fix also needs "deny_slash_in_templated_paths"',
+    },
     // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/105xxx/CVE-2026-105816.json
     {
       fixedIn: ['1.19.23', '1.20.17', '1.21.12', '2.1.2'],
       what: 'a restored snapshot can be used to run code, with a Shamir seal and a plugin directory (CVE-2026-105816)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/89xxx/CVE-2026-89322.json
+    {
+      fixedIn: ['1.19.23', '1.20.17', '1.21.12', '2.1.2'],
+      what: 'deny rules can be bypassed with another spelling of a name (CVE-2026-89322)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/105xxx/CVE-2026-105820.json
+    {
+      fixedIn: ['1.19.23', '1.20.17', '1.21.12', '2.1.2'],
+      isEnterprise: true,
+      what: 'a token can use the policies of another namespace (CVE-2026-105820)',
     },
     // Source: none from HashiCorp. This row rests on a third party's quotation of the release notes.
     {
       fixedIn: ['2.2.1'],
       unconfirmedBefore: '2.2.0',
       what: 'another policy name can resolve to the root policy (no source from HashiCorp)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/92xxx/CVE-2026-92735.json
+    {
+      fixedIn: ['1.19.25', '1.21.14', '2.2.2'],
+      what: 'a node that has not joined can be made to disclose credentials from its environment (CVE-2026-92735)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/93xxx/CVE-2026-93333.json
+    {
+      fixedIn: ['1.19.25', '1.21.14', '2.2.2'],
+      what: 'an operator can forge audit records with a prefix (CVE-2026-93333)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/93xxx/CVE-2026-93335.json
+    {
+      fixedIn: ['1.19.25', '1.21.14', '2.2.2'],
+      what: 'deny rules can be bypassed with a trailing slash (CVE-2026-93335)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/128xxx/CVE-2026-128100.json
+    {
+      fixedIn: ['1.19.25', '1.21.14', '2.2.2'],
+      what: 'deny rules on users and groups can be bypassed with another letter case (CVE-2026-128100)',
+    },
+    // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/92xxx/CVE-2026-92738.json
+    {
+      fixedIn: ['1.19.26', '1.21.14', '2.2.2'],
+      what: 'an expired MFA login can be completed (CVE-2026-92738)',
     },
   ],
 };

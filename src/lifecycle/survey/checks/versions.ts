@@ -37,8 +37,9 @@ function checkVersion(it: Inspection, node: SurveyedNode): void {
     return;
   }
   const getsBackports = product === 'openbao' || isEnterprise(version);
-  for (const { fixedIn, unconfirmedBefore, what } of knownDefects[product]) {
-    if (hasChange(version, fixedIn)) continue;
+  for (const defect of knownDefects[product]) {
+    const { fixedIn, unconfirmedBefore, what } = defect;
+    if (hasChange(version, fixedIn) || (defect.isEnterprise && !isEnterprise(version))) continue;
     const fix = getsBackports ? fixedIn.find(one => compareVersions(version, one) < 0) : fixedIn.at(-1);
     if (unconfirmedBefore !== undefined && compareVersions(version, unconfirmedBefore) < 0)
       it.unknown(`whether ${version} has a defect that ${fix} fixes: ${what}`);

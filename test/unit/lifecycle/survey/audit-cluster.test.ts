@@ -100,9 +100,12 @@ it.each([
   ['vault', '1.21.4+ent', 'fail'],
   ['vault', '2.0.1', 'fail'],
   ['vault', '2.1.1', 'fail'],
-  ['vault', '2.1.2', 'unknown'],
+  ['vault', '2.1.2', 'fail'],
   ['vault', '2.2.0', 'fail'],
-  ['vault', '2.2.1+ent', 'pass'],
+  ['vault', '2.2.1', 'fail'],
+  ['vault', '2.2.1+ent', 'fail'],
+  ['vault', '2.2.2', 'pass'],
+  ['vault', '2.2.2+ent', 'pass'],
   ['vault', undefined, 'unknown'],
 ] as const)('the audit for known defects (VER-1) rates %s %s as "%s"', (product, version, result) => {
   expect(finding(auditCluster(withNodes({ product, version })), 'VER-1').result).toBe(result);
@@ -125,6 +128,18 @@ it.each([
     expect(/before (\S+), a restored snapshot/.exec(evidence.join())?.[1]).toBe(fix);
   },
 );
+
+it.each([
+  ['2.1.1', 'CVE-2026-105820', false],
+  ['2.1.1+ent', 'CVE-2026-105820', true],
+  ['1.19.25+ent', 'CVE-2026-92735', false],
+  ['1.19.25+ent', 'CVE-2026-92738', true],
+  ['1.20.99+ent', 'CVE-2026-92735', true],
+  ['1.21.14+ent', 'CVE-2026-92735', false],
+] as const)('for Vault %s, VER-1 names %s: %s', (version, id, expected) => {
+  const { evidence } = finding(auditCluster(withNodes({ product: 'vault', version })), 'VER-1');
+  expect(evidence.join().includes(id)).toBe(expected);
+});
 
 it.each(['openbao', 'vault'] as const)(
   'a pass of VER-1 states the date of the list for %s, from which VER-2 counts',
