@@ -66,7 +66,7 @@ export async function enableMount(
     for (const name of ['force_no_cache', 'delegated_auth_accessors'] as const)
       check(`config.${name}`, config[name], 'only secrets engines have it');
   }
-  await warnOfUnsupportedFields(vault, method, { openbao: vaultOnly(config) }, options);
+  await warnOfUnsupportedFields(vault, method, ignoredBy(config), options);
 }
 
 /** Tunes a mount, and warns of each field that the server has ignored. */
@@ -105,7 +105,7 @@ export async function tuneMount(
     if (table === 'auth' && isRequested(body?.[name]))
       warnOfNoEffect(method, name, 'it can only be tuned for a secrets engine');
   }
-  await warnOfUnsupportedFields(vault, method, { openbao: vaultOnly(body) }, options);
+  await warnOfUnsupportedFields(vault, method, ignoredBy(body), options);
 }
 
 const lockoutNames = [
@@ -127,17 +127,15 @@ function withLockoutConfig(tune: TuneInput): MountTune {
   return { ...withoutFields(tune, lockoutNames), user_lockout_config };
 }
 
-function vaultOnly(tune: MountTune = {}): Readonly<Record<string, unknown>> {
-  const {
-    identity_token_key,
-    allowed_managed_keys,
-    delegated_auth_accessors,
-    trim_request_trailing_slashes,
-  } = tune;
+function ignoredBy(tune: MountTune = {}): Record<'openbao' | 'vault', Readonly<Record<string, unknown>>> {
   return {
-    identity_token_key,
-    allowed_managed_keys,
-    delegated_auth_accessors,
-    trim_request_trailing_slashes,
+    openbao: {
+      identity_token_key: tune.identity_token_key,
+      allowed_managed_keys: tune.allowed_managed_keys,
+      delegated_auth_accessors: tune.delegated_auth_accessors,
+      trim_request_trailing_slashes: tune.trim_request_trailing_slashes,
+      override_pinned_version: tune.override_pinned_version,
+    },
+    vault: { case_sensitive_alias: tune.case_sensitive_alias },
   };
 }

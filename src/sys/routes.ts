@@ -174,6 +174,10 @@ export interface MountTune {
   /** Auth methods only. */
   readonly user_lockout_config?: UserLockoutConfig | undefined;
   readonly plugin_version?: string | undefined;
+  /** Auth methods of OpenBao 2.6.6 and 2.7.3 or later: whether aliases that differ in case are different identities. */
+  readonly case_sensitive_alias?: boolean | undefined;
+  /** Vault Enterprise: lets `plugin_version` override a pinned version. */
+  readonly override_pinned_version?: boolean | undefined;
   /** Vault only, like the fields below. */
   readonly identity_token_key?: string | undefined;
   readonly allowed_managed_keys?: readonly string[] | undefined;

@@ -59,6 +59,8 @@ const rows: [field: string, isIgnored: boolean, call: () => Promise<unknown>][] 
     },
   ],
   ['allowed_managed_keys', true, () => root.sys.auth.tune('approle', { allowed_managed_keys: ['a'] })],
+  ['case_sensitive_alias', isVault, () => root.sys.auth.tune('approle', { case_sensitive_alias: true })],
+  ['override_pinned_version', !isVault, () => root.sys.mounts.tune('kv', { override_pinned_version: true })],
   ['identity_token_key', !isVault, () => engine({ config: { identity_token_key: 'default' } })],
   [
     'trim_request_trailing_slashes',

@@ -2,6 +2,9 @@ import type { RequestRow } from './compare-fields.ts';
 
 const oldName = 'It is a deprecated name of a field that the type has.';
 const ofList = 'It belongs to the list at the same path.';
+const ofLaterServers = {
+  'No recorded server has it yet.': ['case_sensitive_alias', 'override_pinned_version'],
+};
 const argument = (method: string, at: number): string => `Argument<Main.${method}, ${at}>`;
 const keys = (name: string): string => `import('../../../../src/sys/key-routes.ts').${name}`;
 
@@ -40,13 +43,14 @@ export const coreRequests: readonly RequestRow[] = [
     type: 'Main.MountTune',
     operation: 'sys write auth/{+path}/tune',
     except: {
+      ...ofLaterServers,
       'Only secrets engines have it, so it causes a warning.': [
         'allowed_managed_keys',
         'delegated_auth_accessors',
       ],
     },
   },
-  { type: 'Main.MountTune', operation: 'sys write mounts/{+path}/tune' },
+  { type: 'Main.MountTune', operation: 'sys write mounts/{+path}/tune', except: ofLaterServers },
   { type: 'Main.PolicyRequest', operation: 'sys write policies/acl/{+name}' },
   { type: 'Main.InitRequest', operation: 'sys write init' },
   { type: 'Main.UnsealRequest', operation: 'sys write unseal' },
