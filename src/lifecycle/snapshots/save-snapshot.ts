@@ -24,6 +24,7 @@ import {
   type SnapshotSink,
   type SnapshotWriting,
 } from './snapshot-sink.ts';
+import { warnOfUploadLimit } from './upload-limit.ts';
 import { commitTimeoutMessage, waitForSink } from './wait-for-sink.ts';
 
 /** The progress of a snapshot download. The server does not send the length, so there is no total. */
@@ -47,7 +48,7 @@ export interface SaveSnapshotOptions {
   readonly attempts?: number | undefined;
   /** How long to wait for a leader before each attempt. Default 60,000. */
   readonly leaderTimeoutMs?: number | undefined;
-  /** How long the server may send no data during the download. Default 60,000. */
+  /** How long the server may send no data, also while it prepares the snapshot. Default 60,000. */
   readonly idleTimeoutMs?: number | undefined;
   /** How long a sink may take to write one chunk, or to commit. Default 120,000. */
   readonly sinkTimeoutMs?: number | undefined;
@@ -237,6 +238,7 @@ async function download(
   if (!verdict.ok) throw new SnapshotInvalidError(verdict);
   await expectRecent(leader, verdict.meta.index, signal);
   const { archiveBytes: bytes, sha256, meta } = verdict;
+  await warnOfUploadLimit(leader.client, bytes, signal);
   const mark = contents.mark(clusterId);
   return {
     bytes,
