@@ -6,6 +6,8 @@ export function withFlags(advice: string): string {
   return advice
     .replace(/^restoreSnapshot: /, '')
     .replaceAll(/"(force|restart)"/g, '--$1')
+    .replace('leave out "rejectOtherCluster"', 'pass --other-cluster')
+    .replace('. For a rollback, set "rejectOtherCluster"', '')
     .replace('"allowDowntime"', '--allow-downtime')
     .replace('"allowAuditMismatch"', '--allow-audit-mismatch')
     .replace(/\. Nothing was restored$/, '')
@@ -31,7 +33,9 @@ function commandLine({ values }: Context, ...words: string[]): string {
 export function restoreCommand(context: Context, paths: readonly string[]): string {
   const flags = [
     ...['restart', 'undo-dir'].flatMap(flag => context.values(flag).flatMap(value => [`--${flag}`, value])),
-    ...['force', 'allow-downtime', 'allow-audit-mismatch'].filter(context.has).map(flag => `--${flag}`),
+    ...['force', 'other-cluster', 'allow-downtime', 'allow-audit-mismatch']
+      .filter(context.has)
+      .map(flag => `--${flag}`),
   ];
   return commandLine(context, 'restore', ...paths, ...flags);
 }

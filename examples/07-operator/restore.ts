@@ -31,6 +31,7 @@ export const restore: Command = {
                   --restart 'ssh "$NODE_HOST" sudo systemctl restart openbao'
                     runs for each node, also with $NODE_ID and $NODE_ADDRESS
                   --force accepts other key shares, --yes does not prompt
+                  --other-cluster accepts another cluster's backup, as for staging
                   --allow-downtime accepts restarts that cost the quorum
                   --allow-audit-mismatch skips the check of the audit devices
                   --undo-dir DIR/before-restore takes the safety backup`,
@@ -39,6 +40,7 @@ export const restore: Command = {
     restart: 'string',
     force: 'boolean',
     yes: 'boolean',
+    'other-cluster': 'boolean',
     'allow-downtime': 'boolean',
     'allow-audit-mismatch': 'boolean',
     'undo-dir': 'string',
@@ -106,6 +108,7 @@ audit file was moved since the backup, OpenBao stops. See docs/restore.md#audit-
       restart: command ? restartWith(command) : undefined,
       shares: threshold ? promptShares({ threshold }) : undefined,
       force: has('force'),
+      rejectOtherCluster: !has('other-cluster'),
       allowDowntime: has('allow-downtime'),
       allowAuditMismatch: has('allow-audit-mismatch'),
       onProgress(progress) {

@@ -77,6 +77,21 @@ async function makeMistakes(
   return { snapshot, served };
 }
 
+it('restoreSnapshot with "rejectOtherCluster" rejects the snapshot of another cluster, and accepts its own after a rotation and a restart', async () => {
+  subject = await startReady({ timing: 'restore' });
+  const foreign = await snapshotOf(subject.connect({ token: subject.rootToken, clock: subject.clock }));
+  await subject.stop();
+  subject = await startReady({ timing: 'restore' });
+  const vault = subject.connect({ token: subject.rootToken, clock: subject.clock });
+  const own = await snapshotOf(vault);
+  await vault.write('sys/rotate', {});
+  await restart(subject.nodes[0] as SubjectNode);
+  const options = { rejectOtherCluster: true, force: true, timeoutMs: 30_000 };
+  expect((await failure(restoreSnapshot(vault, foreign, options))).code).toBe('CLUSTER_MISMATCH');
+  const report = await whileTimePasses(restoreSnapshot(vault, own, options));
+  expect(report.nodes).toMatchObject([{ state: 'applied' }]);
+});
+
 it('restoreSnapshot reports standbys that still serve pre-restore policies and mounts, and refreshes those standbys if given the key shares', async () => {
   const vault = await startThree({ timing: 'restore' });
   const { snapshot, served } = await makeMistakes(vault);

@@ -24,6 +24,8 @@ export interface ApplyStatus {
   /** The unresponsive nodes that cannot be connected to. */
   readonly down: readonly string[];
   readonly leader: { readonly address: string; readonly data: 'new' | 'old' | 'unknown' } | undefined;
+  /** The highest raft index that any node has committed or applied. It is 0 if none responds. */
+  readonly index: number;
 }
 
 interface Restore {
@@ -140,6 +142,11 @@ export class ApplyWatcher {
         .filter(({ error }) => error?.code === 'NETWORK' && isOutage(error))
         .map(view => view.address),
       leader: active && data && { address: active.address, data },
+      index: Math.max(
+        ...views
+          .flatMap(({ leader }) => [leader?.raft_committed_index, leader?.raft_applied_index])
+          .map(index => Number(index ?? 0)),
+      ),
     };
   }
 

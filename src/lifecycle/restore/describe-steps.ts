@@ -88,7 +88,7 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
     case 'replace':
       return (
         `${step.node.address} was sealed, unreachable or behind during the restore, and the others may reject its raft TLS key for good. ` +
-        `Do not unseal it, but ${replaceIt}`
+        `Do not ${unsealsItself(result) ? 'start it with its data' : 'unseal it'}, but ${replaceIt}`
       );
     case 'add':
       return `add ${step.nodes.join(', ')} with addNode, if the cluster should have more members: start each only now, with an empty data directory`;
@@ -103,6 +103,10 @@ function describeStep(step: RestoreStep, result: RestoreResult): string | readon
   }
 }
 
+function unsealsItself({ shares: { mark } }: RestoreResult): boolean {
+  return mark !== undefined && mark.seal !== 'shamir';
+}
+
 function describeUnknownOutcome({ nodes, leader }: RestoreResult): string {
   const isSealed = nodes.some(({ address, state }) => address === leader && state === 'sealed');
   return (
@@ -114,11 +118,12 @@ function describeUnknownOutcome({ nodes, leader }: RestoreResult): string {
 
 function describeRestart(step: RestartStep, result: RestoreResult): string | readonly string[] {
   const nodes = step.nodes.join(', ');
+  const isAuto = unsealsItself(result);
   const outage = step.costsQuorum
-    ? '. Expect an outage, and have any key shares ready first: too few voters are known to be up to keep the quorum during a restart'
+    ? `. Expect an outage${isAuto ? '' : ', and have any key shares ready first'}: too few voters are known to be up to keep the quorum during a restart`
     : '';
   if (step.reload === 'caches')
-    return `restart and unseal ${nodes}, one at a time and only while the other voters are up: ${staleReason}${outage}`;
+    return `restart ${isAuto ? '' : 'and unseal '}${nodes}, one at a time and only while the other voters are up: ${staleReason}${outage}`;
   const restart = `restart every node${step.hasBegun ? ' that is left' : ''}`;
   if (step.reload === 'seal')
     return (result.shares.mark?.seal ?? 'shamir') === 'shamir'
@@ -131,7 +136,7 @@ function describeRestart(step: RestartStep, result: RestoreResult): string | rea
   // Without `restart`, the client need not have the address of every member.
   const order = result.canRestart ? `in this order (${nodes})` : 'the standbys first and the leader last';
   return (
-    `${restart}, ${order}, and unseal each before you go on to the next${outage}. ` +
+    `${restart}, ${order}, and ${isAuto ? 'wait until each has unsealed itself' : 'unseal each'} before you go on to the next${outage}. ` +
     'Do not wait for it to catch up, since it may be locked out until the others have been restarted, which can interrupt service. ' +
     (step.lockedOut.length > 0 ? `Leave out ${step.lockedOut.join(', ')}, which must stay stopped. ` : '') +
     'Do this before any backup, join or root key rotation: running nodes can keep keys from before a restore in memory' +
@@ -143,22 +148,26 @@ function describeRestart(step: RestartStep, result: RestoreResult): string | rea
 function describeReturn({ address, state }: RestoredNode, result: RestoreResult): string {
   const { shares, replaced, absent, isOpenBao, canRestart } = result;
   if (needsOtherSeal(result))
-    return `may have missed the restore: it then needs the seal and the key shares that it had before${replaced.raftTls ? '' : ', until it has caught up'}`;
+    return `may have missed the restore: it then needs the seal ${shares.previousMark && shares.previousMark.seal !== 'shamir' ? 'and the KMS key' : 'and the key shares'} that it had before${replaced.raftTls ? '' : ', until it has caught up'}`;
+  const isAuto = unsealsItself(result);
+  const reopen = isAuto ? 'restart it' : 'restart and unseal it';
+  // A node that has sealed itself, or was sealed through the API, does not use its KMS key again until it restarts.
+  const unseal = isAuto ? 'restart it if it is still sealed' : 'unseal it';
   const hasOtherShares = shares.valid !== 'same' && shares.mark?.seal === 'shamir';
   if (hasOtherShares && state === 'sealed')
     return "is sealed: restart it, and unseal it with the key shares of the snapshot's time";
   if (replaced.raftTls)
     return state === 'sealed'
-      ? 'was sealed or restarted meanwhile: unseal it'
-      : `is sealed, unreachable or behind, and may have missed the restore: ${canRestart ? `restart and unseal it. If it stays behind once the others have been restarted, ${replaceIt}` : 'start it if it is down'}`;
+      ? `was sealed or restarted meanwhile: ${unseal}`
+      : `is sealed, unreachable or behind, and may have missed the restore: ${canRestart ? `${reopen}. If it stays behind once the others have been restarted, ${replaceIt}` : 'start it if it is down'}`;
   if (hasOtherShares)
     return "may have missed the restore: unseal it with the key shares that it had before. Once it has caught up, or has sealed itself again, restart it and use those of the snapshot's time";
   // A node that missed the restore loads its old keyring and mounts when it is unsealed, before it receives the snapshot.
   const restart = `, then restart it: it keeps the ${isOpenBao ? 'policies and mounts' : 'encryption keys'} that it loaded before that`;
   // An interrupted restore can leave a node with the previous raft TLS key in memory.
   if (canRestart && state === 'away')
-    return `was sealed, unreachable or behind: restart and unseal it, and check that it catches up with the others${restart}`;
+    return `was sealed, unreachable or behind: ${reopen}, and check that it catches up with the others${restart}`;
   return state === 'sealed'
-    ? `was sealed or restarted meanwhile: unseal it, and check that it catches up with the others${restart}`
+    ? `was sealed or restarted meanwhile: ${unseal}, and check that it catches up with the others${restart}`
     : `${absent.includes(address) ? 'was sealed or unreachable' : 'became unreachable, or was not seen to load the snapshot'}: when it is up and unsealed, check that it catches up with the others${restart}`;
 }

@@ -59,13 +59,18 @@ export function changesSeal({ mark, previousMark }: RestoredShares): boolean {
 
 /** Returns the next steps for key shares that may have changed. With `restart`, unseal shares were proven before the upload. */
 export function shareSteps({ valid, mark, previousMark }: RestoredShares, canRestart: boolean): string[] {
-  const rehearse = `Prove them with rehearseShares${canRestart ? '' : ' before you restart a node that works'}. `;
+  // Recovery shares play no part in a restart, and decrypt no backup.
+  const isRecovery = (one: KeyMark | undefined): boolean => one !== undefined && one.seal !== 'shamir';
+  const rehearse = `Prove them with rehearseShares${canRestart || isRecovery(mark) ? '' : ' before you restart a node that works'}. `;
+  const use = isRecovery(previousMark)
+    ? 'they are valid again if you restore a backup of their time'
+    : 'backups that were taken with them need them, and so may a node that missed the restore';
   const caveat = valid === 'unknown' ? ', and it is unknown whether they are the same as before' : '';
   const unsealer =
     mark?.seal === 'shamir' ? 'Give them to whatever unseals nodes, such as keepUnsealed. ' : '';
   return [
     `the key shares of the snapshot's time${inParentheses(mark)} are valid now${caveat}. ${canRestart && mark?.seal === 'shamir' ? '' : rehearse}${unsealer}Tokens and logins are those of that time too`,
-    `keep the shares from before the restore${inParentheses(previousMark)}: backups that were taken with them need them, and so may a node that missed the restore`,
+    `keep the shares from before the restore${inParentheses(previousMark)}: ${use}`,
     'if a holder has left or a share was exposed since the snapshot, that share works again: run rekeyCluster',
   ];
 }

@@ -1,25 +1,29 @@
 import type { VaultClient } from '../../client.ts';
-import { undefinedIfRejected } from '../../cluster/optional-request.ts';
+import { withUnfinished } from '../../cluster/interrupted.ts';
+import { isVaultError } from '../../core/errors.ts';
 import type { OnFailure } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
+import { warn } from '../../core/warn.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
-import { type ClusterKeyRecords, readClusterKeys } from '../../seal/key-generation/read-key-generation.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { SnapshotContents } from '../snapshots/snapshot-contents.ts';
 import { checkAuditDevices, whyUnreadable } from './check-audit.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
+import {
+  describeOtherCluster,
+  expectOwnSnapshot,
+  findOrigin,
+  type Origin,
+  originByMembers,
+} from './check-origin.ts';
 import { checkVersion } from './check-version.ts';
 import { type ExternalState, findExternalState } from './external-state.ts';
-import { checkKeyChange } from './key-change.ts';
+import { checkKeyChange, type RestoredShares } from './key-change.ts';
+import { type ClusterState, readCluster } from './read-cluster.ts';
 import { verifyShares } from './reload-standbys.ts';
-import {
-  findReplacedKeys,
-  isRestoredSinceElection,
-  namespacesWithOtherKeys,
-  restoreKeyRecords,
-} from './replaced-keys.ts';
+import { findReplacedKeys, namespacesWithOtherKeys } from './replaced-keys.ts';
 import { expectNoDowntime, expectSameSeal, proveShares, workingNodes } from './restart-checks.ts';
 import { findMembers } from './restore-members.ts';
 import { type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
@@ -39,7 +43,8 @@ interface Verified {
 }
 
 interface Checked extends Target, Omit<Uploaded, 'provenShares' | 'external'> {
-  readonly clusterRecords: ClusterKeyRecords['records'];
+  readonly clusterRecords: ClusterState['records'];
+  readonly origin: Origin;
   readonly difference: 'version' | 'product' | undefined;
 }
 
@@ -50,6 +55,8 @@ export async function prepareRestore(
   options: RestoreSnapshotOptions,
 ): Promise<Checked & Uploaded> {
   let checked = await checkTarget(vault, snapshot, options);
+  // `force` declares that the keys may be another cluster's, and every disaster recovery sets it.
+  if (!options.force) warnOfOtherCluster(checked, options);
   // A load balancer is rejected before anyone is prompted for a share.
   if (options.shares !== undefined && !Array.isArray(options.shares))
     checked = await withConfirmedLeader(checked, options);
@@ -58,7 +65,7 @@ export async function prepareRestore(
   if (provenShares !== undefined && !Array.isArray(options.shares))
     checked = options.restart
       ? await checkTarget(vault, snapshot, options)
-      : { ...checked, ...(await findTarget(vault, options.signal)) };
+      : { ...checked, ...(await findTarget(vault, options)) };
   // Holders are prompted for the comparison alone only if the audit devices could stop the cluster.
   const mayConflict =
     checked.isOpenBao &&
@@ -68,13 +75,21 @@ export async function prepareRestore(
   const shares = provenShares ?? (Array.isArray(options.shares) || mayConflict ? options.shares : undefined);
   const external = await compareTables(checked, snapshot.contents, { ...options, shares });
   const hasPrompted = provenShares === undefined && shares !== undefined && !Array.isArray(shares);
-  if (hasPrompted) checked = { ...checked, ...(await findTarget(vault, options.signal)) };
+  if (hasPrompted) checked = { ...checked, ...(await findTarget(vault, options)) };
   return { ...(await withConfirmedLeader(checked, options)), provenShares, external };
 }
 
+function warnOfOtherCluster({ origin, good, members }: Checked, options: RestoreSnapshotOptions): void {
+  const found = origin.is === 'unknown' ? originByMembers(good.meta, members.servers) : origin;
+  if (found?.is !== 'other') return;
+  const message = `${describeOtherCluster(found.evidence)}. It will replace this cluster's data, tokens and key shares. For a rollback, set "rejectOtherCluster"`;
+  warn(`${where}: ${message}`, 'INPUT');
+  reportProgress(options, 'verify', good.archiveBytes, undefined, [], { message });
+}
+
 /** A standby of Vault only redirects an upload, so it needs no protection. */
-async function withConfirmedLeader(checked: Checked, { signal }: RestoreSnapshotOptions): Promise<Checked> {
-  return checked.isOpenBao ? { ...checked, ...(await confirmLeader(checked, signal)) } : checked;
+async function withConfirmedLeader(checked: Checked, options: RestoreSnapshotOptions): Promise<Checked> {
+  return checked.isOpenBao ? { ...checked, ...(await confirmLeader(checked, options)) } : checked;
 }
 
 /** Checks the audit devices, and returns the state that the restore will not roll back. */
@@ -107,37 +122,40 @@ async function checkTarget(
   { good, contents, time }: Verified,
   options: RestoreSnapshotOptions,
 ): Promise<Checked> {
-  const { force = false, signal, timeoutMs = 120_000, restart } = options;
+  const { signal, timeoutMs = 120_000, restart } = options;
   const onFailure: OnFailure = failure =>
     reportProgress(options, 'verify', good.archiveBytes, undefined, [], failure);
-  const target = await findTarget(vault, signal, onFailure);
+  const target = await findTarget(vault, options, onFailure);
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
-  const clusterKeys = await readKeys(leader, signal);
-  const shares = checkKeyChange(contents.mark(), clusterKeys?.mark, force);
-  if (restart) expectSameSeal(shares);
-  if (!force && shares.mark?.seal === 'shamir') {
-    const records = { snapshot: contents.keyRecords, cluster: clusterKeys?.records };
-    await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
-  }
-  const namespaces = namespacesWithOtherKeys(contents.keyRecords, clusterKeys?.records);
-  await expectSealedNamespaces(leader, namespaces, force, signal);
-  const replaced = findReplacedKeys(contents.keyRecords, clusterKeys?.records);
+  const cluster = await readCluster(leader, options);
+  const snapshot = { meta: good.meta, records: contents.keyRecords, takenAtMs: () => time.takenAtMs() };
+  const origin = await findOrigin(leader, snapshot, cluster, signal);
+  if (options.rejectOtherCluster) expectOwnSnapshot(origin);
+  const shares = await checkKeys(leader, { good, contents, time }, cluster, options).catch(
+    (error: unknown) => {
+      // These errors advise `force`, with which there is no warning.
+      throw origin.is === 'other' && isVaultError(error, 'RESTORE_NOT_APPLIED')
+        ? withUnfinished(error, `In this case, ${describeOtherCluster(origin.evidence)}`)
+        : error;
+    },
+  );
+  const replaced = findReplacedKeys(contents.keyRecords, cluster.records);
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
-  const isOpenBao = product === 'openbao' || clusterKeys?.records?.has('core/root-key') === true;
+  const isOpenBao = product === 'openbao' || cluster.records?.has('core/root-key') === true;
   const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
   const available = restart ? await workingNodes(waits, target.available) : target.available;
   const members = await findMembers(waits, { ...target, available }, options);
   if (restart && options.allowDowntime !== true) expectNoDowntime(members, available);
   const unlisted = isOpenBao ? unlistedStandbySteps(vault, members.servers, good.meta) : [];
   const roles = isOpenBao
-    ? findRoleChanges(contents.keyRecords, clusterKeys?.records, members.servers)
+    ? findRoleChanges(contents.keyRecords, cluster.records, members.servers)
     : { demoted: [], promoted: [] };
   // The check of the nodes leaves a token that expires after a second, and OpenBao can deadlock if a restore begins
   // while it revokes a lease.
   if (restart) await sleep(vault.clock, 2000, { signal, where });
   // These waits can outlast a leader.
-  const current = restart ? await findTarget(vault, signal, onFailure) : target;
+  const current = restart ? await findTarget(vault, options, onFailure) : target;
   return {
     ...current,
     available,
@@ -149,8 +167,27 @@ async function checkTarget(
     unlisted,
     roles,
     difference,
-    clusterRecords: clusterKeys?.records,
+    origin,
+    clusterRecords: cluster.records,
   };
+}
+
+/** Returns which key shares will be valid, and throws if the snapshot's keys need `force` or a sealed namespace. */
+async function checkKeys(
+  leader: VaultClient,
+  { contents, time }: Verified,
+  cluster: ClusterState,
+  { force = false, restart, signal }: RestoreSnapshotOptions,
+): Promise<RestoredShares> {
+  const shares = checkKeyChange(contents.mark(), cluster.mark, force);
+  if (restart) expectSameSeal(shares);
+  if (!force && shares.mark?.seal === 'shamir') {
+    const records = { snapshot: contents.keyRecords, cluster: cluster.records };
+    await checkKeyring(leader, { ...records, takenAtMs: () => time.takenAtMs() }, signal);
+  }
+  const namespaces = namespacesWithOtherKeys(contents.keyRecords, cluster.records);
+  await expectSealedNamespaces(leader, namespaces, force, signal);
+  return shares;
 }
 
 /** Reads the caller's shares if a node will need them, and proves that they unseal it. */
@@ -178,18 +215,4 @@ function mayReload({ vault, isOpenBao, shares, replaced, roles }: Checked): bool
     // A demotion while a standby is sealed could lose the quorum.
     roles.demoted.length === 0
   );
-}
-
-/** Reads the cluster's keys, or returns `undefined` if it rejects the request. */
-async function readKeys(
-  leader: VaultClient,
-  signal: AbortSignal | undefined,
-): Promise<ClusterKeyRecords | undefined> {
-  const read = (): Promise<ClusterKeyRecords | undefined> =>
-    readClusterKeys(leader, signal, restoreKeyRecords()).catch(undefinedIfRejected);
-  const keys = await read();
-  if (keys?.records === undefined || !isRestoredSinceElection(keys.records)) return keys;
-  // A new leader deletes the record of its predecessor only a moment after the election.
-  await sleep(leader.clock, 2000, { signal, where });
-  return await read();
 }

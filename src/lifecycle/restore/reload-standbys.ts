@@ -1,7 +1,8 @@
 import type { VaultClient } from '../../client.ts';
-import { findLeader } from '../../cluster/find-leader.ts';
+import { findLeader, type LeaderWait } from '../../cluster/find-leader.ts';
 import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { readNode } from '../../cluster/node-state.ts';
+import type { NodeWaits } from '../../cluster/poll-nodes.ts';
 import { eachNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { expectSpare } from '../../cluster/spare-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
@@ -14,8 +15,11 @@ import { unsealNode } from '../../seal/unseal-node.ts';
 
 const where = 'restoreSnapshot';
 
-/** A new leader hears from each standby within five seconds, and a healthy one applies a write within one. */
+/** The minimum of each wait. A new leader hears from each standby within five seconds. */
 const settleMs = 20_000;
+
+/** The default timeout of `unsealNode`. */
+const unsealMs = 60_000;
 
 /** The unseal errors that a retry cannot fix. */
 const nonRetryableCodes: readonly VaultErrorCode[] = [
@@ -60,29 +64,33 @@ export async function verifyShares(
  *
  * A step-down would need no shares, but it reloads only the node that wins the election, and two nodes can pass the
  * leadership back and forth without ever reaching the third.
+ *
+ * @param mayBeLockedOut - The snapshot may have another raft TLS key, so a reloaded node may never catch up.
  */
 export async function reloadStandbys(
-  vault: VaultClient,
+  { vault, call: given }: NodeWaits,
   standbys: readonly string[],
   shares: ShareSource,
-  signal: AbortSignal | undefined,
+  mayBeLockedOut: boolean,
 ): Promise<Reloaded> {
+  const call = { ...given, timeoutMs: Math.max(given.timeoutMs, settleMs) };
+  const waits = { vault, call };
   const done: string[] = [];
   let sealed: string | undefined;
   let rejoined: boolean | undefined;
   try {
-    let leader = await verifiedLeader(vault, signal);
+    let leader = await verifiedLeader(waits);
     for (const address of standbys) {
       const node = vault.withNode(address);
-      await expectSafeToSeal(vault, leader, node, signal);
+      await expectSafeToSeal(waits, leader, node);
       // Those checks can take a while, and a voter may have failed meanwhile.
-      leader = await verifiedLeader(vault, signal);
+      leader = await verifiedLeader(waits);
       // A standby that has won an election has reloaded by itself.
       if (leader.nodes[0] !== address) {
         // The seal and the first attempt to unseal ignore the signal, since an abort alone must not leave the node sealed.
         const failure = await seal(node);
         if (!isVaultError(failure, 'PERMISSION_DENIED')) sealed = address;
-        await unsealWithRetries(node, shares, signal);
+        await unsealWithRetries(node, shares, call);
         sealed = undefined;
         if (isVaultError(failure, 'PERMISSION_DENIED')) throw failure;
         if (failure !== undefined) {
@@ -91,7 +99,8 @@ export async function reloadStandbys(
         }
         // The node has loaded the restored raft TLS key. If the others still use another, it is locked out now.
         rejoined = false;
-        leader = await verifiedLeader(vault, signal);
+        // A node that is wrongly taken for locked out costs only the advice to restart every node.
+        leader = await verifiedLeader(waits, mayBeLockedOut ? settleMs : call.timeoutMs);
         rejoined = true;
       }
       done.push(address);
@@ -120,18 +129,19 @@ async function seal(node: VaultClient): Promise<VaultError | undefined> {
 async function unsealWithRetries(
   node: VaultClient,
   shares: ShareSource,
-  signal: AbortSignal | undefined,
+  { signal, timeoutMs, onFailure }: NodeWaits['call'],
 ): Promise<void> {
   const { clock } = node;
   let deadlineMs: number | undefined;
   for (;;) {
     try {
-      await unsealNode(node, shares);
+      await unsealNode(node, shares, { timeoutMs: Math.max(timeoutMs, unsealMs) });
       return;
     } catch (error) {
-      deadlineMs ??= clock.monotonicMs() + settleMs;
+      deadlineMs ??= clock.monotonicMs() + timeoutMs;
       if (!isVaultError(error) || nonRetryableCodes.includes(error.code) || clock.monotonicMs() >= deadlineMs)
         throw error;
+      onFailure?.(error);
       await sleep(clock, 1000, { signal, where }).catch((abort: VaultError) => {
         const message = `${abort.message}; ${node.nodes[0]} may still be sealed (${error.message}), so unseal it`;
         throw new VaultError(abort.code, message, { cause: abort.cause });
@@ -141,10 +151,15 @@ async function unsealWithRetries(
 }
 
 /** Returns the leader, once every node has applied a new write. */
-async function verifiedLeader(vault: VaultClient, signal: AbortSignal | undefined): Promise<VaultClient> {
-  const call = { where, signal, timeoutMs: settleMs };
-  const address = await expectSpare(await findLeader(vault, { signal, timeoutMs: settleMs }), {
+async function verifiedLeader(
+  { vault, call }: NodeWaits,
+  catchUpMs: number = call.timeoutMs,
+): Promise<VaultClient> {
+  const { signal, timeoutMs, onFailure } = call;
+  const search: LeaderWait = { signal, timeoutMs, onFailure };
+  const address = await expectSpare(await findLeader(vault, search), {
     ...call,
+    timeoutMs: catchUpMs,
     clock: vault.clock,
     addresses: vault.nodes,
     readNodes: () => Promise.all(eachNode(vault).map(node => readNode(node, signal, slowNodeTimeoutMs))),
@@ -153,10 +168,9 @@ async function verifiedLeader(vault: VaultClient, signal: AbortSignal | undefine
 }
 
 async function expectSafeToSeal(
-  vault: VaultClient,
+  { vault, call: { signal } }: NodeWaits,
   leader: VaultClient,
   node: VaultClient,
-  signal: AbortSignal | undefined,
 ): Promise<void> {
   const { servers } = await leader.raft.configuration({ signal });
   if (servers.filter(({ voter }) => voter).length < 3)

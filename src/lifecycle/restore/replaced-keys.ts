@@ -5,6 +5,7 @@ import {
   leaderPrefix,
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
+import { isIdentityRecord } from './check-origin.ts';
 import { nonVotersRecord } from './role-changes.ts';
 import { isTableRecord } from './stored-tables.ts';
 
@@ -35,6 +36,7 @@ export function restoreKeyRecords(): RecordSelection {
       coreKeyRecords.includes(key) ||
       key === raftTlsRecord ||
       key === nonVotersRecord ||
+      isIdentityRecord(key) ||
       isNamespaceKeyring(key) ||
       isTableRecord(key),
     isComplete(key: string): boolean {

@@ -73,7 +73,7 @@ export interface RestoreDrillOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onStep?: ((step: DrillStep) => void) | undefined;
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined;
-  /** The time limit of each step that waits. Default 120,000. */
+  /** How long each step may wait without progress. Default 120,000. */
   readonly timeoutMs?: number | undefined;
   /** Accepts a snapshot from a newer server version or from the other product. */
   readonly allowVersionMismatch?: boolean | undefined;

@@ -13,10 +13,11 @@ import { readOptions } from '../../core/options/read-options.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { openerOf } from '../../raft/archive/snapshot-source.ts';
-import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinNode } from '../members/join-node.ts';
+import type { JoinOptions } from '../members/join-plan.ts';
 import { SnapshotContents } from '../snapshots/snapshot-contents.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import { otherProductWarning } from './check-version.ts';
@@ -32,8 +33,9 @@ import {
   type RestoreDrillPlan,
   type RestoreDrillReport,
 } from './restore-drill-plan.ts';
-import { notStarted } from './restore-options.ts';
+import { notStarted, reportProgress } from './restore-options.ts';
 import { restoreSnapshot } from './restore-snapshot.ts';
+import { stepsAfterDrill } from './steps-after-drill.ts';
 import { untilProbed } from './until-probed.ts';
 import { verifySource } from './verify-source.ts';
 
@@ -92,6 +94,8 @@ class Drill {
   #unsealKey: Uint8Array | undefined;
   #mark: KeyMark | undefined;
   #warnings: readonly string[] = [];
+  #archiveBytes = 0;
+  readonly #restored: string[] = [];
   readonly #steps: { step: DrillStep; ms: number }[] = [];
 
   constructor(plan: RestoreDrillPlan<string | Secret>, options: RestoreDrillOptions) {
@@ -123,6 +127,24 @@ class Drill {
 
   get #isAutoUnseal(): boolean {
     return this.#mark !== undefined && this.#mark.seal !== 'shamir';
+  }
+
+  /** The options of a step after the restore, whose waits are reported in the phase `apply`. */
+  get #waiting(): JoinOptions {
+    const { signal, timeoutMs = 120_000 } = this.#options;
+    return { signal, timeoutMs, onProgress: ({ problem }) => this.#report(problem) };
+  }
+
+  #report(problem?: string): void {
+    const [bytes, failure] = [this.#archiveBytes, problem === undefined ? undefined : { message: problem }];
+    reportProgress(
+      { onProgress: this.#options.onProgress },
+      'apply',
+      bytes,
+      bytes,
+      [...this.#restored],
+      failure,
+    );
   }
 
   async #verify(): Promise<void> {
@@ -160,6 +182,8 @@ class Drill {
         timeoutMs,
       }),
     );
+    this.#archiveBytes = snapshot.archiveBytes;
+    this.#restored.push(addressOf(first));
     this.#warnings = differences?.includes('product') ? [otherProductWarning] : [];
     // Only a restart proves that the KMS can unseal the restored data.
     if (state === 'restart-needed' || this.#isAutoUnseal) {
@@ -172,7 +196,9 @@ class Drill {
       await this.#step('unseal', () => this.#rehearse(member, shares));
     const joinPlan = { member, shares: this.#isAutoUnseal ? undefined : shares, tls: join };
     for (const node of others) {
-      await this.#step('join', () => joinNode(node, joinPlan, { signal, timeoutMs }));
+      await this.#step('join', () => joinNode(node, joinPlan, this.#waiting));
+      this.#restored.push(addressOf(node));
+      this.#report();
     }
     for (const node of nodes) {
       await this.#step(
@@ -209,20 +235,26 @@ class Drill {
         intervalMs: 500,
         pollTimeoutMs: 5000,
         signal,
+        onFailure: ({ message }) => this.#report(message),
         missing: status =>
           status === undefined
             ? `${addressOf(node)} does not respond after its restart${this.#isAutoUnseal ? `; it needs ${needs}` : ''}`
             : `${addressOf(node)} does not unseal itself; it needs ${needs}`,
       },
     );
-    if (shares !== undefined) await unsealNode(node.vault, shares, { signal, timeoutMs });
+    if (shares !== undefined) await unsealNode(node.vault, shares, this.#waiting);
   }
 
   /** Until the node has won its own election, it would forward requests to the leader of the snapshot's cluster. */
   async #untilActive({ id, vault }: DrillNode): Promise<void> {
     const { signal, timeoutMs = 120_000 } = this.#options;
     try {
-      await waitForLeader(vault, id, { signal, timeoutMs, advice: [logAdvice] });
+      await waitForLeader(vault, id, {
+        signal,
+        timeoutMs,
+        advice: [logAdvice],
+        onFailure: ({ message }) => this.#report(message),
+      });
     } catch (error) {
       if (!isVaultError(error, 'NO_ACTIVE_NODE')) throw error;
       throw annotateError(new DrillFailedError('login', error), { code: error.code, retryable: true });
@@ -267,23 +299,4 @@ class Drill {
       this.#steps.push({ step, ms: Math.round(clock.monotonicMs() - startedMs) });
     }
   }
-}
-
-/** Returns the next steps after a drill that succeeded with the given number of key shares. */
-function stepsAfterDrill(mark: KeyMark | undefined, sharesGiven: number): string[] {
-  const untried = (mark?.shares ?? 0) - sharesGiven;
-  return [
-    `as long as you keep this backup, keep ${neededBy(mark)} and a login that was valid when it was taken`,
-    ...(untried > 0
-      ? [
-          `the drill did not get ${untried} of the ${mark?.shares} shares; if they are still the cluster's, prove them with rehearseShares`,
-        ]
-      : []),
-    'pass the time of this drill to auditCluster as "lastDrillAt", and repeat the drill after a rekey, a seal migration or an upgrade',
-  ];
-}
-
-function neededBy(mark: KeyMark | undefined): string {
-  if (mark === undefined) return 'its key shares';
-  return mark.seal === 'shamir' ? `its key shares (${describeKeyGeneration(mark)})` : describeSeal(mark);
 }

@@ -19,8 +19,8 @@ export interface RestoreProgress {
   /** With `restart`, in the phase `apply`: the node that restarts now, and how many of all are finished. */
   readonly restarting?: { readonly id: string; readonly done: number; readonly total: number };
   /**
-   * The failure or the silent node that this phase is waiting for. In the phase `verify`, it can also say that the audit
-   * devices were not compared; aborting `signal` then prevents the upload.
+   * The failure or the silent node that this phase is waiting for. In the phase `verify`, it can also say that the
+   * snapshot is another cluster's, or that the audit devices were not compared; aborting `signal` then prevents the upload.
    */
   readonly problem?: string;
 }
@@ -39,7 +39,9 @@ export interface RestoreSnapshotOptions {
   /**
    * Throws `CLUSTER_MISMATCH` before the upload if the snapshot is another cluster's, or if that cannot be checked.
    * `force` does not override it. Set it for every rollback: with a shared KMS key, servers accept any cluster's
-   * snapshot. Without it, such a snapshot gets a warning.
+   * snapshot. Without it, such a snapshot is restored after a warning, or with `force` without one.
+   *
+   * A restored copy can go unnoticed. See `docs/reference/restore.md#another-clusters-snapshot`.
    */
   readonly rejectOtherCluster?: boolean | undefined;
   /**
@@ -93,8 +95,9 @@ export interface RestoreSnapshotOptions {
    */
   readonly shares?: ShareSource | undefined;
   /**
-   * How long to wait for every node to apply the snapshot. A node that is still behind then is reported as
-   * `away`. It also limits each wait of a restart, but only `signal` limits the whole restore. Default 120,000.
+   * How long to wait for the next node to apply the snapshot. A node that is still behind then is reported as
+   * `away`. It also limits each wait of a restart or reload, but only `signal` limits the whole restore. Default
+   * 120,000. If you set it, it also extends the waits for a leader (10 s) and for the response to the upload (300 s).
    */
   readonly timeoutMs?: number | undefined;
   /**

@@ -6,6 +6,7 @@ import { sampleAddress } from '../../cluster/load-balancer.ts';
 import { slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { OnFailure } from '../../core/poll.ts';
+import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 const where = 'restoreSnapshot';
 const maxSamples = 3;
@@ -25,7 +26,7 @@ export interface Target {
 
 export async function findTarget(
   vault: VaultClient,
-  signal: AbortSignal | undefined,
+  { signal, timeoutMs = 0 }: RestoreSnapshotOptions,
   onFailure?: OnFailure,
 ): Promise<Target> {
   const statuses = await expectOneCluster(vault, where, { signal, nodeTimeoutMs: slowNodeTimeoutMs });
@@ -35,7 +36,9 @@ export async function findTarget(
     Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
     slowNodeTimeoutMs,
   );
-  const leader = await leaderFor(vault, where, { timeoutMs: 10_000 + 3 * latencyMs, signal, onFailure });
+  // A new leader of a large cluster takes long to become active, but a cluster without one should not take minutes to fail.
+  const wait = { timeoutMs: Math.max(10_000 + 3 * latencyMs, timeoutMs), signal, onFailure };
+  const leader = await leaderFor(vault, where, wait);
   const address = leader.nodes[0] as string;
   const available = statuses
     .filter(node => node.address === address || node.status?.sealed === false)
@@ -50,11 +53,11 @@ export async function findTarget(
  */
 export async function confirmLeader(
   target: Target,
-  signal: AbortSignal | undefined,
+  options: RestoreSnapshotOptions,
 ): Promise<Pick<Target, 'leader' | 'address'>> {
   let { leader, address } = target;
   for (let samples = 1; ; samples++) {
-    const { roles, isBalanced } = await sampleAddress(leader, { signal });
+    const { roles, isBalanced } = await sampleAddress(leader, { signal: options.signal });
     if (!roles.has('standby')) return { leader, address };
     if (isBalanced || samples === maxSamples)
       throw new VaultError(
@@ -62,6 +65,6 @@ export async function confirmLeader(
         `${where}: ${address} reaches standbys as well as the leader, as a load balancer does; nothing was changed. ` +
           "An OpenBao standby that receives a snapshot restores nothing and seals itself. Give the client each node's own address",
       );
-    ({ leader, address } = await findTarget(target.vault, signal));
+    ({ leader, address } = await findTarget(target.vault, options));
   }
 }

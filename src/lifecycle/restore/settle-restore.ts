@@ -262,18 +262,22 @@ interface CheckedStandbys {
 
 /** Finds the standbys that serve old state, and reloads them if the caller's shares allow it. */
 async function checkStandbys(
-  { vault, available, provenShares, replaced }: Uploaded,
+  { vault, available, provenShares, replaced, good: { archiveBytes } }: Uploaded,
   nodes: readonly RestoredNode[],
   standbys: readonly string[],
-  { signal, restart }: RestoreSnapshotOptions,
+  options: RestoreSnapshotOptions,
 ): Promise<CheckedStandbys> {
+  const { signal, restart, timeoutMs = 120_000 } = options;
+  const onFailure = (failure: VaultError): void =>
+    reportProgress(options, 'apply', archiveBytes, archiveBytes, addressesInState('applied', nodes), failure);
+  const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
   const stale = await staleStandbys(vault, standbys, signal);
   const canSpareNode = nodes.every(
     ({ address, state }) => state === 'applied' || available.includes(address),
   );
   const reloaded =
     restart === undefined && provenShares !== undefined && stale.length > 0 && canSpareNode
-      ? await reloadStandbys(vault, stale, provenShares, signal)
+      ? await reloadStandbys(waits, stale, provenShares, replaced.raftTls)
       : undefined;
   return {
     nodes: nodes.map(({ address, state }): RestoredNode => {

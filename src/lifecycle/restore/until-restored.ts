@@ -43,7 +43,7 @@ export interface ApplyResult {
  * for nodes that seal themselves or die, because those will get it from the leader.
  *
  * @throws {@link VaultError} `NOT_CONVERGED` if no leader was seen to have the snapshot within the time
- *   limit.
+ *   limit, which starts again whenever a further node has applied it.
  */
 export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOptions): Promise<ApplyResult> {
   const { vault, where, timeoutMs, signal, onPoll } = wait;
@@ -52,8 +52,12 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
   let candidate: { readonly outcome: ApplyOutcome; readonly sinceMs: number } | undefined;
   let wasSealed = false;
   let leaderFailure: string | undefined;
+  let highestIndex = 0;
+  let advancedAtMs = Number.NEGATIVE_INFINITY;
   const isCertain = (view: ApplyStatus): boolean => {
     last = view;
+    if (highestIndex > 0 && view.index > highestIndex) advancedAtMs = clock.monotonicMs();
+    highestIndex = Math.max(highestIndex, view.index);
     wasSealed ||= view.sealed.includes(wait.uploadedTo);
     leaderFailure = describeFailedLeader(wait.uploadedTo, wasSealed, view);
     const current = outcomeOf(view, wait);
@@ -74,6 +78,8 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
       intervalMs: 250,
       signal,
       onPoll,
+      // The log does not count as progress, because a busy cluster also advances it with the data from before.
+      remaining: ({ applied }) => vault.nodes.length - applied.length,
       onFailure: failure => {
         // A node does not respond while it applies a snapshot.
         if (last !== undefined && !isOutage(failure)) onPoll(last, failure);
@@ -90,10 +96,13 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
     // The cluster has the snapshot once the leader has it, even if a follower is still behind.
     if (last?.leader?.data === 'new') return { outcome: 'applied', view: last, leaderFailure };
     if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last, leaderFailure };
-    const advice =
-      isVaultError(error.cause) && !isOutage(error.cause)
+    // A leader also commits entries just before it deadlocks, so only the second half of the wait counts.
+    const isAdvancing = clock.monotonicMs() - advancedAtMs <= timeoutMs / 2;
+    const advice = isAdvancing
+      ? `. The raft log is still advancing (index ${highestIndex}), so leave the nodes running, and check the data before you restore again`
+      : isVaultError(error.cause) && !isOutage(error.cause)
         ? ''
-        : `. If a standby has "no space left on device", free its disk, and the restore continues. Otherwise, if ${wait.uploadedTo} stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data`;
+        : `. If a standby has "no space left on device", free its disk, and the restore continues. A large snapshot can take minutes. If ${wait.uploadedTo} stays unresponsive while no node logs progress, it has deadlocked: kill it with SIGKILL, start it, unseal it unless it has auto-unseal, and check the data`;
     const balancer =
       vault.nodes.length === 1
         ? '. If the address is that of a load balancer, an OpenBao standby may have received the snapshot, restored nothing and sealed itself'

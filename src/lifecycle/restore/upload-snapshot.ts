@@ -16,7 +16,7 @@ export interface UploadOptions extends RestoreSnapshotOptions {
 }
 
 /**
- * The idle timeout of an upload. It is long because the server responds only after it has written the whole
+ * The minimum idle timeout of an upload. It is long because the server responds only after it has written the whole
  * snapshot to disk.
  */
 const uploadIdleMs = 300_000;
@@ -28,7 +28,7 @@ export async function upload(
   verified: GoodSnapshot,
   options: UploadOptions,
 ): Promise<void> {
-  const { force = false, signal } = options;
+  const { force = false, signal, timeoutMs = 0 } = options;
   let isComplete = false;
   // A transport may report the failure of the source as a broken connection, as `fetch` does.
   let sourceError: VaultError | undefined;
@@ -51,7 +51,7 @@ export async function upload(
     }
   }
   try {
-    await leader.raft.restore(counted, { force, signal, timeoutMs: uploadIdleMs });
+    await leader.raft.restore(counted, { force, signal, timeoutMs: Math.max(uploadIdleMs, timeoutMs) });
   } catch (error) {
     if (!isVaultError(error)) throw error;
     if (sourceError !== undefined && error.code !== 'ABORTED') throw sourceError;
@@ -63,7 +63,7 @@ export async function upload(
       : adviceFor(error, options);
     const code = mayBeApplied ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED';
     const limit =
-      error.code === 'TIMEOUT' ? '. The idle timeout of an upload is fixed, whatever "timeoutMs" says' : '';
+      error.code === 'TIMEOUT' ? '. The idle timeout of an upload is "timeoutMs", but at least 300 s' : '';
     throw new VaultError(code, `${where}: ${advice} (${error.message})${limit}`, { cause: error });
   }
 }

@@ -1,6 +1,6 @@
 import { type ChildProcess, exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -273,6 +273,24 @@ it("the restore command warns before it restores another cluster's backup", asyn
   const [production, staging] = [await damagedCluster(), await damagedCluster()];
   const { err } = await staging.run(['restore', join(production.folder, 'backups'), production.snapshot]);
   expect(err).toMatch(/A copy must reach nothing.*audit devices are NOT compared/s);
+});
+
+it("the restore command and the manual's rollback reject another cluster's backup, and --other-cluster refreshes a copy", async () => {
+  const [production, staging] = [await damagedCluster(), await interruptible('docs/restore.md')];
+  await using restarts = await restartCommand(id => staging.cluster.restart(id));
+  const backups = join(production.folder, 'backups');
+  copyFileSync(join(backups, production.snapshot), join(staging.folder, 'backups/foreign.snap'));
+  expect((await staging.restore('foreign.snap')).err).toContain('CLUSTER_MISMATCH');
+
+  const words = ['restore', backups, production.snapshot, '--yes', '--force', '--restart', restarts.command];
+  const { input } = production;
+  expect(await staging.run(words, { input })).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('--other-cluster'),
+  });
+  expect(await staging.word()).toBe('today');
+  const { out } = await staging.run([...words, '--other-cluster'], { input });
+  expect(out).toMatch(/Restored .*To undo.*--other-cluster/s);
 });
 
 it('the prompt of unseal --one-share mentions no other holder', async context => {

@@ -6,6 +6,7 @@ import type {
   RestoreDrillOptions,
   RestoreDrillPlan,
 } from '../../../../src/lifecycle/restore/restore-drill-plan.ts';
+import type { RestoreProgress } from '../../../../src/lifecycle/restore/restore-options.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import {
   createFakeCluster,
@@ -133,6 +134,31 @@ describe('restoreDrill', () => {
     const { drill } = sandboxFor({ ...shamirPlan, canary: async () => false });
     const { message } = await failure(drill({ timeoutMs: 20_000 }));
     expect(message).toMatch(/"canary" failed: .*within 5 s: the canary did not succeed on/);
+  });
+
+  it('reports what a join waits for, and each node that has the data', async () => {
+    const { fake, clock, allNodes } = emptyCluster({ seed: 2, nodes: 2, timing: { restoreMs: 0 } });
+    let backAtMs = 0;
+    const login: RestoreDrillPlan['login'] = node => {
+      backAtMs ||= fake.clock.now() + 60_000;
+      return shamirPlan.login(node);
+    };
+    const transport: Transport = async request => {
+      if (request.path.endsWith('raft/join') && fake.clock.now() < backAtMs)
+        throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
+      return await fake.transport(request);
+    };
+    const nodes = allNodes({ transport }).map(node => ({
+      ...node,
+      restart: async () => void fake.restart(node.id),
+    }));
+    const events: RestoreProgress[] = [];
+    await restoreDrill(
+      { ...shamirPlan, login, start: async () => ({ nodes, stop: async () => {} }) },
+      { clock, onProgress: event => void (backAtMs > 0 && events.push(event)) },
+    );
+    expect(events.map(({ problem }) => problem)).toContainEqual(expect.stringContaining('ECONNREFUSED'));
+    expect(events.at(-1)?.appliedNodes).toEqual(fake.nodes.map(({ url }) => url));
   });
 
   it('rejects a server without raft storage', async () => {

@@ -38,7 +38,7 @@ async function setup() {
       entries.push(entry);
     const stream = writeSnapshot({
       flavor: 'openbao-2.7',
-      meta: { index: 40, term: 3, configurationIndex: 1, servers: [] },
+      meta: { index: 1, term: 1, configurationIndex: 1, servers: [] },
       entries: entries.sort((one, other) => (one.key < other.key ? -1 : 1)),
       unsealKey: Buffer.from(shares[0] as string, 'hex'),
       modifiedAtMs: cluster.clock.now(),

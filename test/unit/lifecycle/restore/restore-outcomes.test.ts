@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
-import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
+import { type Transport, type TransportRequest, TransportTimeout } from '../../../../src/http/transport.ts';
 import type { RestoreSnapshotOptions } from '../../../../src/lifecycle/restore/restore-options.ts';
 import type { RestoreReport } from '../../../../src/lifecycle/restore/restore-report.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
@@ -180,6 +180,36 @@ it('restoreSnapshot says that nodes with auto-unseal will unseal themselves if t
   expect(nextSteps).toContainEqual(expect.stringContaining('each unseals itself if it reaches that key'));
 });
 
+it.each<[string, number, boolean]>([
+  ['keeps advancing', Infinity, false],
+  ['advanced only at first', 3, true],
+  ['stands still', 0, true],
+])(
+  'a restore that times out advises SIGKILL only without progress: the log %s',
+  async (_, polls, isAdvised) => {
+    let left = polls;
+    const intercept: Script['intercept'] = ({ origin, path }, { nodes, uploads }) => {
+      if (uploads.length > 0 && origin === nodes[0]?.address && path.endsWith('/leader') && left-- > 0)
+        for (const node of nodes) node.appliedIndex++;
+      return undefined;
+    };
+    const { code, message } = await failure(restore({ intercept }));
+    expect([code, /SIGKILL/.test(message)]).toEqual(['NOT_CONVERGED', isAdvised]);
+  },
+);
+
+it('restoreSnapshot waits beyond "timeoutMs" while one node after another applies the snapshot', async () => {
+  let polls = 0;
+  const intercept: Script['intercept'] = ({ origin, path }, { nodes, uploads }) => {
+    if (uploads.length === 0 || origin !== nodes[0]?.address || !path.endsWith('/seal-status'))
+      return undefined;
+    // A poll takes 2.5 s, so a further node has the snapshot every 15 s.
+    for (const node of nodes.slice(0, 1 + Math.floor(polls++ / 6))) node.appliedIndex = 50;
+    return undefined;
+  };
+  expect(states(await restore({ appliedAt: 0, intercept }))).toEqual(['applied', 'applied', 'applied']);
+});
+
 it('restoreSnapshot names the sealed nodes when it times out', async () => {
   const error = await failure(restore({ after: { 0: ['leader', 'sealed'] } }));
   expect(error.message).toMatch(
@@ -333,4 +363,36 @@ it('restoreSnapshot does not blame the disk of a sealed leader whose successor h
   const { message } = await failure(restoring);
   expect(message).toContain('the snapshot was applied, but');
   expect(message).not.toContain('disk');
+});
+
+it.each([
+  [undefined, 300_000],
+  [1000, 300_000],
+  [900_000, 900_000],
+])(
+  'with the timeoutMs %s, restoreSnapshot waits %i ms for the response to its upload',
+  async (timeoutMs, expected) => {
+    let limitMs: number | undefined;
+    const intercept: Script['intercept'] = request => {
+      if (request.method === 'POST' && request.path.endsWith('snapshot')) limitMs = request.timeoutMs;
+      return undefined;
+    };
+    await restore({ before: ['leader'], appliedAt: 0, intercept }, { timeoutMs });
+    expect(limitMs).toBe(expected);
+  },
+);
+
+it('restoreSnapshot gives a large cluster "timeoutMs" to become active, and to begin the snapshot that it compares', async () => {
+  const cluster = clusterWith(snapshot, 'standby', 'standby');
+  const clock = skippingClock();
+  const activeAtMs = clock.nowMs() + 60_000;
+  const transport: Transport = async request => {
+    if (clock.nowMs() >= activeAtMs) cluster.node(0).state = 'leader';
+    if (request.method === 'GET' && request.path.endsWith('snapshot') && (request.timeoutMs ?? 0) < 100_000)
+      throw new TransportTimeout(request.timeoutMs ?? 0, false);
+    return await cluster.transport(request);
+  };
+  const options = { timeoutMs: 100_000, rejectOtherCluster: true };
+  await restoreSnapshot(cluster.client({ clock, transport }), snapshot, options);
+  expect(cluster.uploads).toHaveLength(1);
 });

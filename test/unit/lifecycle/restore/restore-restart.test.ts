@@ -10,6 +10,7 @@ import { userpass } from '../../../../src/session/methods/index.ts';
 import type { FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 import { responseOf } from '../../../support/response-of.ts';
 
 const transit = { seal: { type: 'transit' } } as const;
@@ -271,7 +272,9 @@ describe('restoreSnapshot with "restart"', () => {
     async nodes => {
       const { snapshot, probe } = await setup({ ...transit, seed: 4 });
       const { restore, restarted } = await setup({ ...transit, nodes });
+      const warnings = captureWarnings();
       await restore({ probe }, snapshot);
+      expect(warnings).toHaveLength(1);
       expect(restarted).toHaveLength(nodes);
     },
   );

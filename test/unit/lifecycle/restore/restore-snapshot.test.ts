@@ -501,6 +501,6 @@ it('a restore that is never applied times out with the last observed state', asy
   const error = await failing;
   expect(error.code).toBe('NOT_CONVERGED');
   expect(error.message).toBe(
-    `restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. That limit is the "timeoutMs" of restoreSnapshot. The server accepted the snapshot and may still apply it; check the logs of these nodes. If a standby has "no space left on device", free its disk, and the restore continues. Otherwise, if http://10.0.0.1:8200 stays unresponsive, it has deadlocked: kill it with SIGKILL, start and unseal it, and check the data. If no node becomes active, ${auditAdvice}`,
+    `restoreSnapshot: not reached within 20 s: applied on no node of http://10.0.0.1:8200, http://10.0.0.2:8200. That limit is the "timeoutMs" of restoreSnapshot. The server accepted the snapshot and may still apply it; check the logs of these nodes. If a standby has "no space left on device", free its disk, and the restore continues. A large snapshot can take minutes. If http://10.0.0.1:8200 stays unresponsive while no node logs progress, it has deadlocked: kill it with SIGKILL, start it, unseal it unless it has auto-unseal, and check the data. If no node becomes active, ${auditAdvice}`,
   );
 });

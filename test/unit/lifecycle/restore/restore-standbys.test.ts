@@ -310,6 +310,30 @@ describe('the reload of standbys (seal, then unseal) that clears their stale cac
     expect(count('sys/unseal') > 1).toBe(retries);
   });
 
+  it.each([
+    [undefined, 'applied'],
+    [25_000, 'restart-needed'],
+  ])(
+    'with the timeoutMs %s, a standby that loads its data for 40 s leads to "%s"',
+    async (timeoutMs, state) => {
+      const { connect, snapshot, shares, urls, cluster } = await backedUp();
+      let loadedAtMs = 0;
+      const vault = connect(({ origin, path }) => {
+        if (origin !== urls[1]) return undefined;
+        if (path === '/v1/sys/unseal') loadedAtMs = cluster.clock.now() + 40_000;
+        return path === '/v1/sys/leader' && cluster.clock.now() < loadedAtMs ? response(504) : undefined;
+      });
+      const problems: unknown[] = [];
+      const report = await restoreSnapshot(vault, snapshot, {
+        shares,
+        timeoutMs,
+        onProgress: ({ problem }) => void problems.push(problem),
+      });
+      expect(report.state).toBe(state);
+      expect(problems).toContainEqual(expect.stringContaining('504'));
+    },
+  );
+
   it('retries an unseal that took a minute to fail', async () => {
     const { connect, snapshot, shares, count, cluster } = await backedUp();
     const vault = connect(({ path }) => {

@@ -152,7 +152,7 @@ describe('the next steps after a restore in which only one node sealed itself', 
     [
       'other recovery shares',
       { shares: changed(transit) },
-      'was sealed or restarted meanwhile: unseal it, and check',
+      'was sealed or restarted meanwhile: restart it if it is still sealed, and check',
     ],
     [
       'unknown shares',
@@ -198,4 +198,17 @@ it.each<[string, RestoredShares]>([
   ['the same shares', { valid: 'same', mark: { ...transit, seal: 'shamir' }, previousMark: undefined }],
 ])('a restore needs no restart if the snapshot has %s', (_, shares) => {
   expect(needsRestart(result(['applied'], { shares }))).toBe(false);
+});
+
+it.each<[string, RestoredNode['state'][], Partial<RestoreResult>]>([
+  ['a sealed node', ['applied', 'sealed', 'applied'], {}],
+  ['a sealed node and another TLS key', ['applied', 'sealed', 'applied'], tls],
+  ['a node that was down', [...up(2), 'away'], { ...tls, absent: ['node3'] }],
+  ['a node that is behind', [...up(2), 'away'], { canRestart }],
+  ['a single node', up(1), tls],
+  ['a stale standby', up(2), { nodes: [{ address: 'node2', state: 'away', stale: true }] }],
+])('with auto-unseal, the next steps for %s need no manual unseal', (_, states, changes) => {
+  const manual = /unseal (?:it|each|node)|shares ready|node that missed/i;
+  expect(advice(result(states, { ...changes, shares: changed(shamir) })).join()).toMatch(manual);
+  expect(advice(result(states, { ...changes, shares: changed(transit) })).join()).not.toMatch(manual);
 });
