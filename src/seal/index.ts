@@ -51,4 +51,11 @@ export {
   storedShares,
   vaultKeyStore,
 } from './stores/index.ts';
+export {
+  type UnsealClusterNode,
+  type UnsealClusterOptions,
+  type UnsealClusterProgress,
+  type UnsealClusterReport,
+  unsealCluster,
+} from './unseal-cluster.ts';
 export { type UnsealedNode, type UnsealNodeOptions, type UnsealProgress, unsealNode } from './unseal-node.ts';

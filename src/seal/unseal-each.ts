@@ -1,6 +1,11 @@
 import { addressOf, type ClusterNode } from '../cluster/cluster-node.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 
+export interface NodeFailure {
+  readonly address: string;
+  readonly error: VaultError;
+}
+
 /**
  * Calls `unseal` for one node after the other, also after one has failed: a node that missed a rekey rejects the shares
  * that unseal the others, and those may be a quorum.
@@ -11,18 +16,22 @@ export async function unsealEach(
   nodes: readonly ClusterNode[],
   unseal: (node: ClusterNode) => Promise<void>,
 ): Promise<void> {
-  const failures: { readonly node: ClusterNode; readonly error: VaultError }[] = [];
+  const failures: NodeFailure[] = [];
   for (const node of nodes) {
     try {
       await unseal(node);
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED') throw error;
-      failures.push({ node, error });
+      failures.push({ address: addressOf(node), error });
     }
   }
-  const [first, ...others] = failures;
-  if (first === undefined) return;
-  const list = others.map(({ node, error }) => `${addressOf(node)} (${error.code})`).join(', ');
+  if (failures.length > 0) throw firstFailure(failures);
+}
+
+/** Returns the first node's error, with the other nodes in its message. */
+export function firstFailure(failures: readonly NodeFailure[]): VaultError {
+  const [first, ...others] = failures as readonly [NodeFailure, ...NodeFailure[]];
+  const list = others.map(({ address, error }) => `${address} (${error.code})`).join(', ');
   if (list !== '') first.error.message += `. Unsealing also failed on ${list}`;
-  throw first.error;
+  return first.error;
 }

@@ -22,7 +22,14 @@ export type ShareSource = readonly KeyShare[] | AsyncIterable<KeyShare>;
 
 /** Starts to read a source that is not an array. */
 export function shareIterator(source: AsyncIterable<KeyShare>): AsyncIterator<KeyShare> {
-  if (typeof source?.[Symbol.asyncIterator] === 'function') return source[Symbol.asyncIterator]();
+  checkShareSource(source);
+  return source[Symbol.asyncIterator]();
+}
+
+/** Rejects what is no source of shares, without reading from it. */
+export function checkShareSource(source: ShareSource): void {
+  if (Array.isArray(source)) return;
+  if (typeof (source as AsyncIterable<KeyShare>)?.[Symbol.asyncIterator] === 'function') return;
   throw new InvalidInputError(
     'shares',
     'must be an array or an async iterable of key shares, such as storedShares(store) or shareFiles(paths)',

@@ -76,9 +76,10 @@ const allOptions: {
   },
   saveSnapshot: download,
   takeBackup: { ...download, prefix: _, readBack: _, fence: _, confirm: _ },
+  unsealCluster: waits,
   unsealNode: { ...waits, migrate: _ },
   upgradeCluster: { ...waits, planOnly: _, pauseMs: _, takeOver: _ },
-  withRootToken: ceremony,
+  withRootToken: { ...ceremony, onProgress: _ },
 };
 
 async function newSite(): Promise<{ readonly site: Site; readonly writes: string[] }> {

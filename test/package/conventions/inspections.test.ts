@@ -9,7 +9,7 @@ import { procedures } from './causes/procedures.ts';
 const others = {
   'change a cluster or a store': `backupSchedule copyFolder generateRootToken initCluster joinNode keepUnsealed keyStores
     migrateSeal moveFolder patchMetadata rekeyCluster remount restoreDrill restoreSnapshot revokeRootToken rotateKeyring
-    rotateSecretId unsealNode vaultKeyStore withRootToken`,
+    rotateSecretId unsealCluster unsealNode vaultKeyStore withRootToken`,
   'get secrets for a service': `certificate certificateFiles httpsServer LeaseSet loadConfig openSession pgPool SecretCache
     secretCache watchSecret`,
   'send single requests': 'sysKeys VaultClient',

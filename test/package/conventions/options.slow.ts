@@ -152,7 +152,7 @@ describe("another client's token", () => {
   );
   /** These send no token of the client. */
   const anonymous =
-    /^(?:vault\.(?:sys\.(?:initialized|init|sealStatus|unseal|health|leader|wrapping\.unwrap)|auth\.approle\.login)|openSession|unsealNode|keepUnsealed)$/;
+    /^(?:vault\.(?:sys\.(?:initialized|init|sealStatus|unseal|health|leader|wrapping\.unwrap)|auth\.approle\.login)|openSession|unsealCluster|unsealNode|keepUnsealed)$/;
 
   it.each(acting.filter(({ one }) => !anonymous.test(one.name)))(
     'in $title is rejected',

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { sampleAddress } from '../../../src/cluster/load-balancer.ts';
 import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
-import { rehearseShares, restoreSnapshot, unsealNode } from '../../../src/lifecycle/index.ts';
+import { rehearseShares, restoreSnapshot, unsealCluster, unsealNode } from '../../../src/lifecycle/index.ts';
 import type { FakeClusterOptions, FakeFlavor } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
@@ -184,3 +184,12 @@ it('unsealNode does not take one unsealed node behind a load balancer for all', 
   fake.restart('node1');
   await expect(unsealNode(balanced, shares)).rejects.toThrow('load balancer');
 });
+
+it.each([0, 1, 2, 3].flatMap(first => [1, 2, 3].map(count => [count, first])))(
+  'unsealCluster names a load balancer with %i of 3 nodes sealed, at turn %i',
+  async (count, first) => {
+    const { fake, balanced, shares } = await setup(turn => turn + first);
+    for (const { id } of fake.nodes.slice(-count)) fake.restart(id);
+    await expect(unsealCluster(balanced, shares)).rejects.toThrow('load balancer');
+  },
+);

@@ -88,6 +88,14 @@ const procedures: readonly (readonly [string, readonly (keyof typeof obstacles)[
       return lifecycle.unsealNode(nodeOf('node3').vault, shares, call);
     },
   ],
+  [
+    'unsealCluster',
+    [],
+    ({ fake, vault }, shares) => {
+      for (const id of members) fake.restart(id);
+      return lifecycle.unsealCluster(vault, shares, call);
+    },
+  ],
   ['rehearseShares', ofRekeys, ({ vault }, shares) => lifecycle.rehearseShares(vault, shares, call)],
   [
     'rekeyCluster',

@@ -119,6 +119,14 @@ const procedures: readonly (readonly [name: string, slowPath: string, run: Run])
       return lifecycle.unsealNode(vault.withNode(leader), shares, options);
     },
   ],
+  [
+    'unsealCluster',
+    'sys/unseal',
+    ({ fake, vault, shares }, options) => {
+      fake.restart('node1');
+      return lifecycle.unsealCluster(vault, shares, options);
+    },
+  ],
   ['migrateSeal', 'sys/step-down', migrate],
   ['rekeyCluster', 'sys/rotate/root/update', rekey],
   ['rekeyCluster', 'sys/rotate/root/verify', rekey],

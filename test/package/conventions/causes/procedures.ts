@@ -124,6 +124,11 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     prepare: ({ fake }) => fake.restart('node3'),
     run: (site, call) => lifecycle.unsealNode(site.node('node3').vault, site.shares, call),
   },
+  unsealCluster: {
+    needs: ['network'],
+    prepare: ({ fake }) => fake.restart('node3'),
+    run: ({ vault, shares }, call) => lifecycle.unsealCluster(vault, shares, call),
+  },
   findRootTokens: { run: ({ vault }, call) => lifecycle.findRootTokens(vault, call) },
   readKeyAges: { run: ({ vault }, call) => lifecycle.readKeyAges(vault, call) },
   rotateKeyring: { run: ({ vault }, call) => lifecycle.rotateKeyring(vault, call) },

@@ -135,6 +135,18 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       foreignStandby: 'no effect',
     },
   },
+  unsealCluster: {
+    prepare: restartThirdNodes,
+    run: withClient((vault, { shares }) => lifecycle.unsealCluster(vault, shares, wait)),
+    outcomes: {
+      ...provesShares,
+      foreignLeader: 'CLUSTER_MISMATCH',
+      foreignStandby: 'SHARES_REJECTED',
+      leaderTwice: 'NO_ACTIVE_NODE',
+      standbyTwice: 'no effect',
+      clone: 'no effect',
+    },
+  },
   keepUnsealed: {
     prepare: restartThirdNodes,
     run: withClient(async (vault, { shares }) => {

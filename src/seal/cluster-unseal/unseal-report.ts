@@ -1,0 +1,117 @@
+import { describeNoLeader, type LeaderView } from '../../cluster/no-leader.ts';
+import { describeFailure, isOutage, mainFailure } from '../../cluster/node-failure.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
+import { amendError } from '../../core/amend-error.ts';
+import { VaultError } from '../../core/errors.ts';
+import type { NodeWithSeal } from '../node-seal.ts';
+import { type UnsealTogether, where } from './unseal-together.ts';
+
+/** One node at the end of `unsealCluster`. */
+export interface UnsealClusterNode {
+  readonly address: string;
+  readonly state: 'active' | 'standby' | 'sealed' | 'uninitialized' | 'unreachable';
+  /** Whether this call has unsealed it. */
+  readonly changed: boolean;
+  /** Why the shares did not unseal it, or why it could not be queried. */
+  readonly error?: VaultError;
+}
+
+export interface UnsealClusterReport {
+  /** The address of the active node. */
+  readonly leader: string;
+  /** One entry for each node, in the order of the client's `nodes`. */
+  readonly nodes: readonly UnsealClusterNode[];
+  /**
+   * The holders whose share is wrong, or positions such as `shares[0]`. Wrong shares can be identified only if more
+   * than the threshold were read.
+   */
+  readonly wrongShares: readonly string[];
+  /** What is left to do. It is empty if every node is unsealed and no share was wrong. */
+  readonly nextSteps: readonly string[];
+}
+
+type Outcomes = Pick<UnsealTogether, 'unsealed' | 'failures' | 'wrongShares'>;
+
+export function unsealReport(
+  leader: string,
+  states: readonly NodeWithSeal[],
+  outcomes: Outcomes,
+): UnsealClusterReport {
+  const nodes = states.map((node): UnsealClusterNode => {
+    const { address, seal } = node;
+    const error = seal?.sealed === false ? undefined : (failureOf(node, outcomes) ?? node.error);
+    return {
+      address,
+      state: stateOf(node),
+      changed: outcomes.unsealed.has(address),
+      ...(error && { error }),
+    };
+  });
+  return { leader, nodes, wrongShares: outcomes.wrongShares, nextSteps: nextSteps(states, outcomes) };
+}
+
+export function noLeaderAfterUnseal(states: readonly NodeWithSeal[], outcomes: Outcomes): VaultError {
+  const views = states.flatMap(({ address, seal, active, leaderAddress, error }): LeaderView[] => {
+    if (seal?.sealed !== false) return [];
+    const leader = { ha_enabled: true, is_self: active, leader_address: leaderAddress ?? '' };
+    return [{ address, leader: leader as LeaderView['leader'], problem: error?.code, error }];
+  });
+  const advice =
+    views.length === states.length
+      ? 'give the client all nodes of the cluster (not a load balancer); if it has them, their logs say why'
+      : 'more than half of the members must be up and unsealed';
+  const summary = views.length > 0 ? describeNoLeader(views, [advice]) : 'no node is unsealed';
+  const message = [`${where}: ${summary}.`, ...nextSteps(states, outcomes)].join(' ');
+  const cause = mainFailure([...[...outcomes.failures.values()].map(error => ({ error })), ...states]);
+  const isEmpty = states.every(({ seal }) => seal?.initialized === false);
+  return new VaultError(isEmpty ? 'NOT_INITIALIZED' : 'NO_ACTIVE_NODE', message, {
+    retryable: !isEmpty,
+    cause,
+  });
+}
+
+/** Returns why the shares did not unseal a node. One that cannot use its KMS key rejects correct recovery shares too. */
+export function failureOf({ address, seal }: NodeWithSeal, { failures }: Outcomes): VaultError | undefined {
+  const error = failures.get(address);
+  if (error === undefined || seal === undefined || isShamir(seal)) return error;
+  const detail = error.code === 'SHARES_REJECTED' ? 'it rejected these' : withoutPrefix(error);
+  return amendError(error, {
+    message: `${where}: ${address} has not unsealed itself. Check its log, and that it can use the cluster's KMS key. If it was sealed by hand, a restart or the recovery shares unseal it (${detail})`,
+  });
+}
+
+function stateOf({ seal, active }: NodeWithSeal): UnsealClusterNode['state'] {
+  if (seal === undefined) return 'unreachable';
+  if (!seal.initialized) return 'uninitialized';
+  return seal.sealed ? 'sealed' : active ? 'active' : 'standby';
+}
+
+function nextSteps(states: readonly NodeWithSeal[], outcomes: Outcomes): string[] {
+  return [
+    ...states.flatMap(node => stepFor(node, outcomes) ?? []),
+    ...outcomes.wrongShares.map(name => `The share of ${name} is wrong. Check that copy of it.`),
+  ];
+}
+
+function stepFor(node: NodeWithSeal, outcomes: Outcomes): string | undefined {
+  const { address, seal } = node;
+  if (seal?.migration) return `${address} is in a seal migration. Finish that with migrateSeal.`;
+  if (seal?.sealed === false) return undefined;
+  const failure = failureOf(node, outcomes);
+  if (failure !== undefined) {
+    const why = withoutPrefix(failure);
+    return why.startsWith(address) ? `${why}.` : `${address} was not unsealed: ${why}.`;
+  }
+  if (seal === undefined) {
+    const error = node.error as VaultError;
+    return `${describeFailure(address, error)}. ${isOutage(error) ? 'Start' : 'Fix'} it, and check its seal.`;
+  }
+  if (!seal.initialized)
+    return `${address} is not initialized. If it was a member, check its data directory; otherwise join it to the cluster.`;
+  if (seal.removed_from_cluster) return `${address} was removed from its cluster, and takes no share.`;
+  return `${address} was unsealed, and is sealed now. Its log says why.`;
+}
+
+function withoutPrefix({ message }: VaultError): string {
+  return message.replace(`${where}: `, '');
+}

@@ -1,0 +1,274 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Transport } from '../../../src/http/transport.ts';
+import {
+  askShares,
+  rekeyCluster,
+  type UnsealClusterProgress,
+  type UnsealClusterReport,
+  unsealCluster,
+  unsealNode,
+} from '../../../src/seal/index.ts';
+import type { FakeClusterOptions } from '../../../src/testing/index.ts';
+import { failure } from '../../support/failure.ts';
+import { emptyCluster, unsealedCluster } from '../../support/fake-cluster.ts';
+import { mistyped } from '../../support/wrong-share.ts';
+
+const ids = ['node1', 'node2', 'node3'];
+
+/** `read` counts the shares that were taken from `source`, and `sentTo` lists the node of each share that was sent. */
+function site(options: FakeClusterOptions = {}) {
+  const cluster = unsealedCluster({ seed: 1, ...options });
+  const { fake } = cluster;
+  const sentTo: string[] = [];
+  const transport: Transport = request => {
+    if (request.path === '/v1/sys/unseal')
+      sentTo.push(fake.nodes.find(({ url }) => url === request.origin)!.id);
+    return fake.transport(request);
+  };
+  const read = vi.fn();
+  async function* source(shares = cluster.shares): AsyncGenerator<string> {
+    for (const share of shares) {
+      await read();
+      yield share;
+    }
+  }
+  const restartAll = (): void => {
+    for (const id of ids) fake.restart(id);
+  };
+  return {
+    ...cluster,
+    root: cluster.vault,
+    vault: cluster.connect({ transport }),
+    sentTo,
+    read,
+    source,
+    restartAll,
+  };
+}
+
+type Site = ReturnType<typeof site>;
+
+const statesOf = ({ nodes }: UnsealClusterReport): string[] =>
+  nodes.map(({ state }) => (state === 'active' || state === 'standby' ? 'unsealed' : state));
+
+/** Rekeys while node1 is down, restarts all nodes, and returns the new shares. */
+async function missRekey(
+  { fake, root, shares, restartAll }: Site,
+  secret_threshold: number,
+): Promise<string[]> {
+  fake.kill('node1');
+  let keys: string[] = [];
+  const secret_shares = secret_threshold === 1 ? 1 : 5;
+  await rekeyCluster(root, {
+    shares,
+    secret_shares,
+    secret_threshold,
+    allowSingleShare: true,
+    onKeys(made) {
+      keys = [...(made.keys ?? [])];
+    },
+  });
+  restartAll();
+  return keys;
+}
+
+describe('unsealCluster', () => {
+  it('reads a threshold of shares once for all nodes, and reports its steps', async () => {
+    const { fake, vault, source, read, restartAll } = site();
+    restartAll();
+    const events: UnsealClusterProgress[] = [];
+    const report = await unsealCluster(vault, source(), { onProgress: event => events.push(event) });
+    expect(report).toMatchObject({ leader: fake.leader()?.url, wrongShares: [], nextSteps: [] });
+    expect(report.nodes).toMatchObject(vault.nodes.map(address => ({ address, changed: true })));
+    expect(read).toHaveBeenCalledTimes(3);
+    expect(events.filter(({ step }) => step === 'unsealed').map(({ done }) => done)).toEqual([1, 2, 3]);
+    expect(events.at(-1)).toEqual({ step: 'waiting-for-leader', done: 3, total: 3 });
+  });
+
+  it('reads no share if no node is sealed', async () => {
+    const { vault, source, read } = site();
+    const { nodes } = await unsealCluster(vault, source());
+    expect([nodes.some(({ changed }) => changed), read.mock.calls]).toEqual([false, []]);
+  });
+
+  it('rejects what is no source of shares, even if no node is sealed', async () => {
+    const error = await failure(unsealCluster(site().vault, Promise.resolve([]) as never));
+    expect(error.code).toBe('INVALID_INPUT');
+  });
+
+  it('sends nothing if there are too few shares', async () => {
+    const { vault, source, shares, sentTo, restartAll } = site();
+    restartAll();
+    const error = await failure(unsealCluster(vault, source(shares.slice(0, 2))));
+    expect([error.code, sentTo]).toEqual(['INVALID_INPUT', []]);
+  });
+
+  it('reads one more share after all nodes have rejected a set, and names the wrong one', async () => {
+    const { vault, source, shares, read, restartAll } = site();
+    restartAll();
+    const report = await unsealCluster(vault, source([mistyped(shares[0]!), ...shares.slice(1)]));
+    expect([report.wrongShares, report.nextSteps.length, read.mock.calls.length]).toEqual([
+      ['shares[0]'],
+      1,
+      4,
+    ]);
+  });
+
+  it('lets holders retype their shares if there is no other holder', async () => {
+    const { vault, shares, restartAll } = site();
+    restartAll();
+    const entries = [mistyped(shares[0]!), shares[1], shares[2], ...shares];
+    const prompt = askShares({ threshold: 3, holders: ['A', 'B', 'C'], ask: async () => entries.shift() });
+    expect((await unsealCluster(vault, prompt)).nextSteps).toEqual([]);
+  });
+
+  it('reads no more shares once they prove to be of another cluster, and does not wait', async () => {
+    const { vault, source, read, restartAll } = site();
+    restartAll();
+    const onProgress = vi.fn();
+    const foreign = source(unsealedCluster({ seed: 2 }).shares);
+    const error = await failure(unsealCluster(vault, foreign, { onProgress }));
+    expect([error.code, read.mock.calls.length]).toEqual(['SHARES_REJECTED', 4]);
+    expect(onProgress).not.toHaveBeenCalledWith(expect.objectContaining({ step: 'waiting-for-leader' }));
+  });
+
+  it('stops reading when someone else has unsealed the nodes', async () => {
+    const { fake, nodeOf, vault, source, shares, read, sentTo } = site();
+    fake.restart('node3');
+    read.mockImplementation(() => unsealNode(nodeOf('node3').vault, shares));
+    expect(statesOf(await unsealCluster(vault, source()))).toEqual(['unsealed', 'unsealed', 'unsealed']);
+    expect([read.mock.calls.length, sentTo]).toEqual([1, []]);
+  });
+
+  it('closes the source when it is aborted', async () => {
+    const { vault, restartAll } = site();
+    restartAll();
+    const stop = new AbortController();
+    const iterator = { next: () => new Promise<never>(() => stop.abort()), return: vi.fn() };
+    const run = unsealCluster(vault, { [Symbol.asyncIterator]: () => iterator }, { signal: stop.signal });
+    expect([(await failure(run)).code, iterator.return.mock.calls.length]).toEqual(['ABORTED', 1]);
+  });
+});
+
+describe('unsealCluster unseals the other nodes', () => {
+  it.each([1, 2, 3, 4])('if one has missed a rekey from a threshold of 3 to %i', async threshold => {
+    const cluster = site();
+    const report = await unsealCluster(cluster.vault, cluster.source(await missRekey(cluster, threshold)));
+    expect(statesOf(report)).toEqual(['sealed', 'unsealed', 'unsealed']);
+    expect(report.nextSteps).toEqual([expect.stringMatching(/missed a rekey/)]);
+    expect([report.wrongShares, cluster.read.mock.calls.length]).toEqual([[], threshold]);
+  });
+
+  it.each<[string, string, (cluster: Site) => unknown]>([
+    ['is down', 'unreachable', ({ fake }) => fake.kill('node1')],
+    ['has lost its data', 'uninitialized', ({ fake }) => fake.wipe('node1')],
+    ['is in a seal migration', 'sealed', ({ fake }) => fake.restart('node1', { seal: { type: 'transit' } })],
+    [
+      'is frozen',
+      'unreachable',
+      ({ fake }) => {
+        vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+        const ticker = setInterval(() => vi.advanceTimersByTime(1000), 5);
+        onTestFinished(() => {
+          clearInterval(ticker);
+          vi.useRealTimers();
+        });
+        fake.pause('node1');
+      },
+    ],
+  ])('if one %s, and sends it no share', async (_, state, harm) => {
+    const cluster = site();
+    cluster.restartAll();
+    harm(cluster);
+    const report = await unsealCluster(cluster.vault, cluster.shares);
+    expect(statesOf(report)).toEqual([state, 'unsealed', 'unsealed']);
+    expect(report.nextSteps).toEqual([expect.stringContaining(cluster.fake.node('node1').url)]);
+    expect(cluster.sentTo).not.toContain('node1');
+  });
+
+  it('that come up while it waits for a leader, without another prompt', async () => {
+    const { fake, vault, source, read, restartAll } = site();
+    restartAll();
+    for (const id of ['node2', 'node3']) fake.kill(id);
+    const onProgress = ({ step, done, problem }: UnsealClusterProgress): void => {
+      if (step === 'waiting-for-leader' && done === 1 && !problem) fake.restart('node2');
+    };
+    const report = await unsealCluster(vault, source(), { onProgress });
+    expect([statesOf(report), read.mock.calls.length]).toEqual([['unsealed', 'unsealed', 'unreachable'], 3]);
+  });
+});
+
+describe('unsealCluster throws', () => {
+  it('if the shares unseal only the node that has missed a rekey, and names the others', async () => {
+    const cluster = site();
+    await missRekey(cluster, 3);
+    const error = await failure(unsealCluster(cluster.vault, cluster.shares));
+    expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', cause: { code: 'SHARES_REJECTED' } });
+    for (const address of cluster.vault.nodes) expect(error.message).toContain(address);
+  });
+
+  it.each([2, 3])('if %i of 3 nodes are down', async count => {
+    const { fake, vault, shares, restartAll } = site();
+    restartAll();
+    for (const id of ids.slice(0, count)) fake.kill(id);
+    const error = await failure(unsealCluster(vault, shares));
+    expect(error).toMatchObject({ code: 'NO_ACTIVE_NODE', cause: { code: 'NETWORK' } });
+  });
+
+  it('if no node is initialized', async () => {
+    const { vault } = emptyCluster().nodeOf('node1');
+    expect((await failure(unsealCluster(vault, []))).code).toBe('NOT_INITIALIZED');
+  });
+
+  it.each([
+    ['before it reads a share', ['node2'], 0],
+    ["instead of taking the other cluster's leader for its own", ['node1', 'node2'], 3],
+  ])('if a node belongs to another cluster, %s', async (_, sealed, reads) => {
+    const { fake, connect, source, read } = site();
+    const other = unsealedCluster({ seed: 2 }).fake;
+    for (const id of sealed) fake.restart(id);
+    const foreign: string[] = [];
+    const transport: Transport = request => {
+      if (request.origin !== fake.node('node3').url) return fake.transport(request);
+      foreign.push(request.method);
+      return other.transport({ ...request, origin: other.node('node1').url });
+    };
+    const error = await failure(unsealCluster(connect({ transport }), source()));
+    expect([error.code, read.mock.calls.length]).toEqual(['CLUSTER_MISMATCH', reads]);
+    expect(new Set(foreign)).toEqual(new Set(['GET']));
+  });
+});
+
+describe('unsealCluster with auto-unseal', () => {
+  const seal = { type: 'transit' };
+
+  it('reads no share for a node that unseals itself after some seconds', async () => {
+    const { fake, vault, source, read } = site({ seal });
+    fake.seal('node3');
+    const onProgress = ({ step }: UnsealClusterProgress): void => {
+      if (step === 'waiting-for-auto-unseal') fake.restart('node3');
+    };
+    expect((await unsealCluster(vault, source(), { onProgress })).nextSteps).toEqual([]);
+    expect(read).not.toHaveBeenCalled();
+  });
+
+  it.each([60_000, 1000])(
+    'sends recovery shares to a node that was sealed by hand, in %i ms',
+    async timeoutMs => {
+      const { fake, vault, source } = site({ seal });
+      fake.seal('node3');
+      expect((await unsealCluster(vault, source(), { timeoutMs })).nodes[2]).toMatchObject({ changed: true });
+    },
+  );
+
+  it.each(['recovery shares', 'no shares'])(
+    'names the KMS key of a node with another key, given %s',
+    async given => {
+      const { fake, vault, shares } = site({ seal });
+      fake.restart('node3', { seal: { ...seal, key: 'other' } });
+      const { message } = await failure(unsealCluster(vault, given === 'no shares' ? [] : shares));
+      expect(message).toContain('KMS key');
+      expect(message).not.toContain('rekey');
+    },
+  );
+});
