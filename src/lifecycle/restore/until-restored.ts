@@ -99,7 +99,7 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
     // A leader also commits entries just before it deadlocks, so only the second half of the wait counts.
     const isAdvancing = clock.monotonicMs() - advancedAtMs <= timeoutMs / 2;
     const advice = isAdvancing
-      ? `. The raft log is still advancing (index ${highestIndex}), so leave the nodes running, and check the data before you restore again`
+      ? `. The raft log is still advancing (index ${highestIndex}), so leave the nodes running, and check the data`
       : isVaultError(error.cause) && !isOutage(error.cause)
         ? ''
         : `. If a standby has "no space left on device", free its disk, and the restore continues. A large snapshot can take minutes. If ${wait.uploadedTo} stays unresponsive while no node logs progress, it has deadlocked: kill it with SIGKILL, start it, unseal it unless it has auto-unseal, and check the data`;

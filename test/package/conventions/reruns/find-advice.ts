@@ -20,6 +20,7 @@ const exempt: Readonly<Record<string, string>> = {
   'lifecycle/snapshot-reader/': 'It only reads a file.',
   'lifecycle/disaster-recovery/': 'A plan sends nothing.',
   'lifecycle/restore/restore-drill.ts': 'Each drill starts its own servers.',
+  'lifecycle/restore/steps-after-drill.ts': 'Each drill starts its own servers.',
 };
 
 /** Strings in other files that need no row, with the reason. */
