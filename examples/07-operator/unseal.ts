@@ -1,8 +1,13 @@
-import { isVaultError, type VaultClient, type VaultError } from '@org/vault-lifecycle';
-import { findLeader, type HeldShare, surveyCluster, unsealNode } from '@org/vault-lifecycle/lifecycle';
+import { isVaultError, type VaultClient } from '@org/vault-lifecycle';
+import {
+  surveyCluster,
+  type UnsealClusterProgress,
+  unsealCluster,
+  unsealNode,
+} from '@org/vault-lifecycle/lifecycle';
 import { promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
-import { table } from './print.ts';
+import { plain, table } from './print.ts';
 
 export const unseal: Command = {
   usage: `unseal          prompts for key shares once, and unseals every sealed node
@@ -18,69 +23,52 @@ async function run(context: Context): Promise<Outcome> {
   if (has('one-share')) return await unsealWithOneShare(vault, context);
   const { nodes } = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
   const sealed = nodes.filter(({ state }) => state === 'sealed');
-  const addresses = sealed.map(({ address }) => address);
-  const threshold = Math.max(1, ...sealed.map(({ seal }) => seal.value?.t ?? 1));
-  const failures = await unsealAll(vault, addresses, threshold, signal);
-  const unsealed = addresses.filter(address => !failures.has(address));
-  if (failures.size > 0 && unsealed.length === 0) throw [...failures.values()][0];
-  if (sealed.length === nodes.length && unsealed.length > Math.max(1, nodes.length / 2)) {
-    console.error('Unsealed. Waiting for the nodes to elect a leader.');
-    await findLeader(vault, { timeoutMs: 60_000, signal });
+  const shares = promptShares({ threshold: Math.max(1, ...sealed.map(({ seal }) => seal.value?.t ?? 1)) });
+  const unsealed = new Set<string | undefined>();
+  const onProgress = ({ step, node, problem }: UnsealClusterProgress): void => {
+    if (problem !== undefined) console.error(plain(problem));
+    else if (step === 'unsealed') unsealed.add(node);
+    else if (step === 'rejected') console.error(`${node} rejected the shares, and is still sealed.`);
+    else if (step === 'waiting-for-leader')
+      console.error('Unsealed. Waiting for the nodes to elect a leader.');
+  };
+
+  async function unsealAll(): Promise<{ wrongShares?: readonly string[]; nextSteps?: readonly string[] }> {
+    if (sealed.length === 0) return {};
+    // One address may be one node of several, which cannot elect a leader alone.
+    if (nodes.length === 1) {
+      const report = await unsealNode(vault, shares, { signal });
+      unsealed.add(vault.nodes[0]);
+      return report;
+    }
+    try {
+      const report = await unsealCluster(vault, shares, { signal, onProgress });
+      // Someone else may have unsealed a node during the prompt.
+      for (const { address, state } of report.nodes)
+        if (/active|standby/.test(state) && sealed.some(node => node.address === address))
+          unsealed.add(address);
+      return report;
+    } catch (error) {
+      // A missing leader is no surprise while some nodes are down, so the table is printed.
+      const hadQuorum = sealed.length === nodes.length && unsealed.size > nodes.length / 2;
+      if (!isVaultError(error, 'NO_ACTIVE_NODE') || hadQuorum || unsealed.size === 0) throw error;
+      return { nextSteps: [error.message] };
+    }
   }
+
+  const { wrongShares = [], nextSteps } = await unsealAll();
+  for (const holder of wrongShares) console.error(`The share of ${holder} is wrong. The others were enough.`);
   const data = nodes.map(({ address, state }) => ({
     address,
-    state: unsealed.includes(address) ? 'unsealed' : state,
+    state: unsealed.has(address) ? 'unsealed' : state,
   }));
   const isHealthy = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
   return {
     code: isHealthy ? exit.fine : exit.warning,
     data,
-    nextSteps: [...failures].map(([address, { message }]) => `${address} is still sealed: ${message}`),
+    nextSteps: isHealthy ? [] : nextSteps,
     lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
   };
-}
-
-/**
- * Returns the errors of the nodes that stay sealed. Each holder types once, and another is prompted only while all nodes
- * reject the shares: one that has missed a rekey must not keep the others sealed.
- */
-async function unsealAll(
-  vault: VaultClient,
-  addresses: readonly string[],
-  threshold: number,
-  signal: AbortSignal,
-): Promise<Map<string, VaultError>> {
-  const failures = new Map<string, VaultError>();
-  if (addresses.length === 0) return failures;
-  const prompt = promptShares({ threshold })[Symbol.asyncIterator]();
-  signal.addEventListener('abort', () => prompt.return?.());
-  const typed: HeldShare[] = [];
-  const wrong = new Set<string>();
-  try {
-    for (let isLast = false; !isLast; ) {
-      const next = await prompt.next();
-      if (!next.done && typed.push(next.value) < threshold) continue;
-      for (const address of addresses) {
-        try {
-          const { wrongShares = [] } = await unsealNode(vault.withNode(address), [...typed], { signal });
-          for (const holder of wrongShares) wrong.add(holder);
-          failures.delete(address);
-        } catch (error) {
-          if (!isVaultError(error) || error.code === 'ABORTED') throw error;
-          failures.set(address, error);
-          if (error.code === 'SHARES_REJECTED')
-            console.error(`${address} rejected the shares, and is still sealed.`);
-        }
-      }
-      const isRejected = [...failures.values()].some(({ code }) => code === 'SHARES_REJECTED');
-      isLast = next.done === true || failures.size < addresses.length || !isRejected;
-      if (!isLast) console.error("Add another holder's share. To retype one, press Ctrl-C and start again.");
-    }
-  } finally {
-    await prompt.return?.();
-  }
-  for (const holder of wrong) console.error(`The share of ${holder} is wrong. The others were enough.`);
-  return failures;
 }
 
 /** Sends one holder's share to every sealed node, which keeps it until the other holders have sent theirs. */

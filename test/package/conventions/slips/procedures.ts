@@ -146,6 +146,11 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       standbyTwice: 'no effect',
       clone: 'no effect',
     },
+    withAutoUnseal: {
+      otherAddressAndToken: 'no effect',
+      otherShares: 'no effect',
+      foreignStandby: 'CLUSTER_MISMATCH',
+    },
   },
   keepUnsealed: {
     prepare: restartThirdNodes,
