@@ -20,7 +20,7 @@ import { MigrationRun } from './migration-run.ts';
  * every node twice: first with both seals configured, and then with only the new one. The key shares stay the
  * same.
  *
- * Take a backup first. If it is interrupted, run it again with the same plan. For a rollback, swap `from` and
+ * All nodes need the same key for the new seal. Take a backup first. If it is interrupted, run it again with the same plan. For a rollback, swap `from` and
  * `to`.
  *
  * See `docs/configuration.md#migrate-the-seal`.
@@ -71,7 +71,8 @@ export async function migrateSeal(
   const timeoutMs = checkTimeLimit('timeoutMs', own.timeoutMs ?? 120_000);
   return await withReusableShares(ownPlan.shares, async (shares = ownPlan.shares) => {
     const migration = new MigrationRun(
-      nodes,
+      // Two runs must choose the same node, or together they could stop a majority.
+      nodes.toSorted((one, other) => (one.id < other.id ? -1 : 1)),
       { ...ownPlan, shares },
       { ...own, timeoutMs, restartTimeoutMs: own.timeoutMs ?? undefined },
     );

@@ -39,9 +39,18 @@ export function nextToRestart(nodes: readonly MigratingNode[]): MigratingNode | 
   );
 }
 
-export function describeNode({ node, seal, error, active, appliedIndex }: MigratingNode): string {
+function describeNode({ node, seal, error, active, appliedIndex }: MigratingNode): string {
   if (seal === undefined) return describeFailure(node.id, error as VaultError);
   const role = seal.sealed ? 'sealed' : active ? 'active' : 'a standby';
   const index = appliedIndex === undefined ? '' : ` at index ${appliedIndex}`;
   return `${node.id} is ${role}${index} (${seal.type}${seal.migration ? ', migration pending' : ''})`;
+}
+
+export function describeWait(what: string, states: readonly MigratingNode[]): string {
+  return `waiting for ${what}. ${states.map(describeNode).join('; ')}`;
+}
+
+export function waitingFor(what: string, states: readonly MigratingNode[]): string {
+  const advice = states.length === 1 ? ". Pass each member's own address, and no load balancer" : '';
+  return `${describeWait(what, states)}. Check their disks and logs, and run this again${advice}`;
 }

@@ -22,8 +22,8 @@ export interface SealMigrationPlan<Node = ClusterNode> {
   /** The current seal type of the cluster, such as `shamir`. */
   readonly from: string;
   /**
-   * The type of the new seal, such as `transit` or `awskms`. It must differ from `from`. To change the key of
-   * a seal and keep its type, migrate to Shamir and back.
+   * The type of the new seal, such as `transit` or `awskms`. All nodes need the same key for it. It must differ from
+   * `from`. To change the key of a seal and keep its type, migrate to Shamir and back.
    */
   readonly to: string;
   /** The unseal key shares, or the recovery key shares of a cluster with auto-unseal. They stay valid. */
@@ -56,9 +56,11 @@ export interface SealMigrationProgress {
   readonly node: string;
   /** How many steps were reported so far. The total depends on the state of the nodes. */
   readonly done?: number;
+  /** With `shares-proven`, before the first restart: what `restart` must get right for a seal with a KMS key. */
+  readonly advice?: string;
   /**
-   * A failure or a silent node that holds up the next step, and that a restart does not explain. The other fields are
-   * repeated. Before the first step, a silent node is a console warning instead.
+   * A failure, a silent node or a long wait that holds up the next step, and that a restart does not explain. The other
+   * fields are repeated. Before the first step, a silent node is a console warning instead.
    */
   readonly problem?: string;
 }
@@ -67,8 +69,8 @@ export interface MigrateSealOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: SealMigrationProgress) => void) | undefined;
   /**
-   * The time limit for each wait: for a node to respond, unseal or catch up, and for an election. Default
-   * 120,000. If you set it, it also limits `restart`.
+   * The time limit for each wait: for a node to respond, unseal or catch up, and for an election. A node that
+   * keeps catching up gets longer. Default 120,000. If you set it, it also limits `restart`.
    */
   readonly timeoutMs?: number | undefined;
   /**

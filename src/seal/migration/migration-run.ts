@@ -1,5 +1,6 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
+import { longWait } from '../../cluster/long-wait.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import type { NodeWaits } from '../../cluster/poll-nodes.ts';
 import { watchSilence } from '../../cluster/report-silence.ts';
@@ -20,14 +21,15 @@ import { restartNode, unsealRestarted } from '../restart-node.ts';
 import { type RollingRestart, rollingRestart, stepDown } from '../rolling-restart.ts';
 import { rehearseShares } from '../shares/rehearse-shares.ts';
 import { unsealEach } from '../unseal-each.ts';
-import { unsealNode } from '../unseal-node.ts';
+import { type UnsealProgress, unsealNode } from '../unseal-node.ts';
 import { checkMembers, checkSeals, expectDistinctNodes } from './check-migration.ts';
 import {
   type AddressedNode,
-  describeNode,
+  describeWait,
   leaderAmong,
   type MigratingNode,
   nextToRestart,
+  waitingFor,
   withAddress,
 } from './migrating-nodes.ts';
 import type {
@@ -37,6 +39,7 @@ import type {
   SealMigrationReport,
 } from './migration-plan.ts';
 import { stepsAfter, unprovenStep } from './next-steps.ts';
+import { sameKeyAdvice, withSameKeyAdvice } from './same-key.ts';
 import { findUnprepared, storedSealOf, storesUnder } from './stored-seal.ts';
 
 type NodeStates = readonly MigratingNode[];
@@ -141,7 +144,7 @@ export class MigrationRun {
         addressOf(leader),
         `${where}: the shares belong to another cluster, or are older than the last rekey; pass the current ones`,
       );
-    this.#report('shares-proven', leader);
+    this.#report('shares-proven', leader, sameKeyAdvice(to));
 
     await this.#configureNewSeal(voters);
     const migrated = await this.#until('every node to have the migrated keys', states =>
@@ -168,7 +171,10 @@ export class MigrationRun {
     checkSeals(states, this.#plan);
     this.#hasBegun = states.some(({ seal }) => seal?.migration);
     if (states.every(({ seal }) => seal?.sealed && seal.type === this.#plan.from))
-      throw new VaultError('SEALED', `${where}: all nodes are sealed; unseal them first`);
+      throw new VaultError(
+        'SEALED',
+        `${where}: all nodes are sealed; ${this.#plan.from === 'shamir' ? 'unseal them first' : 'check their KMS and their logs, and restart them'}`,
+      );
     await unsealEach(this.#nodes, async node => {
       const seal = sealOf(states, node);
       if (seal?.sealed && seal.type === this.#plan.to) await this.#unseal(node, { keepPreviousSeal: true });
@@ -315,6 +321,9 @@ export class MigrationRun {
     const { signal, timeoutMs } = this.#call;
     // OpenBao does not unseal itself while a disabled seal is configured, even after the migration.
     const hasDisabledSeal = how.keepPreviousSeal && from !== 'shamir';
+    const onProgress = ({ problem }: UnsealProgress): void => {
+      if (problem && this.#progress) notify(this.#options.onProgress, { ...this.#progress, problem });
+    };
     const started = await unsealRestarted(
       { vault: node.vault, call: this.#call },
       { id: node.id, address: addressOf(node) },
@@ -329,12 +338,16 @@ export class MigrationRun {
         },
         async unseal({ migration, recovery_seal }) {
           if (!migration && recovery_seal && !hasDisabledSeal) return;
-          await unsealNode(node.vault, shares, { migrate: migration, signal, timeoutMs }).catch(error => {
-            if (sealFromError(error) === undefined) throw error;
-          });
+          await unsealNode(node.vault, shares, { migrate: migration, signal, timeoutMs, onProgress }).catch(
+            error => {
+              if (sealFromError(error) === undefined) throw error;
+            },
+          );
         },
       },
-    );
+    ).catch(async (error: unknown) => {
+      throw await withSameKeyAdvice(error, node, to, signal);
+    });
     this.#report('unsealed', node);
     return started;
   }
@@ -347,13 +360,18 @@ export class MigrationRun {
   async #untilCaughtUp(leaving?: ClusterNode): Promise<ClusterNode> {
     const what = 'all nodes to be unsealed and up to date';
     const { clock } = (this.#nodes[0] as ClusterNode).vault;
+    const report = longWait(clock, this.#call.onFailure);
     const isExcused = ({ node, appliedIndex }: MigratingNode): boolean =>
       node === leaving && appliedIndex === undefined;
     const wait: ReplicationWait<MigratingNode> = {
       ...this.#call,
       clock,
       intervalMs,
-      readNodes: () => this.#readStates(this.#call.signal),
+      readNodes: async () => {
+        const states = await this.#readStates(this.#call.signal);
+        report(() => describeWait(what, states));
+        return states;
+      },
       isDone: (behind, states) => leaderAmong(states) !== undefined && behind.every(isExcused),
     };
     const deadlineMs = clock.monotonicMs() + wait.timeoutMs;
@@ -376,6 +394,8 @@ export class MigrationRun {
 
   /** Polls all nodes until `find` returns a value. */
   async #until<Found>(what: string, find: (states: NodeStates) => Found | undefined): Promise<Found> {
+    const { clock } = (this.#nodes[0] as ClusterNode).vault;
+    const report = longWait(clock, this.#call.onFailure);
     let states: NodeStates = [];
     const found = await pollUntil(
       async (pollSignal, failed) => {
@@ -386,8 +406,9 @@ export class MigrationRun {
       result => result !== undefined,
       {
         ...this.#call,
-        clock: (this.#nodes[0] as ClusterNode).vault.clock,
+        clock,
         intervalMs,
+        onPoll: () => report(() => describeWait(what, states)),
         missing: () => waitingFor(what, states),
       },
     );
@@ -404,16 +425,11 @@ export class MigrationRun {
     );
   }
 
-  #report(step: SealMigrationProgress['step'], { id }: ClusterNode): void {
+  #report(step: SealMigrationProgress['step'], { id }: ClusterNode, advice?: string): void {
     this.#progress = { step, node: id, done: ++this.#steps };
-    notify(this.#options.onProgress, this.#progress);
+    notify(this.#options.onProgress, { ...this.#progress, ...(advice && { advice }) });
   }
 }
 
 const sealOf = (states: NodeStates, node: ClusterNode): NodeSeal | undefined =>
   states.find(one => one.node === node)?.seal;
-
-function waitingFor(what: string, states: NodeStates): string {
-  const advice = states.length === 1 ? ". Pass each member's own address, and no load balancer" : '';
-  return `waiting for ${what}. ${states.map(describeNode).join('; ')}. Check their disks and logs, and run this again${advice}`;
-}

@@ -106,6 +106,54 @@ describe('migrateSeal restarts no node', () => {
   });
 });
 
+it("migrateSeal restarts standbys by node ID, whatever the caller's order", async () => {
+  const { nodes, shares, restart, steps } = site();
+  await migrateSeal(nodes.toReversed(), { from: 'shamir', to: 'transit', shares, restart });
+  expect(steps.slice(0, 2)).toEqual(['node2+', 'node3+']);
+});
+
+it('migrateSeal reports a node that takes long to catch up', async () => {
+  const { migrate, steps, edits } = site();
+  edits['leader'] = node => node === 'node2' && steps.length > 0 && { raft_applied_index: 1 };
+  const onProgress = vi.fn();
+  await failure(migrate({}, { timeoutMs: 30_000, onProgress }));
+  expect(onProgress).toHaveBeenCalledWith(
+    expect.objectContaining({ problem: expect.stringContaining('node2') }),
+  );
+});
+
+describe('migrateSeal says that all nodes need the same key', () => {
+  const first = /^migrateSeal: all nodes need the same key/;
+
+  it.each([
+    ['shamir', 'transit', ['shares-proven']],
+    ['transit', 'shamir', []],
+  ] as const)('before the first restart from %s to %s: %j', async (from, to, expected) => {
+    const advised: string[] = [];
+    await site(from, to).migrate({}, { onProgress: ({ step, advice }) => advice && advised.push(step) });
+    expect(advised).toEqual(expected);
+  });
+
+  it('first in the error of a node with another key', async () => {
+    const { fake, migrate } = site();
+    const restart: SealMigrationPlan['restart'] = ({ id }) =>
+      fake.restart(id, { seal: { type: 'transit', key: id === 'node1' ? 'other' : 'unseal' } });
+    await expect(migrate({ restart })).rejects.toThrow(first);
+  });
+
+  it.each([
+    ['shamir', 'transit', true],
+    ['transit', 'shamir', false],
+  ] as const)(
+    'first in the error of a node that does not start, from %s to %s: %s',
+    async (from, to, says) => {
+      const { fake, migrate } = site(from, to);
+      const { message } = await failure(migrate({ restart: ({ id }) => fake.kill(id) }, briefly));
+      expect(first.test(message)).toBe(says);
+    },
+  );
+});
+
 describe('migrateSeal stops', () => {
   it('before the next restart if a node that it has restarted goes down', async () => {
     const { fake, migrate, steps } = site();

@@ -1,0 +1,31 @@
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { amendError } from '../../core/amend-error.ts';
+import { isVaultError } from '../../core/errors.ts';
+import { readSeal } from '../node-seal.ts';
+
+/**
+ * No response names a node's key. A node with another one passes its first restart, and if it takes over, the cluster's
+ * keys are encrypted with that one.
+ */
+export function sameKeyAdvice(to: string): string | undefined {
+  if (to === 'shamir') return undefined;
+  return `all nodes need the same key for the seal "${to}". The node that takes over encrypts the root key with its own, so compare the "seal" blocks of all nodes, and delete no KMS key`;
+}
+
+/** Puts {@link sameKeyAdvice} first in the error of a restarted node, if its state fits a key that it cannot use. */
+export async function withSameKeyAdvice(
+  error: unknown,
+  { vault }: ClusterNode,
+  to: string,
+  signal: AbortSignal | undefined,
+): Promise<unknown> {
+  const advice = sameKeyAdvice(to);
+  if (advice === undefined || !isVaultError(error, 'NOT_CONVERGED')) return error;
+  const { seal } = await readSeal(vault, signal);
+  // A server exits if it cannot reach its key, and stays sealed if that key does not decrypt its data.
+  const fits = seal === undefined || (seal.sealed && seal.initialized && seal.type === to && !seal.migration);
+  if (!fits) return error;
+  return amendError(error, {
+    message: `migrateSeal: ${advice}. ${error.message.replace(/^migrateSeal: /, '')}`,
+  });
+}
