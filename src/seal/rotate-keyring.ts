@@ -52,7 +52,8 @@ export async function rotateKeyring(
   const { signal, timeoutMs = 60_000 } = own;
   try {
     const { storage_type } = await vault.sys.sealStatus({ signal, timeoutMs });
-    const nextSteps = storage_type === 'raft' ? stepsAfterRotation(await untilReplicated(vault, signal)) : [];
+    const nextSteps =
+      storage_type === 'raft' ? stepsAfterRotation(await untilReplicated(vault, { signal })) : [];
     return { ...status, nextSteps };
   } catch (error) {
     // The key is in use by now, so no failure or abort may hide that.
@@ -67,7 +68,7 @@ export async function rotateKeyring(
  */
 export function stepsAfterRotation({ missed, isComplete }: Replication): string[] {
   const remedy =
-    'Let such a node catch up. Then restart and unseal it, while the others have a quorum. Until then it looks healthy, but cannot read new data or lead.';
+    'Let such a node catch up. Then restart it while the others have a quorum, and unseal it unless it has auto-unseal. Until then it looks healthy, but cannot read new data or lead.';
   return [
     missed.length > 0 && `${missed.join(', ')} may have missed the new encryption key. ${remedy}`,
     !isComplete &&

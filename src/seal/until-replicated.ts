@@ -1,7 +1,9 @@
 import type { VaultClient } from '../client.ts';
 import { appliedIndexOf } from '../cluster/applied-index.ts';
+import { longWait } from '../cluster/long-wait.ts';
 import { eachNode, queryNodes, slowNodeTimeoutMs } from '../cluster/query-nodes.ts';
 import { hasApplied, type Replica, untilApplied } from '../cluster/until-applied.ts';
+import type { OnFailure } from '../core/poll.ts';
 import { runAtMost } from '../core/wait.ts';
 
 export interface Replication {
@@ -14,6 +16,12 @@ export interface Replication {
   readonly isComplete: boolean;
 }
 
+interface ReplicationCall {
+  readonly signal?: AbortSignal | undefined;
+  /** Called at intervals while members are catching up. */
+  readonly onFailure?: OnFailure | undefined;
+}
+
 /**
  * Waits until the members of a raft cluster have applied all earlier writes, and returns those that have not.
  * A rekey writes the new keys and the new threshold separately, so a node that is killed in between has a mix
@@ -24,7 +32,8 @@ export interface Replication {
  *
  * @throws only when `signal` fires.
  */
-export async function untilReplicated(vault: VaultClient, signal?: AbortSignal): Promise<Replication> {
+export async function untilReplicated(vault: VaultClient, call: ReplicationCall = {}): Promise<Replication> {
+  const { signal } = call;
   let nodes = eachNode(vault);
   const readNodes = async () => {
     // An unreachable or sealed node is not waited for, and a node that times out is not queried again.
@@ -37,7 +46,7 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
       response
         ? [
             {
-              address,
+              name: address,
               appliedIndex: appliedIndexOf(response),
               lastIndex: BigInt(response.raft_committed_index ?? 0),
             },
@@ -46,16 +55,16 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
     );
   };
   let written = 0n;
-  for (const { lastIndex } of (await waitBriefly(vault, 0n, readNodes, signal)) ?? [])
+  for (const { lastIndex } of (await waitBriefly(vault, 0n, readNodes, call)) ?? [])
     if (lastIndex > written) written = lastIndex;
-  const known = await waitBriefly(vault, written, readNodes, signal);
-  const others = await waitBriefly(vault, written, limit => readUnknownMembers(vault, limit), signal);
+  const known = await waitBriefly(vault, written, readNodes, call);
+  const others = await waitBriefly(vault, written, limit => readUnknownMembers(vault, limit), call);
   return {
     missed: [
       ...vault.nodes.filter(
-        address => !known?.some(node => node.address === address && hasApplied(node, written)),
+        address => !known?.some(node => node.name === address && hasApplied(node, written)),
       ),
-      ...(others ?? []).filter(member => !hasApplied(member, written)).map(({ id }) => id),
+      ...(others ?? []).filter(member => !hasApplied(member, written)).map(({ name }) => name),
     ],
     isComplete: others !== undefined,
   };
@@ -65,30 +74,34 @@ export async function untilReplicated(vault: VaultClient, signal?: AbortSignal):
 async function readUnknownMembers(
   vault: VaultClient,
   signal: AbortSignal,
-): Promise<(Replica & { readonly id: string })[]> {
+): Promise<(Replica & { readonly name: string })[]> {
   const { servers } = await vault.raft.configuration({ signal });
   if (servers.length <= vault.nodes.length) return [];
   const state = await vault.raft.autopilot.state({ signal });
   return servers
     .filter(({ leader }) => !leader)
-    .map(({ node_id: id }) => ({ id, appliedIndex: BigInt(state?.servers[id]?.last_index ?? 0) }));
+    .map(({ node_id: id }) => ({ name: id, appliedIndex: BigInt(state?.servers[id]?.last_index ?? 0) }));
 }
 
 /**
- * Waits for about 10 s, and returns the nodes as they were last read instead of throwing. The keys have already changed,
- * and no error may hide that from the caller.
+ * Waits until the nodes have come no closer for 10 s, and returns them as they were last read instead of throwing. The
+ * keys have already changed, and no error may hide that from the caller. A longer limit would only delay the report,
+ * because autopilot's state shows a member that is down as one that lags.
  */
-async function waitBriefly<Node extends Replica>(
+async function waitBriefly<Node extends Replica & { readonly name: string }>(
   { clock }: VaultClient,
   index: bigint,
   read: (signal: AbortSignal) => Promise<readonly Node[]>,
-  signal: AbortSignal | undefined,
+  { signal, onFailure }: ReplicationCall,
 ): Promise<readonly Node[] | undefined> {
+  const report = longWait(clock, onFailure);
   const wait = { clock, where: 'replication', timeoutMs: 10_000, intervalMs: 200, signal };
   let last: readonly Node[] | undefined;
   const readNodes = async (): Promise<readonly Node[]> => {
     const result = await runAtMost(wait.timeoutMs, read, wait);
     last = result?.value ?? last;
+    const behind = (last ?? []).filter(node => !hasApplied(node, index)).map(({ name }) => name);
+    if (behind.length > 0) report(() => `${behind.join(', ')} must apply the new keys`);
     return result?.value ?? [];
   };
   await untilApplied(index, { ...wait, readNodes }).catch((error: unknown) => {

@@ -21,23 +21,26 @@ export async function completeReport(
   { valid, detail, earlier, isStoreUnproven }: RekeyOutcome,
 ): Promise<RekeyReport> {
   const { vault, plan, before, call } = run;
+  const { where, onFailure } = call;
   if (valid === 'old') {
     const isRotated = plan.compromised && run.isRaft;
     const nextSteps = [
       'Keep all shares, and run the rekey again with an empty key store.',
-      ...(isRotated ? stepsAfterRotation(await untilReplicated(vault)) : []),
+      ...(isRotated ? stepsAfterRotation(await untilReplicated(vault, { onFailure })) : []),
     ];
     return { valid, detail, mark: before, missedNodes: [], nextSteps };
   }
-  const replication = run.isRaft ? await untilReplicated(vault) : undefined;
+  const replication = run.isRaft ? await untilReplicated(vault, { onFailure }) : undefined;
   // Nodes on shared storage cannot miss a rekey. With auto-unseal, a node can miss only a rotation of the
   // keyring.
   const isNeeded = before.seal === 'shamir' || plan.compromised;
   const { missed = [], isComplete = true } = (isNeeded && replication) || {};
   const areNew = earlier !== 'finished';
   const markSteps: string[] = [];
+  // A short limit of the caller's must not cost the record of the key generation.
+  const timeoutMs = (call.timeoutMs ?? 0) > 60_000 ? call.timeoutMs : undefined;
   const present = areNew
-    ? await activeNode(vault, { where: call.where })
+    ? await activeNode(vault, { where, timeoutMs, onFailure })
         .then(readKeyGeneration)
         .catch((error: unknown) => {
           markSteps.push(

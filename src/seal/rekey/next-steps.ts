@@ -24,7 +24,7 @@ export function stepsAfterRekey(facts: RekeyFacts): string[] {
     earlier === 'finished' &&
       'This run made no new shares. To replace the current ones, run it with an empty key store.',
     areUnopened &&
-      'No holder has shown a new share in this run. Have them decrypt their files, and run rehearseShares before any restart.',
+      `No holder has shown a new share in this run. Have them decrypt their files, and run rehearseShares ${byKms ? 'now' : 'before any restart'}.`,
     ...(byKms ? stepsAfterRotation(facts) : stepsForMissedNodes(facts)),
     `Take a backup now. Keep ${old} as long as you keep backups from before the rekey: ${why}.`,
     !byKms && 'Give the new shares to whatever unseals nodes, such as keepUnsealed.',

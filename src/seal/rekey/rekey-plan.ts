@@ -1,6 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
-import { type AnyTable, cannot, type OptionTable } from '../../core/options/table.ts';
+import { type AnyTable, cannot, type OptionTable, type Rule } from '../../core/options/table.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { checkInit } from '../../sys/check-init.ts';
 import { checkPgpKey } from '../check-pgp-key.ts';
 import { belongIn } from '../procedure-options.ts';
@@ -11,9 +12,9 @@ import { checkStoreScheme } from '../stores/store-scheme.ts';
 export interface RekeyPlan {
   /** The current key shares: at least as many as the threshold. */
   readonly shares: ShareSource;
-  /** The number of new shares, from 1 to 255. */
+  /** The number of new shares, from 1 to 255. With auto-unseal, these are the recovery shares. */
   readonly secret_shares: number;
-  /** How many of the new shares are needed to unseal the cluster. */
+  /** How many of the new shares are needed together. */
   readonly secret_threshold: number;
   /** One binary PGP public key for each new share, in base64. Requires `newShares`. */
   readonly pgp_keys?: readonly string[] | undefined;
@@ -46,7 +47,7 @@ export interface RekeyPlan {
    * Pause backups meanwhile, because in one taken during the run, the old shares can decrypt the new key.
    */
   readonly compromised?: boolean | undefined;
-  /** Allows a scheme with a single share. If that share is lost, the cluster can never be unsealed again. */
+  /** Allows a scheme with a single share, which cannot be replaced if it is lost. */
   readonly allowSingleShare?: boolean | undefined;
 }
 
@@ -77,13 +78,29 @@ export function planInOptions(plan: RekeyPlan, options: object): AnyTable {
 }
 
 /**
+ * An init takes `recovery_shares` and `recovery_threshold` with auto-unseal, but a rekey never does. A plan that spreads
+ * an init request has both spellings, and works.
+ */
+function recoveryRules(plan: RekeyPlan): AnyTable {
+  const fields = propertiesOf(plan);
+  const ruleFor = (part: string): readonly [string, Rule] => {
+    const [name, proper] = [`recovery_${part}`, `secret_${part}`];
+    const advice = `a rekey takes "${proper}", also for recovery keys`;
+    if (fields[proper] === undefined) return [name, { rejected: `has no effect; ${advice}` }];
+    return [name, fields[name] === fields[proper] ? 'unused' : { ignored: advice }];
+  };
+  return Object.fromEntries(['shares', 'threshold'].map(ruleFor));
+}
+
+/**
  * Rejects a plan that would fail or lose keys, before any request is sent. The run keeps the caller's own plan, because
  * `onKeys` may set its `newShares`.
  */
 export function checkRekeyPlan(given: RekeyPlan, options: object, vault: object): void {
   if (given?.onKeys && typeof given.onKeys !== 'function' && given.keyStore === undefined)
     throw noDestination();
-  const table = { ...belongIn('options', { plan: given, options }, ['takeOver']), ...rekeyPlanOptions };
+  const misplaced = belongIn('options', { plan: given, options }, ['takeOver']);
+  const table = { ...misplaced, ...recoveryRules(given), ...rekeyPlanOptions };
   const plan = readOptions('rekeyCluster', given, table, vault);
   checkInit(given ?? plan);
   for (const [index, key] of (plan.pgp_keys ?? []).entries()) checkPgpKey(key, `pgp_keys[${index}]`);
@@ -92,7 +109,7 @@ export function checkRekeyPlan(given: RekeyPlan, options: object, vault: object)
   if (plan.secret_threshold === 1 && plan.allowSingleShare !== true) {
     throw new InvalidInputError(
       'secret_threshold',
-      'is 1 of 1: if this one share is lost, the cluster can never be unsealed again. Use 2 of 3 or more, or set "allowSingleShare"',
+      'is 1 of 1: if this one share is lost, no root token can be generated, and without auto-unseal the cluster can never be unsealed again. Use 2 of 3 or more, or set "allowSingleShare"',
     );
   }
   if (!plan.keyStore && typeof plan.onKeys !== 'function') throw noDestination();

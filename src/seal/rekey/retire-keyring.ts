@@ -48,7 +48,7 @@ export async function retireKeyring(
   const { where, signal, timeoutMs } = call;
   const { clock } = vault;
   await addEncryptionKey(vault, { signal, timeoutMs });
-  const missed = isRaft ? (await untilReplicated(vault, signal)).missed : [];
+  const missed = isRaft ? (await untilReplicated(vault, call)).missed : [];
   let leading = { id: '', sinceMs: 0 };
   const isRecordDeleted = async (leader: VaultClient): Promise<boolean> => {
     const { leader_address, active_time } = await leader.sys.leader({ signal });

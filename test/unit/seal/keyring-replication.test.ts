@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
+import { type CeremonyEvent, rekeyCluster } from '../../../src/seal/index.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
 import { type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
 
@@ -28,6 +29,23 @@ describe('rotateKeyring with a standby that lags', () => {
     const { vault, url } = withLag();
     expect((await rotateKeyring(vault)).nextSteps).toEqual(onlyMissedBy(url));
   });
+});
+
+it('rekeyCluster waits for a standby for as long as it catches up, and reports that', async () => {
+  const { fake, vault, keys, intercept } = interceptedCluster();
+  const { url } = fake.node('node3');
+  const onEvent = (event: CeremonyEvent): void => {
+    if (event.type !== 'step' || event.step !== 'new-shares-valid') return;
+    const startMs = fake.clock.now();
+    intercept(new RegExp(`${url}/v1/sys/leader$`), (send, request) => {
+      const index = Math.ceil((fake.clock.now() - startMs) / 5000);
+      return index > 6 ? send() : withFields({ raft_applied_index: index })(send, request);
+    });
+  };
+  const onProgress = vi.fn();
+  const plan = { shares: keys, secret_shares: 3, secret_threshold: 2, onKeys() {} };
+  expect((await rekeyCluster(vault, plan, { onEvent, onProgress })).missedNodes).toEqual([]);
+  expect(onProgress).toHaveBeenCalledWith(expect.objectContaining({ problem: expect.stringContaining(url) }));
 });
 
 describe('rotateKeyring with a client that knows only the leader', () => {

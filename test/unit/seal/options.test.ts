@@ -11,6 +11,7 @@ import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
 const scheme = { secret_shares: 3, secret_threshold: 2 };
+const recovery = { recovery_shares: 3, recovery_threshold: 2 };
 
 function site() {
   const cluster = openCluster();
@@ -41,6 +42,34 @@ describe('rekeyCluster', () => {
     const outcome = await rekeyCluster(vault, plan, { takeOver } as never).then(({ valid }) => valid, String);
     expect(outcome).toMatch(cancels ? /^new$/ : /set "takeOver"/);
   });
+
+  it.each([
+    ['secret_shares', { secret_shares: undefined, secret_threshold: undefined, ...recovery }],
+    ['secret_threshold', { secret_threshold: undefined, recovery_threshold: 2 }],
+  ])('names %s in place of its recovery_ spelling, before any request', async (name, change) => {
+    const { vault, fake, plan } = site();
+    const before = fake.requests.match({}).length;
+    await expect(rekeyCluster(vault, { ...plan, ...change } as never)).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      where: name.replace('secret', 'recovery'),
+      message: expect.stringContaining(name),
+    });
+    expect(fake.requests.match({})).toHaveLength(before);
+  });
+
+  it.each([
+    [3, []],
+    [5, [expect.stringMatching(/"recovery_shares" has no effect.*"secret_shares"/)]],
+  ])(
+    'accepts an init request with 3 secret_shares and %i recovery_shares',
+    async (recovery_shares, expected) => {
+      const warnings = captureWarnings();
+      const { vault, plan } = site();
+      const both = { ...plan, ...recovery, recovery_shares };
+      expect(await rekeyCluster(vault, both)).toMatchObject({ valid: 'new' });
+      expect(warnings).toEqual(expected);
+    },
+  );
 
   it('accepts one object as both the plan and the options', async () => {
     const { vault, plan } = site();
