@@ -8,6 +8,9 @@ import { readNodes, type UpgradeRun, where } from './upgrade-run.ts';
 /**
  * Determines the `node_id` of each node, which nodes do not report themselves. Throws unless the client's
  * nodes are exactly the raft members.
+ *
+ * They are sorted by the code units of their IDs, so that two runs choose the same node, whatever the order of their
+ * addresses and their locale.
  */
 export async function identifyMembers(
   run: UpgradeRun,
@@ -26,7 +29,8 @@ export async function identifyMembers(
     seen => seen.servers.length !== nodes.length || seen.members.length === nodes.length,
     graceMs,
   );
-  if (servers.length === nodes.length && members.length === nodes.length) return members;
+  if (servers.length === nodes.length && members.length === nodes.length)
+    return members.sort((one, other) => (one.id < other.id ? -1 : 1));
   throw mismatch(run, `the members ${servers.map(server => server.node_id).join(', ')} do not match`);
 }
 
