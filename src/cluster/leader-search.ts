@@ -2,6 +2,7 @@ import type { VaultClient } from '../client.ts';
 import { amendError } from '../core/amend-error.ts';
 import { type PollOptions, pollUntil, type RecordFailure } from '../core/poll.ts';
 import { expectOneCluster } from './expect-one-cluster.ts';
+import { longWait } from './long-wait.ts';
 import { describeNoLeader, type LeaderView, leads } from './no-leader.ts';
 import { isOutage, mainFailure } from './node-failure.ts';
 import {
@@ -82,7 +83,13 @@ export async function searchLeader<Found>(
     failed(failure && !first ? amendError(failure, { message: describeNoLeader(views, []) }) : failure);
     return await choose({ leader: second === undefined ? first?.address : undefined, views, limits });
   };
-  const options = { ...search, intervalMs: 200, missing: () => missing(views) };
+  const report = longWait(clock, search.onFailure);
+  // A new leader loads its data before it is active. A failure has been reported already.
+  const onPoll = (): void => {
+    if (!views.some(leads) && views.every(({ error }) => !error || isOutage(error)))
+      report(() => describeNoLeader(views, []));
+  };
+  const options = { ...search, intervalMs: 200, onPoll, missing: () => missing(views) };
   return (await pollUntil(poll, found => found !== undefined, options)) as Found;
 }
 

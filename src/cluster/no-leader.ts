@@ -62,7 +62,7 @@ function adviceOn(views: readonly LeaderView[]): string[] {
   const unreachable = views.some(({ problem }) => problem !== undefined && problem !== 'SEALED');
   const missing = [
     ...(unreachable ? ['start those that do not respond'] : []),
-    ...(sealed ? ['unseal the sealed ones'] : []),
+    ...(sealed ? ['unseal the sealed ones (with auto-unseal, read their logs)'] : []),
   ];
   return [
     ...(views.length === 1 || unknown ? [allNodesAdvice] : []),

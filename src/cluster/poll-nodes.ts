@@ -1,6 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import type { VaultError } from '../core/errors.ts';
 import { type OnFailure, pollAtMost, type RecordFailure } from '../core/poll.ts';
+import { longWait } from './long-wait.ts';
 import { mainFailure } from './node-failure.ts';
 import type { NodeState } from './node-state.ts';
 
@@ -36,6 +37,23 @@ export function pollNodes<State extends object>(
     return state;
   };
   return pollAtMost(poll, isDone, { ...call, clock, timeoutMs, intervalMs: 100, maxIntervalMs: 1000 });
+}
+
+/** Like {@link pollNodes}, for a wait that grows with the node's data, and is therefore reported. */
+export function pollSlowNode<State extends object>(
+  waits: NodeWaits,
+  read: () => Promise<State>,
+  isDone: (state: State) => boolean,
+  describe: (state: State) => string,
+  limitMs?: number,
+): Promise<State> {
+  const report = longWait(waits.vault.clock, waits.call.onFailure);
+  const isDoneOrReported = (state: State): boolean => {
+    if (isDone(state)) return true;
+    report(() => describe(state));
+    return false;
+  };
+  return pollNodes(waits, read, isDoneOrReported, limitMs);
 }
 
 /** Long enough for a node to start and reach its KMS, and for a standby to report to a new leader. */

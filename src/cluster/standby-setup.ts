@@ -9,7 +9,7 @@ import { productOf } from '../core/product.ts';
 import { noForwarding } from '../http/routing/target.ts';
 import { forwardsReads } from './forwards-reads.ts';
 import { optionalRequest } from './optional-request.ts';
-import { type NodeWaits, pollNodes } from './poll-nodes.ts';
+import { type NodeWaits, pollSlowNode } from './poll-nodes.ts';
 import { queryCheck } from './run-check.ts';
 
 export const setupAdvice: string = 'fix and restart each node that logs "post-unseal setup failed"';
@@ -32,7 +32,9 @@ export async function hasFailedSetup(waits: NodeWaits, address: string, limitMs?
   const { vault, call } = waits;
   const read = async () => ({ forwards: await forwardsReads(vault, address, call.signal, 'standby-setup') });
   if ((await read()).forwards !== true || !(await hasStandbyReads(vault, address, call.signal))) return false;
-  return (await pollNodes(waits, read, ({ forwards }) => forwards === false, limitMs)).forwards !== false;
+  const describe = (): string => `${address} has not finished its setup`;
+  const last = await pollSlowNode(waits, read, ({ forwards }) => forwards === false, describe, limitMs);
+  return last.forwards !== false;
 }
 
 /** A standby that is configured to serve reads rejects this request itself. Any other standby redirects it. */

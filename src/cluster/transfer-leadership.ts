@@ -5,6 +5,7 @@ import { addedCheck } from '../http/request/added-check.ts';
 import type { CallOptions } from '../routes.ts';
 import { addressOf, type ClusterNode } from './cluster-node.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
+import { longWait } from './long-wait.ts';
 import { isActive } from './no-leader.ts';
 import { mainFailure } from './node-failure.ts';
 import { graceMs, type NodeWaits } from './poll-nodes.ts';
@@ -57,6 +58,7 @@ export async function transferLeadership(
   let cause: VaultError | undefined;
   // A node that hangs must not hold up every poll, and a slow successor must still be found.
   let othersMs = defaultNodeTimeoutMs;
+  const report = longWait(clock, call.onFailure);
 
   const poll = async (failed: RecordFailure): Promise<Outcome> => {
     const views = await Promise.all(
@@ -73,6 +75,7 @@ export async function transferLeadership(
     const named = views[0]?.response?.leader_address;
     const isOverdue = clock.monotonicMs() - requestedAtMs >= stepDownAgainMs;
     if (active === undefined) {
+      report(() => `no node has been able to take over from ${leader.id} yet`);
       othersMs = longerNodeTimeoutMs(othersMs);
       if (named && named !== ownAddress && named !== elected.at(-1)) elected.push(named);
       return isOverdue && elected.length > new Set(elected).size ? 'looping' : 'no-leader';

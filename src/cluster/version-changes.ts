@@ -12,14 +12,27 @@ export interface VersionChange {
   readonly rootNeedsToken?: true;
 }
 
-/** A change that no check can rule out, so the operator is warned of it. */
-interface UpgradeNote {
+interface Backported {
   readonly product: Product;
   /** The first version with the change in each release line, in ascending order. */
   readonly since: readonly string[];
-  /** Set if only the mounts of this built-in auth method are affected. */
-  readonly authType?: string;
+}
+
+/** A change that no check can rule out, so the operator is warned of it. */
+interface UpgradeNote extends Backported {
+  /** The versions that end it, like `since`. */
+  readonly until?: readonly string[];
+  /** Set if only the mounts of these built-in types are affected. */
+  readonly mounts?: { readonly auth?: string; readonly secret?: string };
+  readonly isEnterprise?: true;
   readonly text: string;
+}
+
+/** A change that rejects characters in the values that a policy's templates insert. */
+export interface TemplateChange extends Backported {
+  readonly characters: readonly string[];
+  /** Whether every request of the token fails, or only the rule with the template is ignored. */
+  readonly loses: 'token' | 'rule';
 }
 
 export const versionChanges: readonly VersionChange[] = [
@@ -37,17 +50,57 @@ export const versionChanges: readonly VersionChange[] = [
   { product: 'vault', version: '2.0.0', removed: {}, rootNeedsToken: true },
 ];
 
+/*
+ * The sources of the next two tables are the release notes that `known-defects.ts` links to, and this page with the files
+ * that it includes:
+ * https://github.com/hashicorp/web-unified-docs/blob/1bd7f4b10f82e997d743e75a7d3124b312cfe2d8/content/vault/v2.x/content/docs/updates/important-changes.mdx
+ */
+const templateChanges: readonly TemplateChange[] = [
+  { product: 'openbao', since: ['2.6.0'], characters: ['/', '+', '*'], loses: 'rule' },
+  { product: 'openbao', since: ['2.6.3', '2.7.0'], characters: ['/', '+', '*'], loses: 'token' },
+  {
+    product: 'vault',
+    since: ['1.19.17', '1.20.11', '1.21.6', '2.0.1'],
+    characters: ['+', '*'],
+    loses: 'rule',
+  },
+];
+
 const upgradeNotes: readonly UpgradeNote[] = [
   {
     product: 'openbao',
+    since: ['2.6.0'],
+    until: ['2.6.3', '2.7.0'],
+    text: 'choose 2.6.3 or later if you can: with earlier releases of 2.6, standbys cannot forward requests while the cluster also has nodes of an older minor version',
+  },
+  {
+    product: 'openbao',
     since: ['2.6.4', '2.7.1'],
-    authType: 'kubernetes',
+    mounts: { auth: 'kubernetes' },
     text: 'check that its clients log in again when a renewal fails, or restart them after the upgrade. Kubernetes tokens from the old version cannot be renewed on the new one',
+  },
+  {
+    product: 'openbao',
+    since: ['2.6.5', '2.7.2'],
+    mounts: { secret: 'ssh' },
+    text: 'check SSH roles with identity templates: a value with "*" now needs "allow_wildcards_in_identity_templates"',
+  },
+  {
+    product: 'openbao',
+    since: ['2.7.0'],
+    mounts: { secret: 'pki' },
+    text: 'check that no client requests a name with a final dot, such as "example.com.", which is now rejected',
+  },
+  {
+    product: 'vault',
+    since: ['1.19.16', '1.20.10', '1.21.5', '2.0.0'],
+    text: 'check your clients: the new version rejects a path with "//", "/./" or "/../", which the old one redirected',
   },
   {
     product: 'vault',
     since: ['2.0.0'],
-    text: 'check your clients: Vault 2 rejects a path with "//", which Vault 1 redirected',
+    mounts: { auth: 'azure' },
+    text: 'check its stored configuration, which now overrides the AZURE_* environment variables',
   },
   {
     product: 'vault',
@@ -56,8 +109,36 @@ const upgradeNotes: readonly UpgradeNote[] = [
   },
   {
     product: 'vault',
+    since: ['1.19.17', '1.20.11', '1.21.6', '2.0.1'],
+    until: ['1.19.18', '1.20.12', '1.21.7', '2.0.2'],
+    text: 'if you use the official image, give its containers the capability IPC_LOCK, or they do not start',
+  },
+  {
+    product: 'vault',
+    since: ['1.19.18', '1.20.12', '1.21.7', '2.0.2'],
+    text: 'if you use the official image, set "disable_mlock = true" and turn swap off: it can no longer lock memory',
+  },
+  {
+    product: 'vault',
+    since: ['1.19.18', '1.20.12', '1.21.7', '2.0.2'],
+    text: 'replace any RSA key of more than 8192 bits, which the new version rejects',
+  },
+  {
+    product: 'vault',
     since: ['2.1.0'],
     text: 'check your policies with lintPolicy, and your server configuration: Vault 2.1 rejects duplicate attributes, even with VAULT_ALLOW_PENDING_REMOVAL_DUPLICATE_HCL_ATTRIBUTES',
+  },
+  {
+    product: 'vault',
+    since: ['2.2.0'],
+    mounts: { auth: 'aws', secret: 'aws' },
+    text: 'if it has workload identity federation configured, check that role: it now overrides AWS credentials in the environment',
+  },
+  {
+    product: 'vault',
+    since: ['2.2.0'],
+    isEnterprise: true,
+    text: 'if you provision identities with SCIM, read the release notes of 2.2, which has several breaking changes for it',
   },
 ];
 
@@ -77,8 +158,26 @@ export function changesBetween(product: Product, from: string, to: string): read
 }
 
 export function notesBetween(product: Product, from: string, to: string): readonly UpgradeNote[] {
-  return upgradeNotes.filter(
-    note => note.product === product && !hasChange(from, note.since) && hasChange(to, note.since),
+  return crossed(upgradeNotes, product, from, to).filter(({ until = [] }) => !hasChange(to, until));
+}
+
+/** Returns the strictest change that an upgrade crosses. */
+export function templateChangeBetween(
+  product: Product,
+  from: string,
+  to: string,
+): TemplateChange | undefined {
+  return crossed(templateChanges, product, from, to).at(-1);
+}
+
+function crossed<Change extends Backported>(
+  changes: readonly Change[],
+  product: Product,
+  from: string,
+  to: string,
+): Change[] {
+  return changes.filter(
+    change => change.product === product && !hasChange(from, change.since) && hasChange(to, change.since),
   );
 }
 

@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import { describeNode } from '../cluster/node-state.ts';
-import { graceMs, type NodeWaits, needsShares, pollNodes } from '../cluster/poll-nodes.ts';
+import { graceMs, type NodeWaits, needsShares, pollNodes, pollSlowNode } from '../cluster/poll-nodes.ts';
 import { expectSilence } from '../cluster/report-silence.ts';
 import { sealTypeOf } from '../cluster/seal-type.ts';
 import type { Clock } from '../core/clock.ts';
@@ -46,7 +46,7 @@ interface RestartOptions {
 interface UnsealAfterRestart {
   readonly shares?: ShareSource | undefined;
   /** Behind a proxy, only the version tells the new process from the old one. */
-  readonly isExpectedVersion?: (version: string | undefined) => boolean;
+  readonly mayBeOldProcess?: (version: string | undefined) => boolean;
   /** Throws if the new process must not get a key share. */
   readonly check?: (status: NodeSeal) => void | Promise<void>;
   /** Sends the shares, if that differs from the unseal of a node with a Shamir seal. */
@@ -95,7 +95,7 @@ export async function restartNode(
   if (wasSealedWhileRunning)
     throw restartError(
       waits,
-      `${id} was sealed but not restarted, and got no share; find out who sealed it, and check what "restart" does`,
+      `${id} was sealed but not restarted${before.recovery_seal ? '' : ', and got no share'}; find out who sealed it, and check what "restart" does`,
     );
   if (last.state === 'unsealed' && isRestartDetectable)
     throw restartError(
@@ -108,16 +108,20 @@ export async function restartNode(
 /** Waits for the new process of a restarted node, unseals it, and returns the status that it started with. */
 export async function unsealRestarted(
   waits: NodeWaits,
-  { id, address }: Member,
-  { shares = [], isExpectedVersion = () => true, check, unseal }: UnsealAfterRestart,
+  { id, address, status: before }: Member & Partial<Pick<MemberBeforeRestart, 'status'>>,
+  { shares = [], mayBeOldProcess = () => false, check, unseal }: UnsealAfterRestart,
 ): Promise<NodeSeal> {
   const node = waits.vault.withNode(address);
   const started = await expectSilence(waits.call.signal, address, () =>
-    untilStarted(waits, address, isExpectedVersion),
+    untilStarted(waits, address, mayBeOldProcess),
   );
   const { seal: status } = started;
   if (status === undefined)
-    throw restartError(waits, `${id} did not come back: ${describeNode(started)}`, started.error);
+    throw restartError(
+      waits,
+      `${id} did not come back: ${describeNode(started)}. ${logAdvice(before)}`,
+      started.error,
+    );
   if (!status.initialized)
     throw restartError(waits, `${id} came back without its data; check its storage path`);
   await check?.(status);
@@ -126,21 +130,26 @@ export async function unsealRestarted(
   else if (needsShares(started))
     await unsealNode(node, shares, { signal: waits.call.signal, timeoutMs: waits.call.timeoutMs });
   const isUnsealed = ({ seal }: NodeWithSeal): boolean => seal?.sealed === false;
-  const unsealed = await pollNodes(waits, () => readSeal(node, waits.call.signal), isUnsealed);
+  const unsealed = await pollSlowNode(
+    waits,
+    () => readSeal(node, waits.call.signal),
+    isUnsealed,
+    describeNode,
+  );
   if (!isUnsealed(unsealed))
     throw restartError(
       waits,
-      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}`,
+      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}. ${logAdvice(status)}`,
       unsealed.error,
     );
   return status;
 }
 
-/** Waits for the new process. One with an unexpected version may be the old one, and gets some time to exit. */
+/** Waits for the new process. One that may be the old one gets some time to exit. */
 async function untilStarted(
   waits: NodeWaits,
   address: string,
-  isExpectedVersion: (version: string | undefined) => boolean,
+  mayBeOldProcess: (version: string | undefined) => boolean,
 ): Promise<NodeWithSeal> {
   const node = waits.vault.withNode(address);
   const { signal } = waits.call;
@@ -153,7 +162,7 @@ async function untilStarted(
   const seen = await pollNodes(
     waits,
     read,
-    ({ seal }) => seal === undefined || isExpectedVersion(seal.version),
+    ({ seal }) => seal === undefined || !mayBeOldProcess(seal.version),
     graceMs,
   );
   return responds(seen) ? seen : await pollNodes(waits, read, responds);
@@ -198,6 +207,13 @@ async function callRestart(
     waits,
     `"restart" did not return for ${id} within ${timeoutMs} ms; it must not wait until the node is unsealed`,
   );
+}
+
+/** A node that cannot use the key of its auto-unseal exits, or stays sealed. Only its log has the KMS's error. */
+function logAdvice(seal: NodeSeal | undefined): string {
+  if (seal?.recovery_seal === false) return 'Read its log';
+  const condition = seal === undefined ? 'With auto-unseal, check' : 'Check';
+  return `Read its log. ${condition} that its "seal" block names the same key as on the other nodes, and that it can reach and use that key`;
 }
 
 function restartError({ call }: NodeWaits, problem: string, cause?: unknown): VaultError {

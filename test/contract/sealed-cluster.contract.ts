@@ -103,7 +103,7 @@ describe('a cluster whose nodes are all sealed', () => {
     expect(one).toMatchObject({ code: 'NO_ACTIVE_NODE', retryable: true });
     expect(one.message).toContain(`${second.address} is sealed`);
     expect(one.message).toMatch(
-      /more than half of the members must be up and unsealed: unseal the sealed ones$/,
+      /more than half of the members must be up and unsealed: unseal the sealed ones[^;]*$/,
     );
     await subject.unseal(second);
     const leader = await findLeader(cluster(), { timeoutMs: 60_000 });

@@ -17,15 +17,17 @@ const policyWritePath = 'sys/policies/acl/any';
  *
  * @param rootNeedsToken - Whether the upgrade removes the last resort, which is to generate a root token from
  *   the key shares alone.
+ * @returns The ID of the administrator's entity.
  */
-export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Promise<void> {
+export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Promise<string | undefined> {
   const { vault, plan, call } = run;
   if (plan.admin !== undefined) {
     await using session = await withLoginError(
       openSession(vault.withToken(undefined), plan.admin, { signal: call.signal }),
     );
-    await checkToken(run, session.vault, rootNeedsToken);
-  } else if (plan.to !== undefined) {
+    return await checkToken(run, session.vault, rootNeedsToken);
+  }
+  if (plan.to !== undefined) {
     const session = sessionOf<Session>(vault);
     // A login of the session itself would revoke its token, and with it the caller's leases and child tokens.
     await using fork = session && forkSession(session);
@@ -33,8 +35,9 @@ export async function checkAdmin(run: UpgradeRun, rootNeedsToken: boolean): Prom
     if (fork === undefined) session?.hold();
     const admin = fork ?? session;
     if (admin !== undefined) await withLoginError(waitFor(admin.login(), call));
-    await checkToken(run, fork ? withTokenOf(fork, vault) : vault, rootNeedsToken);
+    return await checkToken(run, fork ? withTokenOf(fork, vault) : vault, rootNeedsToken);
   }
+  return undefined;
 }
 
 /** The session's own client may know fewer nodes than the one that was passed. */
@@ -44,7 +47,7 @@ function withTokenOf(session: OpenedSession, vault: VaultClient): VaultClient {
   return vault.withAuthority(linkSession({ current }, session));
 }
 
-async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: boolean): Promise<void> {
+async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: boolean): Promise<string> {
   const call = { signal: run.call.signal };
   const { capabilities, token } = await onActiveNode(admin, run.call, async leader => ({
     capabilities: (await leader.sys.capabilities.self([policyWritePath], call))[policyWritePath] ?? [],
@@ -69,6 +72,7 @@ async function checkToken(run: UpgradeRun, admin: VaultClient, rootNeedsToken: b
     run.unchecked.add(
       'whether an administrator can log in: only a token was tried. Keep it until one has, or pass a login as "admin"',
     );
+  return token.entity_id;
 }
 
 async function withLoginError<Result>(login: Promise<Result>): Promise<Result> {

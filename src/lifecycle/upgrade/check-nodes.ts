@@ -27,10 +27,7 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   const [oldest] = statuses.sort((one, other) => compareVersions(one.version, other.version));
   if (oldest === undefined) throw nodesDownError(run, nodes);
   await expectOneCluster(vault, where, call);
-  await checkVersions(
-    run,
-    statuses.map(({ version }) => version),
-  );
+  await checkVersions(run, statuses);
   if (!canContinue(run, nodes)) throw nodesDownError(run, nodes);
 
   const { address } = nodes.find(({ status }) => status === oldest) as NodeState;
@@ -78,8 +75,10 @@ export function nodesDownError(run: UpgradeRun, nodes: readonly NodeState[]): Va
   const hint =
     canTakeOver && !run.takeOver ? '. If an earlier run stopped this one, set "takeOver" to restart it' : '';
   const cause = mainFailure(outOfService);
-  const advice =
-    cause && !isOutage(cause) ? '' : `. Start and unseal every member, or remove those that are lost${hint}`;
+  const start = nodes.some(({ status }) => status?.recovery_seal)
+    ? 'Start every member, check the seal key and the log of each that stays sealed'
+    : 'Start and unseal every member';
+  const advice = cause && !isOutage(cause) ? '' : `. ${start}, or remove those that are lost${hint}`;
   return new VaultError(
     'NOT_CONVERGED',
     `${where}: ${outOfService.map(describeNode).join(', ')}. No node was restarted${advice}`,
@@ -87,9 +86,9 @@ export function nodesDownError(run: UpgradeRun, nodes: readonly NodeState[]): Va
   );
 }
 
-async function checkVersions(run: UpgradeRun, versions: readonly string[]): Promise<void> {
+async function checkVersions(run: UpgradeRun, statuses: readonly SealStatus[]): Promise<void> {
   const { to } = run.plan;
-  const distinct = [...new Set(versions)];
+  const distinct = [...new Set(statuses.map(({ version }) => version))];
   if (to === undefined) {
     if (distinct.length === 1) return;
     throw new InvalidInputError(
@@ -106,7 +105,7 @@ async function checkVersions(run: UpgradeRun, versions: readonly string[]): Prom
   if (newer !== undefined)
     throw new InvalidInputError(
       'to',
-      `${to} is a downgrade from ${newer}, and may never become active on the newer data. Rollback: ${await rollbackAdvice(run, { newer, old: to })}`,
+      `${to} is a downgrade from ${newer}, and may never become active on the newer data. Rollback: ${await rollbackAdvice(run, { newer, old: to, isAutoUnseal: statuses.some(one => one.recovery_seal) })}`,
     );
   // Otherwise a node that an earlier run rejected for its edition would count as upgraded.
   if (!isEnterprise(to) && new Set(distinct.map(isEnterprise)).size > 1)

@@ -4,6 +4,7 @@ import { changesBetween, notesBetween, type VersionChange } from '../../cluster/
 import type { PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
+import { isEnterprise } from './versions.ts';
 
 export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] {
   const { wrongShares, mounts, product, backup, oldest } = prepared;
@@ -12,6 +13,7 @@ export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] 
   const to = run.plan.to ?? from;
   const changes = changesBetween(product, from, to);
   return [
+    ...(prepared.lockout === undefined ? [] : [prepared.lockout]),
     ...mounts
       .filter(isPluginMissing)
       .map(({ path, type }) => `${path} does not work: install the plugin "${type}"`),
@@ -25,10 +27,11 @@ export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] 
 }
 
 function* warnings({ product, mounts }: PreparedUpgrade, from: string, to: string): Generator<string> {
-  for (const { authType, text } of notesBetween(product, from, to)) {
-    if (authType === undefined) yield text;
+  for (const note of notesBetween(product, from, to)) {
+    if (note.isEnterprise && !isEnterprise(from)) continue;
+    if (note.mounts === undefined) yield note.text;
     for (const { kind, type, path, running_sha256 } of mounts)
-      if (kind === 'auth' && type === authType && !running_sha256) yield `${path}: ${text}`;
+      if (type === note.mounts?.[kind] && !running_sha256) yield `${path}: ${note.text}`;
   }
 }
 
@@ -46,12 +49,15 @@ function* beforeRun(
 
 function* afterRun(
   { plan: { to } }: UpgradeRun,
-  { backup }: PreparedUpgrade,
+  { backup, oldest }: PreparedUpgrade,
   changes: readonly VersionChange[],
 ): Generator<string> {
   if (changes.some(change => change.rootNeedsToken))
-    yield "keep an administrator's login working: the key shares alone can no longer generate a root token";
+    yield `keep an administrator's login working: the ${oldest.recovery_seal ? 'recovery' : 'key'} shares alone can no longer generate a root token`;
   if (backup === undefined) return;
   if (to !== undefined) yield `take a new backup of ${to}`;
-  yield `keep ${backup.snapshot} and the key shares that it needs, even after a rekey, while you may want to roll back to ${backup.version}. Then delete it and its manifest: no schedule prunes it`;
+  const keys = oldest.recovery_seal
+    ? 'the KMS key and the recovery shares that it needs, even after a rotation or a rekey'
+    : 'the key shares that it needs, even after a rekey';
+  yield `keep ${backup.snapshot} and ${keys}, while you may want to roll back to ${backup.version}. Then delete it and its manifest: no schedule prunes it`;
 }

@@ -26,6 +26,8 @@ export interface PreparedUpgrade extends CheckedNodes {
   /** The address of the leader. */
   readonly leader: string;
   readonly mounts: readonly Mount[];
+  /** The warning that names the identities which lose access. */
+  readonly lockout: string | undefined;
   readonly downtime: boolean;
   readonly wrongShares: readonly string[];
   readonly backup: BackupManifest | undefined;

@@ -3,6 +3,7 @@ import type { NodeState } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed } from '../../cluster/poll-nodes.ts';
 import { hasFailedSetup } from '../../cluster/standby-setup.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
+import { warn } from '../../core/warn.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { isOtherRekey } from '../../seal/rekey/rekey-attempt.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -12,6 +13,7 @@ import { quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise, noteKeptBuild } from './check-enterprise.ts';
+import { checkLockouts } from './check-lockouts.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { standbysRunSetup } from './check-successors.ts';
 import { identifyMembers } from './identify-members.ts';
@@ -46,14 +48,17 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   else noteKeptBuild(run, checked);
   const mounts = await readMounts(run, checked.hasNamespaces);
   checkMounts(run, mounts, checked);
-  await checkAdmin(
+  const adminEntityId = await checkAdmin(
     run,
     changes.some(change => change.rootNeedsToken),
   );
+  const lockout = await checkLockouts(run, checked, mounts, adminEntityId);
+  // The report of a real run comes too late to stop it.
+  if (lockout !== undefined && !run.planOnly) warn(`${where}: ${lockout}`, 'SERVER');
   const leader = await verifyMembers(run, members.filter(isUnsealed));
   const wrongShares = pending.length > 0 ? await verifyShares(run) : [];
   const backup = await ensureBackup(run, checked, leader, pending);
-  return { ...checked, members, pending, leader, mounts, downtime, wrongShares, backup };
+  return { ...checked, members, pending, leader, mounts, lockout, downtime, wrongShares, backup };
 }
 
 /** An earlier run may have stopped at a node that has the new version, but cannot become active. */

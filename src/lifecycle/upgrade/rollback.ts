@@ -12,6 +12,7 @@ interface Rollback {
   readonly newer: string;
   /** `undefined` if no node and no backup has the old version any more. */
   readonly old: string | undefined;
+  readonly isAutoUnseal?: boolean | undefined;
   readonly snapshot?: string | undefined;
   /** The address of a node whose restart has begun. If it still leads, it may hand over at any moment. */
   readonly restarting?: string | undefined;
@@ -26,11 +27,12 @@ type Leadership =
 /** Describes the rollback that applies. Without proof that the new version has never led, it is a restore. */
 export async function rollbackAdvice(run: UpgradeRun, rollback: Rollback): Promise<string> {
   const { newer, old = 'the old version', snapshot = 'a backup from before the upgrade' } = rollback;
-  const restore = `never start ${old} on this data: restore ${snapshot} by force on empty servers of ${old}, which loses what was written since`;
+  const [sameKey, unseal] = rollback.isAutoUnseal ? [' with the same seal key', ''] : ['', ', and unseal it'];
+  const restore = `never start ${old} on this data: restore ${snapshot} by force on empty servers of ${old}${sameKey}, which loses what was written since`;
   const found = await findLeadership(run, rollback);
   if (found.hasLed === 'yes') return `${found.version} has led already, so ${restore}`;
   if (found.hasLed === 'no')
-    return `${newer} has not led, so no data is lost if you start ${old} again on each upgraded node, one at a time, and unseal it. That holds only while ${found.leader} stays the active node`;
+    return `${newer} has not led, so no data is lost if you start ${old} again on each upgraded node, one at a time${unseal}. That holds only while ${found.leader} stays the active node`;
   return `it is unknown whether ${newer} has led. Unless sys/version-history of the active node shows that it has not, which "planOnly" checks, ${restore}`;
 }
 
@@ -82,12 +84,14 @@ export async function rollbackOf(
   { backup, oldest }: PreparedUpgrade,
   restarted: readonly MemberState[] = [],
 ): Promise<string> {
-  const { to } = run.plan;
+  const isAutoUnseal = oldest.recovery_seal;
+  // Even in a rolling restart, a node can unseal itself on a newer version.
+  const to = run.plan.to ?? [...run.unexpectedVersions].find(version => isNewer(version, oldest.version));
   if (to === undefined)
-    return 'start each restarted node with its old configuration and unseal it, one at a time and the last one first';
+    return `start each restarted node with its old configuration${isAutoUnseal ? '' : ' and unseal it'}, one at a time and the last one first`;
   const restarting = restarted.at(-1)?.address;
   const old = backup?.version ?? (matchesVersion(oldest.version, to) ? undefined : oldest.version);
-  return await rollbackAdvice(run, { newer: to, old, snapshot: backup?.snapshot, restarting });
+  return await rollbackAdvice(run, { newer: to, old, snapshot: backup?.snapshot, restarting, isAutoUnseal });
 }
 
 /**
@@ -107,7 +111,9 @@ export async function withRollback(
     `Stopped here; finished nodes: ${done.join(', ') || 'none'}`,
     `Restarted nodes: ${restarted.map(({ id }) => id).join(', ') || 'none'}`,
     ...((await lacksLeader(run))
-      ? [`A run needs an active node: ${setupAdvice}, and unseal it yourself`]
+      ? [
+          `A run needs an active node: ${setupAdvice}${prepared.oldest.recovery_seal ? '' : ', and unseal it yourself'}`,
+        ]
       : []),
     'To continue, fix the cause and run this again with "takeOver"',
     `Rollback: ${await rollbackOf(run, prepared, restarted)}`,

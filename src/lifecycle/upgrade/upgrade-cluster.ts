@@ -32,8 +32,9 @@ import { type UpgradeRun, where } from './upgrade-run.ts';
  * Request: `sys/seal-status`, `sys/leader`, `sys/health`, `sys/unseal`, `sys/wrapping/wrap`,
  * `sys/internal/ui/mounts`, `sys/host-info`, `sys/storage/raft/configuration`, `sys/storage/raft/snapshot`,
  * `sys/storage/raft/autopilot/configuration`, `sys/ha-status`, `sys/mounts`, `sys/auth`, `sys/namespaces`,
- * `sys/version-history`, `sys/step-down`, and those of {@link rehearseShares}. Permissions: `default`, and the
- * policy in `docs/upgrade.md#permissions`. Retries: requests, after an election; `restart` never.
+ * `sys/version-history`, `sys/step-down`, `sys/policies/acl`, `identity/`, and those of {@link rehearseShares}.
+ * Permissions: `default`, and the policy in `docs/upgrade.md#permissions`. Retries: requests, after an election;
+ * `restart` never.
  *
  * @param vault - A client with the address of every member, and of no load balancer.
  * @throws {@link VaultError} if a check fails. After the first restart, the error has rollback instructions.
@@ -84,6 +85,7 @@ async function upgrade(
       call: { where, signal, timeoutMs, onFailure },
       finished: new Set(),
       leaderVersions: new Set(),
+      unexpectedVersions: new Set(),
       unchecked: new Set(),
       progress(step, id) {
         progress = { step, id, done: run.finished.size, total: client.nodes.length };

@@ -60,8 +60,8 @@ export interface UpgradeOptions {
    */
   readonly planOnly?: boolean | undefined;
   /**
-   * The time limit of each wait: for `restart`, and for a node to respond, unseal or catch up. Default
-   * 300,000.
+   * The time limit of each wait: for `restart`, for a node to respond, unseal or become active, and for any progress
+   * of a node that catches up or of the backup. The backup gets at least a minute. Default 300,000.
    */
   readonly timeoutMs?: number | undefined;
   /** The pause between two nodes, which lets load balancers notice that the first is back. Default 5,000. */
@@ -82,7 +82,7 @@ export interface UpgradeProgress {
   /** How many nodes are finished. */
   readonly done: number;
   readonly total: number;
-  /** A failure or a silent node that this step is waiting out, and that a restart does not explain. */
+  /** What holds this step up: a failure, a silent node, or the state of a wait that has taken 20 s or more. */
   readonly problem?: string;
 }
 

@@ -17,6 +17,8 @@ export interface UpgradeRun extends NodeWaits {
   readonly finished: Set<string>;
   /** The versions that this run has seen on an active node. */
   readonly leaderVersions: Set<string>;
+  /** The versions other than the expected one on which a restarted node has been able to unseal. */
+  readonly unexpectedVersions: Set<string>;
   readonly unchecked: Set<string>;
   progress(step: UpgradeProgress['step'], id?: string): void;
 }

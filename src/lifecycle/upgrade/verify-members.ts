@@ -1,6 +1,8 @@
 import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
+import { longWait } from '../../cluster/long-wait.ts';
 import type { MemberState } from '../../cluster/match-members.ts';
+import { describeNode } from '../../cluster/node-state.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
 import { expectSpare } from '../../cluster/spare-node.ts';
 import { VaultError } from '../../core/errors.ts';
@@ -13,6 +15,7 @@ export async function verifyMembers(run: UpgradeRun, members: readonly MemberSta
   const { vault, call } = run;
   return await onActiveNode(vault, call, leader => {
     let unchanged: Promise<void> | undefined;
+    const report = longWait(vault.clock, call.onFailure);
     return expectSpare(leader, {
       ...call,
       clock: vault.clock,
@@ -21,7 +24,9 @@ export async function verifyMembers(run: UpgradeRun, members: readonly MemberSta
         // The write has committed any earlier change of members. A removed one would never catch up.
         unchanged ??= expectUnchanged(run, leader, members);
         await unchanged;
-        return await readNodes(run);
+        const nodes = await readNodes(run);
+        report(() => nodes.map(describeNode).join(', '));
+        return nodes;
       },
     });
   });

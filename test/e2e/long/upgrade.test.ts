@@ -23,6 +23,8 @@ import { freePort } from '../../servers/free-port.ts';
 import { flavors, selectedFlavors, startCluster } from '../../servers/index.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
+import { createTemplatedIdentities } from '../../unit/lifecycle/upgrade/templated-identities.ts';
 
 const timeout = 600_000;
 const quickly = { pauseMs: 0 };
@@ -161,6 +163,17 @@ for (const [from, to] of upgrades) {
           expect((await node.sys.sealStatus()).version).toBe(old.version);
           expect((await node.kv('secret').get('canary')).data).toEqual({ alive: true });
         }
+      });
+
+      it('names in its dry run exactly the identities that lose access', { timeout }, async () => {
+        const warnings = captureWarnings();
+        const { root, upgrader, plan } = await startOldCluster(from, to, { nodes: 1 });
+        const { expected, namedIn, denied } = await createTemplatedIdentities(root, product);
+        expect(await denied()).toEqual(product === 'openbao' ? expect.not.arrayContaining(['shop/api']) : []);
+        const { nextSteps, unchecked } = await upgradeCluster(upgrader, plan, { planOnly: true });
+        expect([namedIn(nextSteps), unchecked]).toEqual([expected, []]);
+        await upgradeCluster(upgrader, { ...plan, allowDowntime: true });
+        expect([namedIn(warnings), await denied()]).toEqual([expected, expected]);
       });
 
       it('of a single node drops only the expected plugins, and its backup restores on both versions', {

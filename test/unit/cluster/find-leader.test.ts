@@ -29,7 +29,7 @@ it('findLeader throws NO_ACTIVE_NODE if the leader that a standby reports is unr
     'findLeader: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; http://10.0.0.2:8200 does not respond ' +
       '(GET /sys/leader: http://10.0.0.2:8200: ECONNREFUSED (nothing was sent; check that the server is running and the address is right)); ' +
       'http://10.0.0.3:8200 is sealed; more than half of the members must be up and unsealed: start those that do not respond ' +
-      'and unseal the sealed ones; if they are lost for good, "planRecovery" says how to recover',
+      'and unseal the sealed ones (with auto-unseal, read their logs); if they are lost for good, "planRecovery" says how to recover',
   );
 });
 

@@ -7,13 +7,16 @@ it.each([
   ['openbao', '2.6.3', '2.6.4', true],
   ['openbao', '2.7.0', '2.7.3', true],
   ['openbao', '2.6.2', '2.6.2', false],
-  ['openbao', '2.6.2', '2.7.0', false],
-  ['openbao', '2.6.4', '2.7.3', false],
-  ['openbao', '2.7.1', '2.7.2', false],
+  ['openbao', '2.6.2', '2.6.3', false],
+  ['openbao', '2.6.2', '2.7.0', true],
+  ['openbao', '2.6.5', '2.6.6', false],
+  ['openbao', '2.7.1', '2.7.2', true],
+  ['openbao', '2.7.2', '2.7.3', false],
   ['vault', '2.6.2', '2.7.1', false],
   ['vault', '2.0.1', '2.1.0', true],
-  ['vault', '2.0.0', '2.0.1', false],
-  ['vault', '2.1.0', '2.2.1', false],
+  ['vault', '2.0.2', '2.0.4', false],
+  ['vault', '2.1.0', '2.2.1', true],
+  ['vault', '2.2.0', '2.2.2', false],
 ] as const)('an upgrade of %s from %s to %s has a warning: %s', (product, from, to, expected) => {
   expect(notesBetween(product, from, to).length > 0).toBe(expected);
 });
@@ -43,4 +46,35 @@ it.each([
   const { upgrade } = await oldFake({ product: 'vault' });
   const { nextSteps } = await upgrade({ to }, { planOnly: true });
   expect(nextSteps.join().includes('duplicate attributes')).toBe(expected);
+});
+
+it.each([
+  ['openbao', '2.6.2', '2.7.0', 'Kubernetes', false],
+  ['openbao', '2.6.4', '2.7.3', 'Kubernetes', false],
+  ['openbao', '2.7.1', '2.7.2', 'Kubernetes', false],
+  ['openbao', '2.5.5', '2.6.2', 'forward', true],
+  ['openbao', '2.5.5', '2.6.3', 'forward', false],
+  ['openbao', '2.5.5', '2.7.0', 'forward', false],
+  ['openbao', '2.6.0', '2.6.2', 'forward', false],
+  ['vault', '1.21.4+ent', '1.21.5+ent', '"//"', true],
+  ['vault', '1.21.5+ent', '2.0.1+ent', '"//"', false],
+  ['vault', '2.0.0', '2.0.1', 'IPC_LOCK', true],
+  ['vault', '2.0.0', '2.0.2', 'IPC_LOCK', false],
+  ['vault', '2.0.0', '2.0.2', 'disable_mlock', true],
+  ['vault', '2.1.0', '2.2.1', 'duplicate', false],
+  ['vault', '2.1.0+ent', '2.2.1+ent', 'SCIM', true],
+] as const)('an upgrade of %s from %s to %s warns of %s: %s', (product, from, to, word, expected) => {
+  expect(notesBetween(product, from, to).some(({ text }) => text.includes(word))).toBe(expected);
+});
+
+it('upgradeCluster warns of a secrets engine only where it is mounted', async () => {
+  const { root, upgrade } = await oldFake();
+  await root.sys.mounts.enable('ca', { type: 'pki' });
+  const { nextSteps } = await upgrade({}, { planOnly: true });
+  expect(nextSteps.filter(step => /final dot|SSH/.test(step))).toEqual([expect.stringMatching(/^ca\/: /)]);
+});
+
+it('upgradeCluster does not warn a community cluster of changes in Enterprise', async () => {
+  const { upgrade } = await oldFake({ product: 'vault' });
+  expect((await upgrade({ to: '2.2.2' }, { planOnly: true })).nextSteps.join()).not.toContain('SCIM');
 });

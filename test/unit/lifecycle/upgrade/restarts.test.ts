@@ -33,6 +33,20 @@ it.each(['openbao', 'vault'] as const)(
   },
 );
 
+it.each([
+  ['an upgrade', {}],
+  ['a rolling restart', { to: undefined }],
+])('%s restarts the standbys by node ID, whatever the order of the addresses', async (_, changes) => {
+  const { fake, connect, upgrade, plan } = await oldFake({ nodes: 5 });
+  fake.elect('node3');
+  const reversed = connect().withNodes(fake.nodes.map(({ url }) => url).reverse());
+  const restart: UpgradePlan['restart'] = 'to' in changes ? ({ id }) => fake.restart(id) : plan.restart;
+  for (const planOnly of [true, false]) {
+    const { nodes } = await upgrade({ ...changes, restart }, { planOnly }, reversed);
+    expect(nodes.map(({ id }) => id)).toEqual(['node1', 'node2', 'node4', 'node5', 'node3']);
+  }
+});
+
 it('upgradeCluster restarts a node last if it becomes the leader during the upgrade', async () => {
   const { fake, upgrade, restarted } = await oldFake();
   await upgrade(
@@ -143,7 +157,7 @@ it("upgradeCluster, resumed at the last node, still lists the new version's brea
     node.id === 'node1' ? fake.kill(node.id) : plan.restart(node, options);
   await expect(upgrade({ restart })).rejects.toThrow('node1 did not come back');
   expect((await upgrade({}, { takeOver: true })).nextSteps.join()).toMatch(
-    /Vault 2 rejects.*no longer generate a root token.*key shares that it needs/,
+    /rejects a path.*no longer generate a root token.*key shares that it needs/,
   );
 });
 
