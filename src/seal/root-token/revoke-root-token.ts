@@ -4,18 +4,29 @@ import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { readPlan } from '../../core/options/read-plan.ts';
 import type { OptionTable } from '../../core/options/table.ts';
-import type { CallOptions } from '../../routes.ts';
 import { keyProcedureOptions } from '../procedure-options.ts';
-import { revokeWithRetries } from './with-root-token.ts';
+import { revokeWithRetries } from './revoke-with-retries.ts';
 
 export interface RevokeRootTokenOptions {
   /** A client or session of the administrator who takes over, with their own token. */
   readonly successor: VaultClient;
+  /** Ends the wait. A revocation that the server has begun goes on. */
   readonly signal?: AbortSignal | undefined;
+  /** How long to wait while the revocation makes no progress. Default and minimum 60,000. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Reports a slow revocation: `done` of the cluster's `total` tokens are gone. Only the root token's children are
+   * revoked, so it can end long before `total`. `problem` says why the request is sent again.
+   */
+  readonly onProgress?:
+    | ((progress: { readonly done: number; readonly total: number; readonly problem?: string }) => void)
+    | undefined;
 }
 
 const revokeOptions: OptionTable<Parameters<typeof revokeRootToken>[1]> = {
   successor: 'value',
+  timeoutMs: 'value',
+  onProgress: 'callback',
   ...keyProcedureOptions,
 };
 
@@ -29,11 +40,13 @@ const revokeOptions: OptionTable<Parameters<typeof revokeRootToken>[1]> = {
  * other permission. Their token must be an orphan service token of this cluster with unlimited uses.
  *
  * Request: `GET /auth/token/lookup-self` and `POST /sys/capabilities-self` as the successor;
- * `POST /auth/token/lookup-accessor` and `POST /auth/token/revoke-self` as root.
+ * `POST /auth/token/lookup-accessor`, `POST /auth/token/revoke-self` and, while that is slow,
+ * `LIST /auth/token/accessors` as root.
  * Permissions: root; the successor needs the policy `default`. Retries: yes.
  *
  * @param source - A client with the root token.
  * @throws {@link InvalidInputError} when the successor fails these checks. The root token stays valid.
+ * @throws {@link VaultError} `NOT_CONVERGED` or `ABORTED`, which say whether the revocation goes on.
  *
  * @example
  * ```ts
@@ -44,19 +57,19 @@ const revokeOptions: OptionTable<Parameters<typeof revokeRootToken>[1]> = {
 export async function revokeRootToken(
   source: ClientOrSession<VaultClient>,
   plan: Omit<RevokeRootTokenOptions, 'successor'> & { readonly successor: ClientOrSession<VaultClient> },
-  more?: { readonly signal?: AbortSignal | undefined },
+  more?: Omit<RevokeRootTokenOptions, 'successor'>,
 ): Promise<void> {
   const root = clientOf(source, 'root');
   const options = readPlan('revokeRootToken', plan, more, revokeOptions, root);
-  checkDurations(options as CallOptions, 'timeoutMs');
-  const { signal } = options;
+  checkDurations(options, 'timeoutMs');
+  const { signal, timeoutMs, onProgress } = options;
   const successor = clientOf(options.successor, 'successor');
   const own = await root.auth.token.lookupSelf({ signal });
   if (!own.policies.includes('root'))
     throw new InvalidInputError('root', 'has no root token; nothing was revoked');
   const problem = await findSuccessorProblem(successor, root, own.accessor, signal);
   if (problem !== undefined) throw unfitSuccessor(problem);
-  await revokeWithRetries(root, 'revokeRootToken');
+  await revokeWithRetries(root, 'revokeRootToken', { signal, timeoutMs, onProgress });
 }
 
 async function findSuccessorProblem(

@@ -25,7 +25,10 @@ const where = 'generateRootToken';
 export interface GenerateRootOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: CeremonyListener | undefined;
-  /** How long to wait for an active node. Default 60,000, and 10,000 for a client of a single node. */
+  /**
+   * How long to wait for an active node. Default 60,000, and 10,000 for a client of a single node. `withRootToken`
+   * also waits this long, and at least 60,000, for a revocation that makes no progress.
+   */
   readonly timeoutMs?: number | undefined;
   /**
    * Cancels a root token generation that is already in progress. Without this option, such an attempt is an

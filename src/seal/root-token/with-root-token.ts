@@ -1,15 +1,19 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
-import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { messageOf } from '../../core/is-error.ts';
+import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { readOptions } from '../../core/options/read-options.ts';
-import { sleep } from '../../core/wait.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import type { CeremonyEvent } from '../ceremony-event.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { generateRootToken } from './generate-root-token.ts';
-import { revokedWithIt } from './revoked-with-it.ts';
+import { revokeWithRetries } from './revoke-with-retries.ts';
 import { type GenerateRootOptions, generateRootOptions } from './root-attempt.ts';
+
+const withRootOptions: OptionTable<NonNullable<Parameters<typeof withRootToken>[3]>> = {
+  ...generateRootOptions,
+  onProgress: 'callback',
+};
 
 /**
  * Generates a root token from key shares, runs `work` with it, and revokes it, whether `work` succeeds,
@@ -18,8 +22,8 @@ import { type GenerateRootOptions, generateRootOptions } from './root-attempt.ts
  *
  * Wire and token: as {@link generateRootToken}; then `POST /auth/token/revoke-self`.
  *
- * @throws Any error that `work` throws. `NOT_CONVERGED`, with the token's accessor, when the token could not
- *   be revoked.
+ * @throws Any error that `work` throws. `NOT_CONVERGED` or `ABORTED`, with the token's accessor, when the token may
+ *   still be valid. If `work` has succeeded, that error has its `result`.
  *
  * @example
  * ```ts
@@ -41,24 +45,33 @@ export async function withRootToken<Result>(
   source: ClientOrSession<VaultClient>,
   shares: ShareSource,
   work: (root: VaultClient) => Promise<Result>,
-  options: GenerateRootOptions = {},
+  options: GenerateRootOptions & {
+    /** Reports a slow revocation, as for `revokeRootToken`. */
+    readonly onProgress?:
+      | ((progress: { readonly done: number; readonly total: number; readonly problem?: string }) => void)
+      | undefined;
+  } = {},
 ): Promise<Result> {
   const vault = clientOf(source);
-  const own = readOptions('withRootToken', options, generateRootOptions, vault);
+  const { onProgress, ...own } = readOptions('withRootToken', options, withRootOptions, vault);
   if (typeof work !== 'function')
     throw new InvalidInputError(
       'work',
       'must be a function, as in withRootToken(vault, shares, async root => {})',
     );
   const root = vault.withToken(await generateRootToken(vault, shares, own));
+  const revocation = { signal: own.signal, timeoutMs: own.timeoutMs, onProgress, isOnlyHolder: true };
   let result: Result;
   try {
     result = await work(root);
   } catch (error) {
-    await revokeWithRetries(root, 'withRootToken', error);
+    await revokeWithRetries(root, 'withRootToken', { ...revocation, earlier: error });
     throw error;
   }
-  await revokeWithRetries(root, 'withRootToken');
+  await revokeWithRetries(root, 'withRootToken', revocation).catch((error: Error) => {
+    // The result may be a secret, so it is not enumerable and stays out of logs.
+    throw Object.defineProperty(error, 'result', { value: result });
+  });
   notify<CeremonyEvent>(own.onEvent, {
     type: 'step',
     at: new Date(vault.clock.nowMs()),
@@ -66,35 +79,4 @@ export async function withRootToken<Result>(
     detail: 'the job is done',
   });
   return result;
-}
-
-/**
- * Revokes the token, retrying for a minute to outlast an election or a restart. It ignores the caller's
- * signal.
- */
-export async function revokeWithRetries(root: VaultClient, where: string, earlier?: unknown): Promise<void> {
-  // A standby that has not replicated the token yet rejects it just as it would a revoked one.
-  const { clock, auth } = root.withReads('leader');
-  const deadlineMs = clock.monotonicMs() + 60_000;
-  let accessor = '';
-  for (;;) {
-    try {
-      accessor ||= (await auth.token.lookupSelf({ timeoutMs: 5000 })).accessor;
-      await auth.token.revokeSelf({ timeoutMs: 5000 });
-      return;
-    } catch (error) {
-      // The token is already revoked, either by an earlier attempt or by the caller's `work`.
-      if (isVaultError(error, 'PERMISSION_DENIED')) return;
-      if (clock.monotonicMs() < deadlineMs) {
-        await sleep(clock, 500);
-        continue;
-      }
-      const which = accessor === '' ? '' : ` (accessor ${accessor})`;
-      throw new VaultError(
-        'NOT_CONVERGED',
-        `${where}: the root token${which} could not be revoked and is still valid; find it with findRootTokens and revoke it (${messageOf(error)}). ${revokedWithIt}`,
-        { cause: earlier ?? error },
-      );
-    }
-  }
 }

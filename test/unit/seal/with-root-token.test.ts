@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { revokeWithRetries } from '../../../src/seal/root-token/with-root-token.ts';
+import { revokeWithRetries } from '../../../src/seal/root-token/revoke-with-retries.ts';
 import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { openCluster } from './open-cluster.ts';
