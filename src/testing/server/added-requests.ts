@@ -1,14 +1,14 @@
 import { type Random, seededRandom } from '../controls/seeded-random.ts';
+import type { Core } from '../endpoint/core.ts';
 import type { WireRequest } from '../wire/message.ts';
-import type { ServerCore } from './server-core.ts';
 
 const checkMarker = /^vault-lifecycle\/check\/(?:(.+)\/)?/;
 
-const streams = new WeakMap<ServerCore, Random>();
+const streams = new WeakMap<Core, Random>();
 
 /** Returns a separate random stream for a check that the client adds by itself, so that it does not shift the seeded IDs. */
 export function addedRequestRandom(
-  core: ServerCore,
+  core: Core,
   path: string,
   headers: WireRequest['headers'],
 ): Random | undefined {
@@ -21,7 +21,7 @@ export function addedRequestRandom(
 }
 
 /** These checks drew from the seeded sequence when they were released, so the IDs after them depend on it. */
-function isInReleasedSequence(core: ServerCore, path: string, name: string | undefined): boolean {
+function isInReleasedSequence(core: Core, path: string, name: string | undefined): boolean {
   if (path === 'sys/step-down') return name !== 'upgradeCluster';
   if (name === 'standby-reads') return true;
   return name === 'restore-members' && core.facts.openbao;

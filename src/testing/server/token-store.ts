@@ -79,12 +79,15 @@ export class TokenStore implements Tokens {
     store.put('core/token-salt', random.uuid());
   }
 
-  issue(spec: TokenSpec): {
+  issue(
+    spec: TokenSpec,
+    random: Random = this.#parts.random,
+  ): {
     readonly entry: TokenEntry;
     readonly auth: AuthBlock;
     readonly warnings: readonly string[];
   } {
-    const { store, facts, random, clock, realm } = this.#parts;
+    const { store, facts, clock, realm } = this.#parts;
     const { mounts, store: its } = realm(spec.namespace);
     const salt = store.get<string>('core/token-salt') ?? '';
     const { entry: result, warnings } = newToken(spec, {

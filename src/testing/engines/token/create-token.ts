@@ -4,6 +4,7 @@ import type { FieldValue } from '../../endpoint/fields.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../policy/index.ts';
 import type { TokenEntry } from '../../records/token.ts';
+import { addedRequestRandom } from '../../server/added-requests.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
@@ -94,7 +95,7 @@ export function createToken(
     ...(isOrphan ? {} : { parent: parent.id }),
     ...(id !== '' && { id }),
   };
-  const issued = core.tokens.issue(spec);
+  const issued = core.tokens.issue(spec, addedRequestRandom(core, request.path, request.headers));
   const missing = issued.entry.policies
     .filter(policy => policy !== 'root' && !core.policies.exists(policy))
     .map(policy => `Policy ${goQuote(policy)} does not exist`);
