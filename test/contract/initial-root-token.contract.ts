@@ -1,7 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import type { BootstrapPlan } from '../../src/lifecycle/bootstrap/bootstrap-plan.ts';
+import { findRootTokens } from '../../src/seal/root-token/find-root-tokens.ts';
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
+import { failure } from './errors.ts';
 import { startReady } from './shared.ts';
 
 it('bootstrapCluster, run with a token from generateRootToken, reports rootTokenRevoked: false until the initial root token is revoked', async () => {
@@ -31,4 +33,33 @@ it('bootstrapCluster, run with a token from generateRootToken, reports rootToken
     rootTokenRevoked: true,
     nextSteps: [],
   });
+});
+
+it('bootstrapCluster leaves working credentials and no root token if a concurrent run revokes the root token during deliver', async () => {
+  const subject = await startReady({ shares: 3, threshold: 2 });
+  onTestFinished(() => subject.stop());
+  const vault = subject.connect({ clock: subject.clock });
+  const nodes = subject.nodes.map(({ id, address }) => ({ id, vault: vault.withNode(address) }));
+  let credentials = { role_id: '', secret_id: '' };
+  const admin = async (): Promise<typeof vault> =>
+    vault.withToken((await vault.auth.approle().login(credentials)).client_token);
+  const run = (beforeStoring?: () => Promise<unknown>): Promise<unknown> => {
+    const plan: BootstrapPlan = {
+      init: { secret_shares: 3, secret_threshold: 2 },
+      onKeys() {},
+      policies: {
+        admin: 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }',
+      },
+      appRoles: { approle: { admin: { token_policies: ['admin'] } } },
+      async deliver({ role_id, secret_id }) {
+        await beforeStoring?.();
+        credentials = { role_id, secret_id };
+      },
+      admin,
+    };
+    return bootstrapCluster(nodes, plan, { token: subject.rootToken });
+  };
+  expect((await failure(run(run))).code).toBe('NOT_CONVERGED');
+  expect(await findRootTokens(await admin())).toEqual([]);
+  expect(await run()).toMatchObject({ rootTokenRevoked: true, changes: [], nextSteps: [] });
 });

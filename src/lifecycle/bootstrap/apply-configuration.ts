@@ -20,18 +20,22 @@ export async function applyConfiguration(run: BootstrapRun, client: VaultClient)
     run.report(step, 'done', undefined, names.join(', '));
   const { ledger } = run;
   if (audit !== undefined) {
+    run.advance('audit');
     await applyAudit(run, vault, audit);
     if (!ledger.isStopped) done('audit', Object.keys(audit));
   }
   if (mounts !== undefined) {
+    run.advance('mounts');
     await applyMounts(run, vault, mounts);
     done('mounts', Object.keys(mounts));
   }
   if (policies !== undefined) {
+    run.advance('policies');
     await applyPolicies(run, vault, policies);
     done('policies', Object.keys(policies));
   }
   if (appRoles !== undefined) {
+    run.advance('approle');
     await applyAppRoles(run, vault, appRoles);
     done(
       'approle',

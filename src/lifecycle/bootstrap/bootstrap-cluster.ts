@@ -28,7 +28,7 @@ import { checkStorage, unsealOthers } from './non-raft-storage.ts';
 import { reachNodes } from './reach-nodes.ts';
 import { readArguments } from './read-arguments.ts';
 import { reviewPlaintextCopy, reviewScheme } from './review-keys.ts';
-import { revokeRoot } from './revoke-root.ts';
+import { revokeRoot, revokesRootToken } from './revoke-root.ts';
 import { howToGetRootToken, rootTokenNotStored, stepsWithoutRootToken } from './root-token-advice.ts';
 import {
   checkStoreCluster,
@@ -143,6 +143,7 @@ async function bootstrap(
       ? recordKeyGeneration(run, login.vault)
       : reviewStoredKeys(run, login, keys));
     run.hasInitialToken = isUninitialized || (await isStoredRootToken(run, active, keys));
+    run.mayLoseToken = login.hasGivenToken && revokesRootToken(plan);
     const { configuration, root } = await applyPlan(run, active, login, keys);
     const unplanned =
       planOnly && ((await run.ledger.read(() => findUnplanned(run, login.vault, configuration))) ?? []);
@@ -246,7 +247,7 @@ async function applyPlan(
     return { configuration, root: await retireRootToken(run, active, login, keys) };
   } catch (error) {
     if (isVaultError(error, 'PERMISSION_DENIED') && !(await isTokenValid(run, vault)))
-      throw invalidTokenError(error);
+      throw invalidTokenError(run, error);
     if (isVaultError(error, 'PERMISSION_DENIED') && !login.hasGivenToken)
       error.message += `. "admin" lacks permission for this: pass a token that has it as "token". ${howToGetRootToken(run.plan)}`;
     const keysNeeded = keyStoreOf(run.plan) === undefined ? ' with "shares" and "token"' : '';
@@ -282,13 +283,14 @@ function nameStore(error: unknown, run: BootstrapRun): void {
     error.message += `. The shares came from ${nameOfCopies(keyStoreOf(run.plan))}. ${wrongClusterCaution(run)}If a rekey or a restore has outdated it, keep it, and pass the shares that this node needs as "shares"`;
 }
 
-function invalidTokenError(cause: unknown): NotConvergedError {
+function invalidTokenError({ plan }: BootstrapRun, cause: unknown): NotConvergedError {
+  const advice =
+    plan.admin === undefined
+      ? 'an earlier run revoked it as its last step. Add "admin" to the plan, or pass another token as "token"'
+      : 'a concurrent run may have revoked it as its last step. Run this again, and it logs in with "admin"';
   return new NotConvergedError(
     'bootstrapCluster',
-    [
-      'a valid token: this one was rejected. If it is the root token from init, an earlier run revoked it as its last step. ' +
-        'Add "admin" to the plan, or pass another token as "token"',
-    ],
+    [`a valid token: this one was rejected. If it is the root token from init, ${advice}`],
     { cause },
   );
 }

@@ -1,4 +1,5 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { longWait } from '../../cluster/long-wait.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { cannot, type OptionTable } from '../../core/options/table.ts';
@@ -49,12 +50,16 @@ export interface BootstrapEvent {
 type BootstrapProgress = {
   readonly done: number;
   readonly total: number;
+  /** The step that is running, or the last one when all are complete. */
+  readonly step?: BootstrapStep;
+  /** Describes a wait within the step, such as that for a join. `done` is repeated. */
+  readonly detail?: string;
   /** Names a node that does not respond. The other fields are repeated. */
   readonly problem?: string;
 };
 
 export function notStarted(): BootstrapProgress {
-  return { done: 0, total: steps.length };
+  return { done: 0, total: steps.length, step: 'reach' };
 }
 
 export interface BootstrapOptions {
@@ -65,9 +70,9 @@ export interface BootstrapOptions {
   readonly planOnly?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: BootstrapEvent) => void) | undefined;
-  /** Reports how many steps are complete. Steps that the plan does not need count as complete. */
+  /** Reports the current step, and how many are complete. Steps that the plan does not need count as complete. */
   readonly onProgress?: ((progress: BootstrapProgress) => void) | undefined;
-  /** The time limit for each wait. Default 180,000. */
+  /** The time limit for each wait. It starts again while a node catches up or a revocation makes progress. Default 180,000. */
   readonly timeoutMs?: number | undefined;
   /**
    * The key shares of an existing cluster, to unseal its nodes. They are not needed if the plan's key store
@@ -119,6 +124,8 @@ export class BootstrapRun {
   rootRevoked = false;
   /** True if the token of this run is known to be the one that init created. */
   hasInitialToken = false;
+  /** True if a concurrent run of this plan could revoke the token of this one. */
+  mayLoseToken = false;
   /** The mark that the key store had when a run on an existing cluster began. */
   mark: KeyMark | undefined;
   /** True in a dry run whose key store is for another cluster. A real run throws instead. */
@@ -218,11 +225,27 @@ export class BootstrapRun {
     };
   }
 
-  /** Reports that the first `done` steps are complete. */
-  advance(done: number = steps.length): void {
+  /** Reports that the steps before `next` are complete, or all of them. */
+  advance(next?: BootstrapStep): void {
+    const done = next === undefined ? steps.length : steps.indexOf(next);
     if (done <= this.#done) return;
     this.#done = done;
-    notify(this.#options.onProgress, { done, total: steps.length });
+    notify(this.#options.onProgress, this.#progress);
+  }
+
+  /** Reports a wait that grows with the cluster to `onProgress`. */
+  reportWait(detail: string): void {
+    notify(this.#options.onProgress, { ...this.#progress, detail });
+  }
+
+  /** Returns a function to call at each poll, which reports the wait once it is long. */
+  whenSlow(node: ClusterNode, state: string): () => void {
+    const report = longWait(node.vault.clock, ({ message }) => this.reportWait(message));
+    return () => report(() => `${node.id} ${state}`);
+  }
+
+  get #progress(): BootstrapProgress {
+    return { done: this.#done, total: steps.length, step: steps[this.#done] ?? 'revoke-root' };
   }
 
   /** Says how far a run that has failed got. */
@@ -234,6 +257,6 @@ export class BootstrapRun {
     const { clock } = (this.nodes[0] as ClusterNode).vault;
     this.#step = event.step;
     notify(this.#options.onEvent, { type: 'step', at: new Date(clock.nowMs()), ...event });
-    if (event.status !== 'progress') this.advance(steps.indexOf(event.step));
+    if (event.status !== 'progress') this.advance(event.step);
   }
 }

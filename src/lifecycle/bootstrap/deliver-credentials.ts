@@ -4,14 +4,18 @@ import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
+import { NotConvergedError } from '../../seal/errors.ts';
 import type { AnyBootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { roleName } from './changes/roles.ts';
+import { howToGetRootToken } from './root-token-advice.ts';
+import { withSpareToken } from './spare-token.ts';
 
 /**
  * Passes the credentials of each role that has no secret_id yet to the plan's `deliver`. A secret_id is
  * registered with the server only after it has been stored. An interrupted run therefore leaves no valid
- * secret_id that nobody has, and the next run creates a new one.
+ * secret_id that nobody has, and the next run creates a new one. If a concurrent run revokes the root token meanwhile,
+ * `deliver` may have overwritten that run's credentials, so a spare token registers these.
  *
  * Request: `LIST /auth/{approle}/role/{role}/secret-id`, `GET .../role-id`, `POST .../custom-secret-id`.
  */
@@ -30,15 +34,30 @@ export async function deliverCredentials(
       const name = roleName(mount, role);
       const exists = !ledger.isOnlyPlanned({ kind: 'role', name });
       if (exists && (await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
-      await ledger.apply({ action: 'create', kind: 'secret-id', name, fields: {} }, async () => {
-        const role_id = await approle.readRoleId(role, run.call);
-        const secret_id = crypto.randomUUID();
-        await deliver({ mount, role, role_id, secret_id });
-        await register(run, approle, role, secret_id);
-        run.report('approle', 'progress', undefined, `the credentials of ${role} were delivered`);
-      });
+      await ledger.apply({ action: 'create', kind: 'secret-id', name, fields: {} }, () =>
+        withSpareToken(run, root, async spare => {
+          // This read stops a run that has no spare token because its root token is already revoked.
+          const role_id = await approle.readRoleId(role, run.call);
+          const secret_id = crypto.randomUUID();
+          await deliver({ mount, role, role_id, secret_id });
+          await register(run, approle, role, secret_id).catch(async (error: unknown) => {
+            if (spare === undefined || !isVaultError(error, 'PERMISSION_DENIED')) throw error;
+            await register(run, spare.auth.approle(mount), role, secret_id).catch((cause: unknown) => {
+              throw isVaultError(cause) && cause.code !== 'ABORTED' ? notRegistered(run, name, cause) : cause;
+            });
+          });
+          run.report('approle', 'progress', undefined, `the credentials of ${role} were delivered`);
+        }),
+      );
     }
   }
+}
+
+function notRegistered(run: BootstrapRun, name: string, cause: Error): NotConvergedError {
+  const missing =
+    `working credentials of role ${name}: the root token was revoked during "deliver", and the stored secret_id could not be registered. ` +
+    `If another run has registered its own, no later run replaces them: store a new one from createSecretId. ${howToGetRootToken(run.plan)}`;
+  return new NotConvergedError('bootstrapCluster', [missing], { cause });
 }
 
 /**

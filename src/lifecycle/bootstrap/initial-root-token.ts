@@ -38,7 +38,13 @@ export async function checkInitialToken(run: BootstrapRun, vault: VaultClient): 
   // A dry run sends only reads, and looking up an accessor takes a POST.
   if (run.ledger.planOnly) return unknown;
   try {
-    const left = (await findRootTokens(vault, run.call)).filter(({ path }) => path === 'auth/token/root');
+    const onProgress = ({ looked, tokens }: { looked: number; tokens: number }): void => {
+      if (looked > 0 && looked % 500 === 0)
+        run.reportWait(`${looked} of ${tokens} tokens are checked for other root tokens`);
+    };
+    const left = (await findRootTokens(vault, { ...run.call, onProgress })).filter(
+      ({ path }) => path === 'auth/token/root',
+    );
     return {
       rootTokenRevoked: left.length === 0,
       nextSteps: left.map(

@@ -1,9 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { longWait } from '../../cluster/long-wait.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
+import { entriesBehind } from '../../cluster/until-applied.ts';
 import { eitherSignal } from '../../core/either-signal.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
-import type { RaftConfiguration } from '../../raft/routes.ts';
+import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { describeMembers } from '../members/find-member.ts';
 import { joinMember } from '../members/join-node.ts';
@@ -46,9 +48,10 @@ export async function joinOthers(
     run.report('join', 'started', node);
     try {
       const options = { ...run.unsealOptions(), signal, timeoutMs: run.timeoutMs };
-      const { nextSteps } = await joinMember(node, plan, options, ({ message }) =>
-        run.report('join', 'progress', node, message),
-      );
+      const { nextSteps } = await joinMember(node, plan, options, ({ message }) => {
+        run.report('join', 'progress', node, message);
+        run.reportWait(message);
+      });
       run.ledger.notes.push(...nextSteps);
     } catch (error) {
       if (isAboutNodeId(error)) wrongId.abort(error);
@@ -84,6 +87,7 @@ async function untilVoters(
   run.report('voters', 'started');
   const all = run.nodes.length;
   let lastDetail = '';
+  const report = longWait(active.vault.clock, ({ message }) => run.reportWait(message));
   const { seen } = await pollUntil(
     async (signal, failed) => {
       const seen = await member.raft.configuration(pollCall(signal, failed));
@@ -95,10 +99,12 @@ async function untilVoters(
     {
       pollTimeoutMs: 5000,
       ...run.pollOptions(run.nodes[0] as ClusterNode, 500),
+      remaining: ({ state }) => state && entriesToCatchUp(state),
       onPoll: ({ seen }) => {
         const detail = `${seen.servers.filter(server => server.voter).length} of ${all} vote`;
         if (detail !== lastDetail) run.report('voters', 'progress', undefined, detail);
         lastDetail = detail;
+        report(() => detail);
       },
       missing: lastPoll => {
         const left = lastPoll === undefined ? [] : notVoting(run, lastPoll.seen);
@@ -115,6 +121,12 @@ async function untilVoters(
   );
   run.report('voters', 'done', undefined, `${all} of ${all} vote`);
   return seen;
+}
+
+/** Returns how many raft entries the members lack together. */
+function entriesToCatchUp({ leader, servers }: AutopilotState): number {
+  const members = Object.values(servers).map(({ last_index }) => ({ appliedIndex: BigInt(last_index ?? 0) }));
+  return entriesBehind(members, BigInt(servers[leader]?.last_index ?? 0));
 }
 
 function notVoting(run: BootstrapRun, configuration: RaftConfiguration): string[] {

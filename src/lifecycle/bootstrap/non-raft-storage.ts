@@ -35,6 +35,7 @@ export async function unsealOthers(
   active: ClusterNode,
   keys: KnownKeys,
 ): Promise<undefined> {
+  run.advance('join');
   const others = run.nodes.filter(node => node !== active);
   await unsealAll(run, others, async node => {
     if (!(await node.vault.sys.initialized(run.call))) {

@@ -5,13 +5,24 @@ import { isVaultError } from '../../core/errors.ts';
 import { pollCall, pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
 import { revokeRootToken } from '../../seal/root-token/revoke-root-token.ts';
+import { type RevocationOptions, revokeWithRetries } from '../../seal/root-token/revoke-with-retries.ts';
 import { revokedWithIt } from '../../seal/root-token/revoked-with-it.ts';
 import { findAdminLimit } from './admin-lifetime.ts';
 import { findMissingPermissions } from './admin-permissions.ts';
-import type { BootstrapPlan } from './bootstrap-plan.ts';
+import type { AnyBootstrapPlan, BootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { Login } from './find-login.ts';
 import { checkInitialToken, type RootOutcome } from './initial-root-token.ts';
+
+const noResponseMs = 15_000;
+
+export function revokesRootToken({
+  admin,
+  configure,
+  revokeRootToken: requested,
+}: AnyBootstrapPlan): boolean {
+  return admin === undefined ? requested === true && configure !== undefined : requested !== false;
+}
 
 /**
  * Revokes the root token once someone else is verified to be able to administer the cluster, and waits until
@@ -19,13 +30,12 @@ import { checkInitialToken, type RootOutcome } from './initial-root-token.ts';
  */
 export async function revokeRoot(run: BootstrapRun, login: Login): Promise<RootOutcome> {
   const root = login.vault;
-  const { admin, configure, revokeRootToken: requested } = run.plan;
-  if (requested === false || run.ledger.isStopped) return kept();
+  if (run.plan.revokeRootToken === false || run.ledger.isStopped) return kept();
   const own = run.ledger.isNewCluster ? undefined : await root.auth.token.lookupSelf(run.call);
   if (own && !own.policies.includes('root')) return skipped(run, 'the token given is not a root token');
   if (own && own.path !== 'auth/token/root')
     return skipped(run, 'the token given is not the one that init created');
-  if (admin === undefined && (requested !== true || configure === undefined)) {
+  if (!revokesRootToken(run.plan)) {
     skipped(run, 'nobody else has proven that they can administer');
     return kept(
       `the root token is still valid, since nobody else has proven that they can administer the cluster. Add "admin" to the plan: a function that logs in as an administrator. The next run then revokes the root token. ${revokedWithIt}`,
@@ -50,12 +60,21 @@ async function revoke(run: BootstrapRun, { vault: root, at }: Login): Promise<Ro
   run.report('revoke-root', 'started', undefined, describeLoss(run)[0]);
   const proof = admin === undefined ? undefined : await verifyAdmin(run, root, admin);
   const { rootTokenRevoked, nextSteps } = await checkInitialToken(run, root);
-  if (proof === undefined) await root.auth.token.revokeSelf(run.call);
+  if (proof === undefined)
+    await revokeWithRetries(root, 'bootstrapCluster', { ...waitOptions(run), failsFast: true });
   else await handOver(run, root, proof.successor);
   run.rootRevoked = true;
   for (const node of run.joinedNodes) await untilRevoked(run, node, at(node));
   run.report('revoke-root', 'done', undefined, 'every node rejects it');
   return { rootTokenRevoked, nextSteps: [...nextSteps, ...(proof?.nextSteps ?? [])] };
+}
+
+function waitOptions(run: BootstrapRun): Pick<RevocationOptions, 'signal' | 'timeoutMs' | 'onProgress'> {
+  return {
+    ...run.call,
+    timeoutMs: run.timeoutMs,
+    onProgress: ({ done, problem }) => run.reportWait(problem ?? `about ${done} child tokens are revoked`),
+  };
 }
 
 /** Logs in as the administrator, and checks their permissions and when their access expires. */
@@ -75,7 +94,7 @@ async function verifyAdmin(
 
 async function handOver(run: BootstrapRun, root: VaultClient, successor: VaultClient): Promise<void> {
   try {
-    await revokeRootToken(root, { successor, ...run.call });
+    await revokeRootToken(root, { successor, ...waitOptions(run) });
   } catch (cause) {
     if (!isVaultError(cause, 'INVALID_INPUT')) throw cause;
     const lack = cause.message
@@ -101,10 +120,12 @@ function skipped(run: BootstrapRun, why: string): RootOutcome {
 
 /**
  * Waits until a node rejects the token. OpenBao standbys serve reads locally, and replicate a revocation with
- * a short delay.
+ * a delay that grows with the number of its children.
  */
 async function untilRevoked(run: BootstrapRun, node: ClusterNode, root: VaultClient): Promise<void> {
   const revoked = root.withReads('any');
+  const { clock } = node.vault;
+  const lagEndsMs = clock.monotonicMs() + run.timeoutMs;
   await pollUntil(
     async (signal, failed) => {
       try {
@@ -120,7 +141,11 @@ async function untilRevoked(run: BootstrapRun, node: ClusterNode, root: VaultCli
     denied => denied === true,
     {
       ...run.pollOptions(node, 100),
-      timeoutMs: 15_000,
+      timeoutMs: noResponseMs,
+      // A node that still accepts the token is catching up, so it gets all of the caller's time.
+      remaining: denied =>
+        denied === false ? Math.max(0, lagEndsMs - noResponseMs - clock.monotonicMs()) : undefined,
+      onPoll: run.whenSlow(node, 'is not known to reject the root token yet'),
       missing: denied =>
         denied === undefined
           ? `the root token was revoked, and ${addressOf(node)} does not respond, so it may still accept it`

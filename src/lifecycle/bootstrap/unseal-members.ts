@@ -1,11 +1,16 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { pollCall, pollUntil } from '../../core/poll.ts';
+import { type OnFailure, pollCall, pollUntil } from '../../core/poll.ts';
 import { NotConvergedError } from '../../seal/errors.ts';
+import { sealKeyAdvice } from '../../seal/rejection.ts';
+import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { unsealEach } from '../../seal/unseal-each.ts';
 import { unsealOnce } from '../../seal/unseal-node.ts';
+import { defaultUnsealMs } from '../../seal/until-unsealed.ts';
+import { formatShare } from '../../shamir/share-text.ts';
 import type { SealStatus } from '../../sys/routes.ts';
+import { JoinedNode } from '../members/joined-node.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { guardPendingJoin } from './guard-pending-join.ts';
 import type { KnownKeys } from './known-keys.ts';
@@ -67,16 +72,44 @@ export async function unsealMember(
   if (isShamir(status)) {
     const shares = await keys.shares();
     if (shares === undefined) throw noShares(run, node, codeWithoutShares);
-    await unsealOnce(node.vault, shares, run.unsealOptions(), guardPendingJoin(run, node));
+    await unsealWithShares(run, node, shares);
   } else await untilAutoUnsealed(run, node);
   run.report('unseal', 'done', node);
 }
 
+/** The node may be one whose join an earlier run began. It then needs the shares again if it drops them after a rekey. */
+async function unsealWithShares(run: BootstrapRun, node: ClusterNode, shares: ShareSource): Promise<void> {
+  const guard = guardPendingJoin(run, node);
+  const onFailure: OnFailure = ({ message }) => run.reportWait(message);
+  let sent: readonly string[] = [];
+  let joined: JoinedNode | undefined;
+  const whileSealed = async (signal: AbortSignal): Promise<void> => {
+    if (!run.hasRaft) return;
+    joined ??= new JoinedNode(node.vault, sent, false, onFailure);
+    await joined.resendIfDropped(signal);
+  };
+  const timeoutMs = Math.max(run.timeoutMs, defaultUnsealMs);
+  await unsealOnce(
+    node.vault,
+    shares,
+    { ...run.unsealOptions(), timeoutMs, onFailure, whileSealed },
+    {
+      unlessKnown(set, submit) {
+        sent = set.map(({ bytes }) => formatShare(bytes, 'hex'));
+        return guard?.unlessKnown(set, submit) ?? submit();
+      },
+    },
+  );
+}
+
 function expectUnsealed(statuses: readonly SealStatus[]): void {
   if (statuses.some(status => !status.sealed)) return;
+  const advice = statuses.some(isShamir)
+    ? '"planOnly" does not unseal: use unsealNode first'
+    : `With auto-unseal, a node unseals itself when it starts. ${sealKeyAdvice}`;
   throw new VaultError(
     'SEALED',
-    'bootstrapCluster: every node is sealed, so the cluster cannot be compared with the plan. "planOnly" does not unseal: use unsealNode first',
+    `bootstrapCluster: every node is sealed, so the cluster cannot be compared with the plan. ${advice}`,
   );
 }
 
@@ -105,7 +138,8 @@ async function untilAutoUnsealed(run: BootstrapRun, node: ClusterNode): Promise<
     {
       pollTimeoutMs: 5000,
       ...run.pollOptions(node, 250),
-      missing: () => `${addressOf(node)} has not unsealed itself; its log says why`,
+      onPoll: run.whenSlow(node, 'has not unsealed itself yet'),
+      missing: () => `${addressOf(node)} has not unsealed itself. ${sealKeyAdvice}`,
     },
   );
 }

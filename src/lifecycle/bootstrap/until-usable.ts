@@ -36,6 +36,7 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
         {
           pollTimeoutMs: 5000,
           ...run.pollOptions(node, 100),
+          onPoll: run.whenSlow(node, 'cannot serve the KV engines yet'),
           missing: left => `${addressOf(node)} does not have ${left?.join(', ') ?? 'everything'} yet`,
         },
       );
@@ -46,7 +47,9 @@ export async function untilUsable(run: BootstrapRun, active: ClusterNode, login:
 async function expectApplied(run: BootstrapRun, node: ClusterNode, index: bigint): Promise<void> {
   const wait = run.pollOptions(node, 100);
   const limits = { signal: wait.signal, nodeTimeoutMs: 5000 };
+  const onPoll = run.whenSlow(node, 'does not have the latest writes of the leader yet');
   const readNodes = async (): Promise<Replica[]> => {
+    onPoll();
     const { response, error } = await queryNode(node.vault, ({ sys }, call) => sys.leader(call), limits);
     if (error !== undefined && (!error.retryable || error.code === 'SEALED')) throw error;
     return [{ appliedIndex: response && appliedIndexOf(response), error }];

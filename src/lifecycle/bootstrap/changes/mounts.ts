@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../../client.ts';
+import { longWait } from '../../../cluster/long-wait.ts';
 import { isVaultError } from '../../../core/errors.ts';
 import { pollUntil } from '../../../core/poll.ts';
 import { isBlocked } from '../../../http/errors/intermediary.ts';
@@ -69,7 +70,7 @@ export async function applyMounts(
       );
       continue;
     } else await tune(run, vault, subject, fields);
-    if (isKv2(request) && !ledger.planOnly) await untilUpgraded(vault, path, call);
+    if (isKv2(request) && !ledger.planOnly) await untilUpgraded(run, vault, path);
   }
 }
 
@@ -145,16 +146,18 @@ export async function isUpgraded(vault: VaultClient, mount: string, options: Cal
   }
 }
 
-async function untilUpgraded(root: VaultClient, mount: string, options: CallOptions): Promise<void> {
+async function untilUpgraded(run: BootstrapRun, root: VaultClient, mount: string): Promise<void> {
+  const report = longWait(root.clock, ({ message }) => run.reportWait(message));
   await pollUntil(
-    signal => isUpgraded(root, mount, { ...options, signal }),
+    signal => isUpgraded(root, mount, { signal }),
     ready => ready,
     {
       clock: root.clock,
       where: `secrets engine ${slashed(mount)}`,
-      timeoutMs: 30_000,
+      timeoutMs: Math.max(run.timeoutMs, 30_000),
       intervalMs: 50,
-      signal: options.signal,
+      signal: run.call.signal,
+      onPoll: () => report(() => `${slashed(mount)} is upgrading itself to version 2`),
       missing: () => 'it is still upgrading itself to version 2',
     },
   );
