@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
+import { TransportTimeout } from '../../../src/http/transport.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { checkMigrationPlan } from '../../../src/seal/migration/migration-plan.ts';
 import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
@@ -118,6 +119,49 @@ describe('unsealNode', () => {
     const unseal = (source: ShareSource = []) => unsealNode(vault, source);
     await (reusable ? withReusableShares(slowToClose(), unseal) : unseal(slowToClose()));
     expect(isClosed).toBe(true);
+  });
+
+  it('reports a long wait for a node that has accepted the shares', async () => {
+    const { vault, clock } = node(sealed(), sealed({ progress: 1 }), sealed());
+    const onProgress = vi.fn();
+    const failed = failure(unsealNode(vault, shares, { onProgress }));
+    await clock.advance(61_000);
+    await failed;
+    expect(onProgress).toHaveBeenLastCalledWith(expect.objectContaining({ problem: expect.any(String) }));
+  });
+
+  it.each([
+    ['unseals within timeoutMs', 200_000, 0, 'unsealed'],
+    ['stays sealed', 900_000, 0, 'TIMEOUT'],
+    ['has not received it', 200_000, 1, 'TIMEOUT'],
+  ])('outlasts the timeout of the last share if the node %s', async (_, unsealMs, progress, expected) => {
+    let puts = 0;
+    const { vault, clock } = node(({ method }) => {
+      if (method === 'PUT' && ++puts === 2) throw new TransportTimeout(60_000);
+      return sealed({ progress: puts < 2 ? puts : progress, sealed: clock.monotonicMs() < untilMs });
+    });
+    const untilMs: number = clock.monotonicMs() + unsealMs;
+    const outcome = unsealNode(vault, shares, { timeoutMs: 300_000 }).then(
+      () => 'unsealed',
+      error => error.code,
+    );
+    await clock.advance(301_000);
+    expect([await outcome, puts]).toEqual([expected, 2]);
+  });
+
+  it.each([
+    ['has another key', 'cipher: message authentication failed', 'SHARES_REJECTED'],
+    ['cannot reach its KMS', 'connect: connection refused', 'INVALID_REQUEST'],
+  ])('blames the seal, and tries no other shares, if a node with auto-unseal %s', async (_, cause, code) => {
+    const errors = [`failed to verify recovery key: failed to decrypt encrypted stored keys: ${cause}`];
+    const status = sealed({ type: 'transit', recovery_seal: true });
+    const { vault, sent } = node(({ method }) =>
+      method === 'GET' ? status : { status: 400, body: { errors } },
+    );
+    const error = await failure(unsealNode(vault, [...shares, `${'11'.repeat(32)}03`]));
+    expect(error).toMatchObject({ code, message: expect.stringContaining('same key') });
+    expect(error.message).not.toContain('rekey');
+    expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);
   });
 
   it('throws after timeoutMs if the node accepts the shares but stays sealed', async () => {
