@@ -88,6 +88,11 @@ describe('raft.join', () => {
     expect(await members()).toEqual({ node1: true });
   });
 
+  it('without a leader fails on a node that has no data, and is ignored by one that has', async () => {
+    await responseError('SERVER_ERROR', at(node2).raft.join({}));
+    expect(await at(node1).raft.join({})).toBe(true);
+  });
+
   it('makes a later sys.init on the joining node throw ALREADY_INITIALIZED', async () => {
     const call = at(node2).sys.init({ secret_shares: 1, secret_threshold: 1 });
     await responseError('ALREADY_INITIALIZED', call);

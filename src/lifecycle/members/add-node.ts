@@ -1,9 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { graceMs } from '../../cluster/poll-nodes.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { describeFailedSetup, hasFailedSetup } from '../../cluster/standby-setup.ts';
-import { latestIndex } from '../../cluster/until-applied.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
@@ -15,6 +13,7 @@ import { checkNode } from './check-node.ts';
 import { previewVersion } from './check-version.ts';
 import { type JoinPlan, joinMember } from './join-node.ts';
 import { type Join, optionsBeside, readJoin } from './join-plan.ts';
+import { leaderAddressSteps } from './leader-address.ts';
 import { memberIdOf } from './member-id.ts';
 import { type MembershipOptions, type MembershipResult, membershipOptions } from './membership-options.ts';
 import { addSteps, planning, stepReporter } from './membership-progress.ts';
@@ -43,8 +42,8 @@ export function addNode(
  * Joins a node to a cluster, unseals it, and returns when it is a voter and has caught up. If it is
  * interrupted, run it again to continue.
  *
- * It prints a console warning if the node has an older version than the leader, or needs a restart because it
- * serves stale mounts. `onProgress` gets the warnings too, as the `problem` of the step `finished`.
+ * It prints a console warning if the node has an older version than the leader or serves stale mounts, or if the
+ * leader's raft address is not its `cluster_addr`. `onProgress` gets the warnings too, as the `problem` of the step `finished`.
  *
  * See `docs/members.md`.
  *
@@ -103,8 +102,9 @@ export function addMember(
   node: ClusterNode,
   join: Join,
   options: AddOptions,
+  replacedId?: string,
 ): Promise<Added> {
-  return resumable(`addNode ${node.id}`, () => joinAndCatchUp(all, node, join, options));
+  return resumable(`addNode ${node.id}`, () => joinAndCatchUp(all, node, join, options, replacedId));
 }
 
 /** Checks the node to add, and returns the settings of its join. */
@@ -167,6 +167,7 @@ async function joinAndCatchUp(
   node: ClusterNode,
   join: Join,
   options: AddOptions,
+  replacedId: string | undefined,
 ): Promise<Added> {
   const { signal, timeoutMs = 120_000 } = options;
   const report = stepReporter(addSteps, node.id, options.onProgress);
@@ -177,7 +178,10 @@ async function joinAndCatchUp(
     if (!(error instanceof InvalidInputError && error.where === 'id')) throw error;
     return expectSafeJoin(leader, node, join, options);
   });
-  const index = await latestIndex(leader, { signal });
+  const leadership = await leader.sys.leader({ signal });
+  const index = BigInt(leadership.raft_committed_index ?? 0);
+  const isLeaderReplaced = members.some(member => member.leader && member.node_id === replacedId);
+  const addressSteps = isLeaderReplaced ? [] : leaderAddressSteps(members, leadership);
   report('join');
   const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs }, failure =>
     report('join', failure),
@@ -193,14 +197,15 @@ async function joinAndCatchUp(
   });
   // Only OpenBao, from 2.6, omits `performance_standby`.
   const isOpenBaoStandby = caughtUp.own.is_self !== true && caughtUp.own.performance_standby === undefined;
-  const waits = { vault: node.vault, call: { where: 'addNode', signal, timeoutMs } };
+  const onFailure = (failure: Error): void => report('catch-up', failure);
+  const waits = { vault: node.vault, call: { where: 'addNode', signal, timeoutMs, onFailure } };
   const cannotLead =
-    isOpenBaoStandby && join.nonVoter !== true && (await hasFailedSetup(waits, addressOf(node), graceMs));
+    isOpenBaoStandby && join.nonVoter !== true && (await hasFailedSetup(waits, addressOf(node)));
   const mountSteps = isOpenBaoStandby ? await staleMountSteps(caughtUp.leader, node, signal) : [];
   const added = {
     id: joined.server.node_id,
     cannotLead,
-    nextSteps: [...joined.nextSteps, ...caughtUp.nextSteps, ...mountSteps],
+    nextSteps: [...joined.nextSteps, ...caughtUp.nextSteps, ...mountSteps, ...addressSteps],
   };
   const warnings = warningsOf(node, added);
   report('finished', warnings.length > 0 ? { message: warnings.join('\n') } : undefined);

@@ -1,8 +1,10 @@
-/** Explains a failed join request. The server responds with the same 500 for every cause, and only logs the reason. */
+/** Explains a failed join request. The server responds with the same 500 for most causes, and only logs the reason. */
 
-import { isSameSeal } from '../../cluster/seal-type.ts';
+import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import type { WithSecrets } from '../../core/secret.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
+import { sealKeyAdvice } from '../../seal/rejection.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 
 /**
@@ -11,12 +13,16 @@ import type { SealStatus } from '../../sys/routes.ts';
  */
 export const maxMisconfiguredJoins = 16;
 
+/** A server that gives no reason has fetched the challenge at least, so its connection to the member works. */
+const undecryptedChallenge = /error decrypting challenge|failed to send answer to raft leader node$/;
+
 /**
  * Returns advice for a failed join request. A missing CA or a wrong address looks the same as a network outage.
  *
  * @param ownAddresses - Where the caller reaches the members. Any other address was passed for the joining node.
  */
 export function joinAdvice(
+  { message }: VaultError,
   request: WithSecrets<RaftJoinRequest, 'leader_client_key'>,
   node: SealStatus,
   cluster: SealStatus,
@@ -24,6 +30,7 @@ export function joinAdvice(
 ): string {
   if (!isSameSeal(node, cluster))
     return `Its seal is ${node.type} and the cluster's is ${cluster.type}, so give it the seal configuration of the members`;
+  if (!isShamir(node) && undecryptedChallenge.test(message)) return sealKeyAdvice;
   const {
     leader_api_addr: address = '',
     leader_ca_cert,
@@ -43,4 +50,31 @@ export function joinAdvice(
     ? 'Check that the certificate there is for the name in "leader_tls_servername"'
     : `If the certificate there is for another name, pass "leader_tls_servername"${usesName ? '' : ' together with "leader_ca_cert"'}`;
   return `${ca}${connect}. ${name}`;
+}
+
+export function clusterSealed(address: string, cause: VaultError): VaultError {
+  return new VaultError(
+    'SEALED',
+    `joinNode: ${address} cannot join, since the cluster is sealed. Unseal the cluster with "unsealNode", or with auto-unseal check its KMS and restart it, and run this again (${cause.message})`,
+    { cause },
+  );
+}
+
+/**
+ * Recognizes a server's response to the last share after it was stopped during a join. Only wiping its data
+ * directory helps then.
+ */
+export function isHalfJoined(error: unknown): boolean {
+  return isVaultError(error) && /cluster already has state/.test(error.message);
+}
+
+/** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
+export function isRetryable(error: unknown): error is VaultError {
+  return (
+    isVaultError(error, 'NO_ACTIVE_NODE') ||
+    isVaultError(error, 'NETWORK') ||
+    isVaultError(error, 'TIMEOUT') ||
+    isVaultError(error, 'SERVER_ERROR') ||
+    (isVaultError(error, 'INVALID_REQUEST') && /no expected answer/.test(error.message))
+  );
 }

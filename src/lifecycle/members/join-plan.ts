@@ -48,7 +48,10 @@ export interface JoinPlan<Key = string> {
 export interface JoinOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: UnsealProgress) => void) | undefined;
-  /** How long to wait for the node before it gets the shares, and again afterwards. Default 120,000. */
+  /**
+   * How long to wait for the node before it gets the shares, and again afterwards, while it receives the cluster's data.
+   * Default 120,000.
+   */
   readonly timeoutMs?: number | undefined;
 }
 

@@ -7,19 +7,28 @@ import { withUnfinished } from '../../cluster/interrupted.ts';
 import { isSameSeal, isShamir } from '../../cluster/seal-type.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { type OnFailure, pollCall, pollUntil, type RecordFailure } from '../../core/poll.ts';
+import { type OnFailure, pollCall, type RecordFailure } from '../../core/poll.ts';
 import type { WithSecrets } from '../../core/secret.ts';
+import { sleep } from '../../core/wait.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
-import { hungJoinAdvice } from '../../seal/rejection.ts';
-import type { KeyShare } from '../../seal/shares/share-source.ts';
+import { hungJoinAdvice, sealKeyAdvice } from '../../seal/rejection.ts';
 import { unsealOnce } from '../../seal/unseal-node.ts';
+import { defaultUnsealMs, untilUnsealed } from '../../seal/until-unsealed.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { expectMemberDown, expectOwnChallenge } from './check-node-id.ts';
 import { checkVersion } from './check-version.ts';
 import { discardChallenge } from './join-challenge.ts';
-import { joinAdvice, maxMisconfiguredJoins } from './join-failure.ts';
+import {
+  clusterSealed,
+  isHalfJoined,
+  isRetryable,
+  joinAdvice,
+  maxMisconfiguredJoins,
+} from './join-failure.ts';
 import { type Join, type JoinOptions, type JoinPlan, placeOfTls } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
+import { JoinedNode } from './joined-node.ts';
+import { pollJoin } from './poll-join.ts';
 import { requestChallenge } from './request-challenge.ts';
 
 /** A node that has passed the checks, and is unsealed or lacks only the key shares. */
@@ -36,7 +45,7 @@ export interface JoinState extends CheckedNode {
 
 /** One set of shares for a node that waits for them. */
 interface Unseal extends Pick<JoinOptions, 'onProgress'> {
-  readonly shares: readonly KeyShare[];
+  readonly shares: readonly string[];
   /** The node must fetch a new challenge, because the one that it holds may be from before a rekey. */
   readonly needsChallenge: boolean;
 }
@@ -63,6 +72,8 @@ export class JoinRun {
   #misconfiguredJoins = 0;
   /** The node has not responded since it was sent shares. */
   #isSilent = false;
+  /** Set once the node has accepted the shares and stayed sealed. */
+  #joined: JoinedNode | undefined;
   /** The node has no data yet, so only the cluster's current shares can unseal it. */
   isEmpty = false;
 
@@ -75,27 +86,22 @@ export class JoinRun {
   }
 
   /** Retries until the cluster lists the node or, without `unseal`, until the node waits for key shares. */
-  async advance(unseal?: Unseal): Promise<JoinState> {
-    const { node } = this;
-    const { signal, timeoutMs, onFailure } = this.options;
-    const state = await pollUntil(
-      // Every request uses the poll's signal, so that no share is submitted after the caller has received an
-      // error.
-      (pollSignal, failed) => this.#attempt(unseal, pollSignal, failed),
-      reached => reached !== undefined,
-      {
-        clock: node.vault.clock,
-        where: 'joinNode',
-        timeoutMs,
-        intervalMs: 500,
-        signal,
-        onFailure,
-        missing: () =>
-          [this.#problem, this.#tracker.adviceIfSealed()].filter(Boolean).join('; ') ||
-          `${addressOf(node)} did not join; its log says why`,
-      },
+  advance(unseal?: Unseal): Promise<JoinState> {
+    return pollJoin((signal, failed) => this.#attempt(unseal, signal, failed), {
+      ...this.options,
+      clock: this.node.vault.clock,
+      missing: () => this.#missing(),
+      isUnsealing: () => this.#joined !== undefined,
+    });
+  }
+
+  #missing(): string {
+    const sealed = this.#joined?.failure ?? this.#tracker.adviceIfSealed();
+    const advice = isShamir(this.#target) ? '' : `. ${sealKeyAdvice}`;
+    return (
+      [this.#problem, sealed].filter(Boolean).join('; ') ||
+      `${addressOf(this.node)} did not join; its log says why${advice}`
     );
-    return state as JoinState;
   }
 
   /** Adds what has become of the node to an error that does not say so itself. */
@@ -116,6 +122,7 @@ export class JoinRun {
     this.#waiting = undefined;
     const status = waiting?.status ?? (await this.#tracker.sealStatus(pollCall(signal, failed)));
     this.#isSilent = false;
+    if (!status.initialized) this.#joined = undefined;
     if (storesInRaft(this.#target))
       expectRaftStorage([{ address, status }], 'joinNode', 'Give it a storage "raft" block');
     this.#tracker.failureAdvice = undefined;
@@ -194,7 +201,9 @@ export class JoinRun {
     if (tracker.joinRequested && !isShamir(status))
       await tracker.checkSealed(leader, status.initialized, signal);
     const requestJoin = (): Promise<void> => this.#requestJoin(leader, status, signal);
-    await requestJoin();
+    // Until its data arrives, a node that has joined would answer another challenge, and then fail.
+    const isJoining = tracker.joinRequested && status.initialized && tracker.listed !== undefined;
+    if (!isJoining || isShamir(status)) await requestJoin();
     const current = await tracker.sealStatus({ signal });
     // With auto-unseal the node has answered its challenge already, and unseals by itself.
     if (!current.initialized || (current.sealed && !isShamir(current))) return undefined;
@@ -215,7 +224,7 @@ export class JoinRun {
     this.#usesTls = request.leader_api_addr?.startsWith('https:') === true;
     const onFailure = (error: unknown): void => {
       if (isVaultError(error, 'SERVER_ERROR'))
-        tracker.failureAdvice = joinAdvice(request, status, this.#target, this.#plan.member.nodes);
+        tracker.failureAdvice = joinAdvice(error, request, status, this.#target, this.#plan.member.nodes);
     };
     // Each request with `retry` starts another background join, and OpenBao crashes if two succeed at once.
     if (tracker.backgroundJoinTo !== request.leader_api_addr)
@@ -229,16 +238,35 @@ export class JoinRun {
     { shares, onProgress }: Unseal,
     signal: AbortSignal,
   ): Promise<SealStatus> {
-    const whileSealed = (pollSignal: AbortSignal): Promise<void> => {
+    const { vault } = this.node;
+    const { timeoutMs, onFailure } = this.options;
+    const startedMs = vault.clock.monotonicMs();
+    const whileSealed = async (pollSignal: AbortSignal): Promise<void> => {
       this.#isSilent = false;
-      return this.#tracker.checkSealed(leader, true, pollSignal).catch(error => {
+      this.#problem = '';
+      this.#joined ??= new JoinedNode(vault, shares, this.#plan.nonVoter === true, onFailure);
+      await this.#joined.resendIfDropped(pollSignal);
+      await this.#tracker.checkSealed(leader, true, pollSignal).catch(error => {
         // The node may still unseal if this leader has died or is sealed.
         if (!isRetryable(error) && !isVaultError(error, 'SEALED')) throw error;
       });
+      // A transfer can take an hour, and each poll is a line in the leader's audit log.
+      if (vault.clock.monotonicMs() - startedMs > defaultUnsealMs)
+        await sleep(vault.clock, 1000, { signal: pollSignal, where: 'joinNode' });
     };
+    const wait = {
+      signal,
+      timeoutMs: Math.max(timeoutMs, defaultUnsealMs),
+      onFailure,
+      whileSealed,
+      explainSealed: () => this.#missing(),
+    };
+    // After an outage during the wait, the node may still have an old keyring, and would reject the right shares.
+    if (await this.#joined?.checkKeyring(signal)) return await untilUnsealed(vault, wait);
+    this.#joined = undefined;
     this.#isSilent = true;
     try {
-      const status = await unsealOnce(this.node.vault, shares, { signal, onProgress, whileSealed });
+      const status = await unsealOnce(vault, shares, { ...wait, onProgress });
       this.#isSilent = false;
       return status;
     } catch (error) {
@@ -258,35 +286,11 @@ export class JoinRun {
           'Check its address. To move it, first remove it from that cluster ("removeNode")',
       );
     }
+    this.#joined = undefined;
     this.#problem = `the cluster's configuration does not list ${this.node.id}`;
     const server = await this.#tracker.find(checked.leader, signal);
+    if (this.#tracker.listed !== undefined)
+      this.#problem = `${this.node.id} is unsealed, but the leader has had no heartbeat from it yet`;
     return server && { ...checked, server };
   }
-}
-
-function clusterSealed(address: string, cause: VaultError): VaultError {
-  return new VaultError(
-    'SEALED',
-    `joinNode: ${address} cannot join, since the cluster is sealed. Unseal the cluster with "unsealNode" and run this again (${cause.message})`,
-    { cause },
-  );
-}
-
-/**
- * Recognizes a server's response to the last share after it was stopped during a join. Only wiping its data
- * directory helps then.
- */
-function isHalfJoined(error: unknown): boolean {
-  return isVaultError(error) && /cluster already has state/.test(error.message);
-}
-
-/** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
-function isRetryable(error: unknown): error is VaultError {
-  return (
-    isVaultError(error, 'NO_ACTIVE_NODE') ||
-    isVaultError(error, 'NETWORK') ||
-    isVaultError(error, 'TIMEOUT') ||
-    isVaultError(error, 'SERVER_ERROR') ||
-    (isVaultError(error, 'INVALID_REQUEST') && /no expected answer/.test(error.message))
-  );
 }

@@ -1,10 +1,15 @@
 import type { VaultClient } from '../../client.ts';
+import { appliedIndexOf } from '../../cluster/applied-index.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { isShamir } from '../../cluster/seal-type.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
+import { sealKeyAdvice } from '../../seal/rejection.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { isRunningElsewhere } from './check-node-id.ts';
 import { describeMembers, findMember } from './find-member.ts';
@@ -22,7 +27,7 @@ const backgroundJoinMs = 15_000;
 /** By default, autopilot's state is up to this old. */
 const autopilotUpdateMs = 2000;
 
-/** A standby connects to the leader within a few seconds, and then sends a heartbeat at least every five. */
+/** A standby that has caught up connects to the leader within a few seconds, and then sends a heartbeat at least every five. */
 const firstHeartbeatMs = 20_000;
 
 /** The node has joined, or was a member once, and the cluster does not list it under the id that the caller named. */
@@ -60,6 +65,9 @@ export class JoinTracker {
   #sealedSinceMs: number | undefined;
   #missingSinceMs: number | undefined;
   #unsealedSinceMs: number | undefined;
+  /** When the node was last seen without the entries that the leader had at `#unsealedSinceMs`. */
+  #behindAtMs: number | undefined;
+  #leaderIndex: bigint | undefined;
   #hasCheckedHost = false;
   /** The ID of a member on the node's host that has proved to be another server. */
   #ruledOutId: string | undefined;
@@ -85,7 +93,10 @@ export class JoinTracker {
   /** Returns what to check if the cluster lists the node and it is still sealed, or else an empty string. */
   adviceIfSealed(): string {
     if (this.#listed === undefined || this.#status?.sealed !== true) return '';
-    return `the cluster lists ${this.#node.id}, but it is still sealed; check that the leader can connect to its cluster_addr, ${this.#listed.address}`;
+    const advice =
+      `the cluster lists ${this.#node.id}, but it is still sealed. A new node unseals when it has the cluster's data, which can take longer than "timeoutMs". ` +
+      `If its log shows no transfer, check that the leader can connect to its cluster_addr, ${this.#listed.address}`;
+    return isShamir(this.#status) ? advice : `${advice}. ${sealKeyAdvice}`;
   }
 
   /** Returns the members. Later configurations are compared with the first one. */
@@ -145,11 +156,24 @@ export class JoinTracker {
     const hasReported = server !== undefined && server.last_term !== 0;
     if (hasReported && durationMs(server.last_contact, 'last_contact') + autopilotUpdateMs < waitedMs)
       return true;
-    if (waitedMs < firstHeartbeatMs) return false;
+    this.#leaderIndex ??= BigInt(state.servers[state.leader]?.last_index ?? 0);
+    if (await this.#isBehind(this.#leaderIndex, signal)) this.#behindAtMs = nowMs;
+    if (nowMs - (this.#behindAtMs ?? this.#unsealedSinceMs) < firstHeartbeatMs) return false;
     throw new UnlistedNodeError(
       `${this.#node.id} (${addressOf(this.#node)}) is unsealed, but the leader gets no heartbeat from ${id}, the member at ${address}. ` +
         `The node runs under another node_id, or cannot connect to the leader's cluster_addr. ${unlistedNodeAdvice}`,
     );
+  }
+
+  /** A standby finds the leader's address in its own data, so it may send no heartbeat until it has caught up. */
+  async #isBehind(index: bigint, signal: AbortSignal | undefined): Promise<boolean> {
+    const { response, error } = await queryNode(
+      this.#node.vault,
+      (node, call) => node.sys.leader(addedCheck(call)),
+      { signal, nodeTimeoutMs: slowNodeTimeoutMs },
+    );
+    if (error) return error.code === 'TIMEOUT';
+    return response.raft_applied_index !== undefined && appliedIndexOf(response) < index;
   }
 
   /** Checks on a node that is sealed and needs no more key shares. One that has the id of a member stays sealed. */

@@ -8,8 +8,8 @@ export interface MembershipOptions {
   /** Called when a step begins, after each poll while waiting for the cluster, and at the end. */
   readonly onProgress?: OnMembershipProgress;
   /**
-   * How long to wait until the cluster reflects the change. Before the change, a slow voter gets as long to apply a new
-   * entry, but at least 20 s. Default 120,000.
+   * The limit of each wait, such as for a new node to receive the cluster's data, or for the cluster to reflect the
+   * change. Before the change, a slow voter gets as long to apply a new entry, but at least 20 s. Default 120,000.
    */
   readonly timeoutMs?: number | undefined;
   /**

@@ -14,8 +14,8 @@ interface MembershipProgress {
   readonly done: number;
   readonly total: number;
   /**
-   * The failure that this step is waiting out. It is reported when it begins and when it changes, and every 10 s for a
-   * node that does not respond. With `finished`, it has the warnings of `addNode`, one on each line.
+   * The failure that this step is waiting out. It is reported when it begins and when it changes, and at intervals for a
+   * node that is slow or does not respond. With `finished`, it has the warnings of `addNode`, one on each line.
    */
   readonly problem?: string;
 }

@@ -125,14 +125,12 @@ async function replace(
   if (plan.leader) expectAllNodes(client, oldId);
   if (options.planOnly)
     return { plan, table: describePlan(plan), changed: false, nextSteps: version.nextSteps };
+  const adding = { ...options, onProgress: partOfReplacement('add', onProgress) };
   const {
     id: joinedId,
     cannotLead,
     nextSteps,
-  } = await addMember(all, node, join, {
-    ...options,
-    onProgress: partOfReplacement('add', onProgress),
-  }).catch((error: unknown) => {
+  } = await addMember(all, node, join, adding, oldId).catch((error: unknown) => {
     throw withUnfinished(error, `${oldId} was not removed`);
   });
   // A node that was sealed may have turned out to be the old member.

@@ -1,4 +1,7 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VaultClient } from '../../../../src/client.ts';
+import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
+import type { Transport } from '../../../../src/http/transport.ts';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { promoteNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
@@ -14,6 +17,34 @@ describe('addNode', () => {
     expect((await failure(addNode(vault, node, join))).code).toBe('QUORUM_AT_RISK');
     expect(writes()).toEqual([]);
   });
+
+  it.each([
+    [40_000, 0],
+    [3_600_000, 1],
+  ])(
+    'waits for the setup of an OpenBao standby that takes %i ms, and warns %i times',
+    async (setupMs, count) => {
+      const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+      onTestFinished(() => warn.mockRestore());
+      const { fake, vault, node, join } = clusterWithSpare({ nodes: 1 });
+      const doneMs = fake.clock.now() + setupMs;
+      const transport: Transport = request => {
+        const location = `${fake.node('node1').url}${request.path}`;
+        const response = request.path.endsWith('host-info')
+          ? Response.json({ errors: ['cannot forward local-only request'] }, { status: 400 })
+          : request.path.endsWith('ui/mounts') && new Response(null, { status: 307, headers: { location } });
+        const isScripted = response && fake.clock.now() < doneMs;
+        return (isScripted ? fetchTransport(async () => response) : fake.transport)(request);
+      };
+      const slow = new VaultClient({ address: fake.node(node.id).url, transport, clock: vault.clock });
+      const onProgress = vi.fn();
+      await addNode(vault, { ...node, vault: slow }, join, { onProgress });
+      expect(warn).toHaveBeenCalledTimes(count);
+      expect(onProgress).toHaveBeenCalledWith(
+        expect.objectContaining({ step: 'catch-up', problem: expect.stringContaining('setup') }),
+      );
+    },
+  );
 
   it('times out if autopilot does not promote the node', async () => {
     const { vault, node, join } = clusterWithSpare();

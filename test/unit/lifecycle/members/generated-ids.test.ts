@@ -258,6 +258,23 @@ describe('a node that is mistaken for a raft member because of its host name', (
     return { ...cluster, ...started };
   }
 
+  it('makes joinNode wait for its first heartbeat for as long as it catches up', async () => {
+    let caughtUpMs = 0;
+    const cluster = pods(3, next => async request => {
+      const response = await next(request);
+      const isOwn = request.path.endsWith('sys/leader') && request.origin === cluster.fake.node('node3').url;
+      if (cluster.fake.clock.now() >= caughtUpMs || !(isOwn || request.path.endsWith('autopilot/state')))
+        return response;
+      const body = JSON.parse(await response.text());
+      if (isOwn) body.raft_applied_index = 1;
+      else body.data.servers[uuid(2)].last_contact = '1h';
+      return responseOf(200, JSON.stringify(body));
+    });
+    const { vault, shares } = cluster.initialize();
+    caughtUpMs = cluster.fake.clock.now() + 60_000;
+    expect(await joinNode(cluster.pod(2), { member: vault, shares })).toMatchObject({ node_id: uuid(2) });
+  });
+
   it('makes bootstrapCluster fail if it runs under another ID than that member', async () => {
     const { pod, token } = withChangedId();
     const error = await failure(bootstrapCluster([pod(0), pod(1), pod(2)], plan, { token }));
