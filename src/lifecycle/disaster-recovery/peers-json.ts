@@ -2,6 +2,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import { type OptionTable, otherKeys } from '../../core/options/table.ts';
+import { warn } from '../../core/warn.ts';
 
 /** One member in `peers.json`. */
 export interface Peer {
@@ -49,6 +50,12 @@ export function writePeersJson(peers: readonly Peer[]): string {
   }
   if (!own.some(peer => peer.nonVoter !== true))
     throw new InvalidInputError('peers', 'must have at least one voter');
+  // A cluster listener can be on any port, so this is no reason to reject the file.
+  for (const { id, address } of own.filter(peer => peer.address.endsWith(':8200')))
+    warn(
+      `writePeersJson: ${address} has the default API port. Use the port in the cluster_addr of ${id}, by default 8201, or the node gets no writes after the next election`,
+      'INPUT',
+    );
   const entries = own.map(({ id, address, nonVoter = false }) => ({ id, address, non_voter: nonVoter }));
   return `${JSON.stringify(entries, undefined, 2)}\n`;
 }

@@ -17,6 +17,7 @@ import {
   situationOf,
   situationOptions,
 } from './recovery-situation.ts';
+import { type Situation, unsealStep } from './unseal-steps.ts';
 
 /**
  * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can
@@ -99,7 +100,7 @@ function withUnclearNodes(
   };
 }
 
-function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {
+function leastInvasivePlan(situation: Situation): RecoveryPlan {
   const { nodes, sharesAtHand = true } = situation;
   // These nodes may never have been voters. That only becomes clear once the others are unsealed.
   const nonMembers = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
@@ -137,7 +138,7 @@ function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {
       'unseal',
       sealed,
       `${unsealed.length} of ${voters.length} voters are unsealed, ${quorum} are needed, and ${sealed.length} are only sealed`,
-      sealed.map(node => `unseal ${withLocation(node, `at ${node.address}`)} with the cluster's key shares`),
+      sealed.map(node => unsealStep(situation, withLocation(node, `at ${node.address}`), 'sealed')),
     );
   }
   const unreachable = votersIn('unreachable');
@@ -150,7 +151,8 @@ function leastInvasivePlan(situation: RecoverySituation): RecoveryPlan {
         ...unreachable.map(
           node => `start ${withLocation(node, `(${node.address})`)}, or fix the network to it`,
         ),
-        ...[...sealed, ...unreachable].map(node => `unseal ${node.id} with the cluster's key shares`),
+        ...sealed.map(node => unsealStep(situation, node.id, 'sealed')),
+        ...unreachable.map(node => unsealStep(situation, node.id, 'started')),
       ],
     );
   }
@@ -198,10 +200,8 @@ function causesOfNoLeader(
   return causes;
 }
 
-function planWithLeader(
-  { nodes, sharesAtHand = true }: RecoverySituation,
-  leader: TroubledNode,
-): RecoveryPlan {
+function planWithLeader(situation: Situation, leader: TroubledNode): RecoveryPlan {
+  const { nodes, sharesAtHand = true } = situation;
   const others = nodes.filter(node => node !== leader);
   const inState = (state: TroubledNode['state']): TroubledNode[] =>
     others.filter(node => node.state === state);
@@ -211,8 +211,8 @@ function planWithLeader(
     return plan(
       'unseal',
       sealed,
-      `${leader.id} leads; ${names(sealed)} only need their key shares`,
-      sealed.map(node => `unseal ${withLocation(node, `at ${node.address}`)}`),
+      `${leader.id} leads; ${names(sealed)} only need to be unsealed`,
+      sealed.map(node => unsealStep(situation, withLocation(node, `at ${node.address}`), 'sealed')),
     );
   }
   const unreachable = inState('unreachable');
@@ -221,7 +221,10 @@ function planWithLeader(
       'restart',
       unreachable,
       `${leader.id} leads; ${names(unreachable)} do not respond and still have their disks`,
-      unreachable.flatMap(node => [`start ${withLocation(node, `(${node.address})`)}`, `unseal ${node.id}`]),
+      unreachable.flatMap(node => [
+        `start ${withLocation(node, `(${node.address})`)}`,
+        unsealStep(situation, node.id, 'started'),
+      ]),
     );
   }
   const wiped = [...inState('removed'), ...inState('uninitialized')];
@@ -234,7 +237,7 @@ function planWithLeader(
         node.state === 'removed'
           ? `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one`
           : `if the cluster still lists ${node.id}, remove it (removeNode): it is empty now`,
-        `join ${node.id} to ${leader.address} and unseal it with the cluster's key shares`,
+        `join ${node.id} to ${leader.address}, and ${unsealStep(situation, 'it', 'started')}`,
       ]),
     );
   }

@@ -1,22 +1,17 @@
 import { writePeersJson } from './peers-json.ts';
-import {
-  names,
-  plan,
-  type RecoveryPlan,
-  type RecoverySituation,
-  storageOf,
-  type TroubledNode,
-} from './recovery-plan.ts';
+import { names, plan, type RecoveryPlan, storageOf, type TroubledNode } from './recovery-plan.ts';
+import { type Situation, unsealStep } from './unseal-steps.ts';
 
 /**
  * Plans for a lost quorum where some nodes still have data. The most up-to-date one becomes a single-node
  * cluster.
  */
 export function planFromSurvivors(
-  { sharesAtHand = true }: RecoverySituation,
+  situation: Situation,
   survivors: readonly TroubledNode[],
   why: string,
 ): RecoveryPlan {
+  const { sharesAtHand = true } = situation;
   if (!sharesAtHand) return planFindShares(survivors);
   const [best, ...rest] = [...survivors].sort(byIndex) as [TroubledNode, ...TroubledNode[]];
   const reason =
@@ -41,11 +36,11 @@ export function planFromSurvivors(
         : []),
       `write this to ${storageOf(best)}/raft/peers.json, owned by the server's user: ${peersJson.trim()}`,
       `start ${best.id}; it reads the file, deletes it, and becomes the only voter`,
-      `unseal ${best.id} with the cluster's key shares; it leads within a second`,
+      `${unsealStep(situation, best.id, 'started')}. Once unsealed, it becomes the leader`,
       `read a secret that you know, then take a snapshot`,
       ...rest.map(
         node =>
-          `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one, join it to ${best.address} and unseal it`,
+          `stop ${node.id}, move ${storageOf(node)} aside, start it with an empty one, and join it to ${best.address} (addNode)`,
       ),
       'join new nodes until there are three voters again, and wait until autopilot reports them as healthy',
     ],
@@ -56,7 +51,8 @@ export function planWithoutSurvivors({
   nodes,
   snapshot,
   sharesAtHand = true,
-}: RecoverySituation): RecoveryPlan {
+  autoUnseal,
+}: Situation): RecoveryPlan {
   const remaining = nodes.filter(node => node.state !== 'lost');
   const first = remaining.find(node => node.state === 'uninitialized') ?? remaining[0];
   const on = first === undefined ? [] : [first];
@@ -86,10 +82,14 @@ export function planWithoutSurvivors({
         `stop every node except ${target}, and keep them stopped until the last step: with retry_join they would join the temporary cluster`,
         `initialize ${target} as a new cluster of one node, with the snapshot's product and seal and no older version; keep its root token for the next step`,
         `restore ${snapshot.place} on it with force (restoreSnapshot, force: true); with a Shamir seal it seals itself`,
-        `restart ${target}: until then it rejects even the right key shares`,
-        `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}; with auto-unseal it needs that cluster's KMS key instead`,
+        ...(autoUnseal
+          ? [`restart ${target}; it unseals itself if its seal has the KMS key of the lost cluster`]
+          : [
+              `restart ${target}: until then it rejects even the right key shares`,
+              `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}; with auto-unseal it needs that cluster's KMS key instead`,
+            ]),
         'read a secret that you know',
-        'start the other nodes, each with an empty data directory, join them and unseal them',
+        'start the other nodes, each with an empty data directory, and join them (addNode)',
       ],
     ),
     dataLoss: `everything written after ${snapshot.takenAt} (index ${snapshot.index})`,
@@ -99,6 +99,7 @@ export function planWithoutSurvivors({
 export function planFindShares(on: readonly TroubledNode[]): RecoveryPlan {
   return plan('find-shares', on, 'the data exists but is sealed, and only the key shares can unseal it', [
     'gather as many key shares as the threshold; "diagnose" tells which of them belong together when there are more',
+    'with auto-unseal, the nodes need their KMS key and no shares, so plan again without "sharesAtHand"',
     'do not initialize, wipe or restore anything meanwhile',
   ]);
 }

@@ -27,7 +27,7 @@ export interface RecoverySituation {
   readonly snapshot?:
     | { readonly place: string; readonly index: number; readonly takenAt: string }
     | undefined;
-  /** False if the key shares of the cluster are unavailable. Default true. */
+  /** False if the cluster needs key shares to unseal, and they are unavailable. Default true. */
   readonly sharesAtHand?: boolean | undefined;
 }
 

@@ -4,6 +4,7 @@ import type { RaftServer } from '../../raft/routes.ts';
 import { checkNames, checkSurvey } from '../survey/audit-options.ts';
 import type { ClusterSurvey, SurveyedNode } from '../survey/types/survey.ts';
 import type { RecoverySituation, TroubledNode } from './recovery-plan.ts';
+import { hasAutoUnseal, type Situation } from './unseal-steps.ts';
 
 /** The facts that `planRecovery` cannot derive from a survey. */
 export interface RecoveryOptions extends Omit<RecoverySituation, 'nodes'> {
@@ -33,7 +34,7 @@ export const situationOptions: OptionTable<RecoverySituation> = {
  * Converts a survey to the input of a recovery plan. A node that matches no raft member gets its address as
  * its ID, and has no cluster address.
  */
-export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): RecoverySituation {
+export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): Situation {
   const { lost = [], earlier, snapshot, sharesAtHand } = options;
   checkSurveys(survey, earlier);
   checkNames('lost', lost);
@@ -56,10 +57,13 @@ export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): Re
         `${node.id} is running and unsealed; stop it before you declare it lost`,
       );
   }
+  const isAnyInitialized = survey.nodes.some(({ seal }) => seal.value?.initialized);
+  const autoUnseal = hasAutoUnseal(isAnyInitialized ? survey : earlier);
   return {
     nodes: nodes.map(node => (isAmong(node, lost) ? { ...node, state: 'lost' } : node)),
     snapshot,
-    sharesAtHand,
+    sharesAtHand: autoUnseal || sharesAtHand,
+    autoUnseal,
   };
 }
 

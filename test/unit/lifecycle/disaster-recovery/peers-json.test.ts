@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { writePeersJson } from '../../../../src/lifecycle/disaster-recovery/peers-json.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 
 describe('writePeersJson', () => {
   it('writes the peers in the format that a server reads at startup', () => {
@@ -12,6 +13,17 @@ describe('writePeersJson', () => {
       { id: 'node2', address: '[fd00::2]:8201', non_voter: true },
     ]);
     expect(text.endsWith('\n')).toBe(true);
+  });
+
+  it.each([
+    ['10.0.0.1:8200', 1],
+    ['[fd00::2]:8200', 1],
+    ['[fd00::8200]:8201', 0],
+    ['node1:18200', 0],
+  ])('writes %s, and warns %i times of the API port', (address, count) => {
+    const warnings = captureWarnings();
+    expect(writePeersJson([{ id: 'node1', address }])).toContain(address);
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining(address)));
   });
 
   it.each([

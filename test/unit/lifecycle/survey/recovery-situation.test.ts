@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { planRecovery } from '../../../../src/lifecycle/disaster-recovery/plan-recovery.ts';
 import { type ClusterSurvey, surveyCluster } from '../../../../src/lifecycle/survey/index.ts';
 import type { FakeCluster } from '../../../../src/testing/index.ts';
+import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { onFake } from './on-fake.ts';
 
 async function after(
@@ -32,6 +33,23 @@ it('planRecovery advises unsealing a sealed cluster, although its members cannot
     on: survey.nodes.map(({ address }) => address),
   });
   expect(planRecovery(survey, { sharesAtHand: false }).action).toBe('find-shares');
+});
+
+it.each<[string, string[], string[], string[]]>([
+  ['unseal', ['node1', 'node2', 'node3'], [], []],
+  ['unseal', ['node3'], [], []],
+  ['restart', [], ['node2', 'node3'], []],
+  ['peers-json', ['node3'], ['node1', 'node2'], ['node1', 'node2']],
+])('with auto-unseal, the plan "%s" needs no shares (sealed: %j)', async (action, sealed, killed, lost) => {
+  const { fake, connect } = unsealedCluster({ seal: { type: 'transit', key: 'unseal' } });
+  const takeSurvey = () => surveyCluster(connect(), { depth: 'status', timeoutMs: 60_000 });
+  const earlier = await takeSurvey();
+  for (const id of sealed) fake.seal(id);
+  for (const id of killed) fake.kill(id);
+  fake.clock.advance('5m');
+  const plan = planRecovery(await takeSurvey(), { earlier, lost, sharesAtHand: false });
+  expect(plan.action).toBe(action);
+  expect([plan.reason, ...plan.steps].join()).not.toContain('shares');
 });
 
 it('after a loss of quorum, planRecovery builds peers.json from an older survey passed as "earlier", and throws without one', async () => {
