@@ -68,7 +68,7 @@ export function replaceValid(model: Model, next: ShareSet): void {
     model.neededByStopped = [...model.neededByStopped, old];
   old.destroyed =
     model.birth.custody === 'key file'
-      ? !wasReported(model, /keep the .*shares.*backups/i)
+      ? !wasReported(model, /keep the .*shares.*backup/i)
       : !readFileSync(join(old.path, 'key-share-Alice.txt'), 'utf8').includes('backup');
 }
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { makeLeader } from '../make-leader.ts';
 import { invariant, type Model, running, wasReported } from '../model.ts';
-import { forgetStopped, restartAndUnseal, startStopped } from '../operator.ts';
+import { forgetStopped, restart, restartAndUnseal, startStopped } from '../operator.ts';
 import { caughtUp, leader, request, typeShares, until } from '../requests.ts';
 import { connect, type Kill, kills, reportOf, runToEnd, type Script } from '../script.ts';
 import { machineOf, machines } from '../site.ts';
@@ -158,6 +158,23 @@ export const nodeSteps: readonly Step[] = [
         ),
       );
       await restartJoined(model, joins);
+    },
+  }),
+
+  step('power cut', {
+    choices: { kill: kills(20) },
+    async run(model, { kill }) {
+      await restart(model, running(model));
+      const { nodes } = reportOf(
+        await runToEnd(model, ({ vault }) => model.product.unsealCluster(vault, model.valid.shares), kill),
+      );
+      const unsealed = nodes.filter(({ state }) => state === 'active' || state === 'standby');
+      invariant(
+        1,
+        unsealed.length === running(model).length,
+        'the valid shares do not unseal every running node',
+      );
+      await caughtUp(model, running(model));
     },
   }),
 
