@@ -25,7 +25,7 @@ async function finish<Value>(work: Promise<Value>): Promise<Value> {
   return await settled;
 }
 
-function untilAborted({ signal, timeoutMs }: TransportRequest): Promise<never> {
+function untilAborted({ signal, timeoutMs = 60_000 }: TransportRequest): Promise<never> {
   return new Promise((_, reject) => {
     signal?.addEventListener('abort', () => reject(signal.reason));
     setTimeout(() => reject(new TransportTimeout(timeoutMs, false)), timeoutMs);
