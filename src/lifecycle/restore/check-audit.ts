@@ -1,11 +1,11 @@
 import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { readIfAllowed } from '../../cluster/read-if-allowed.ts';
 import { runWithRetries } from '../../cluster/run-check.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { AuditDevice, AuditDevices } from '../../sys/routes.ts';
-import { readIfAllowed } from './read-if-allowed.ts';
 import type { StoredDevice } from './stored-tables.ts';
 
 interface Config {

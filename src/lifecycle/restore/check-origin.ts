@@ -9,6 +9,7 @@ import { addedCheck } from '../../http/request/added-check.ts';
 import type { SnapshotMeta, SnapshotServer } from '../../raft/archive/snapshot-meta.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { ClusterState } from './read-cluster.ts';
+import { clusterIdRecord, isIdentityRecord } from './replaced-keys.ts';
 
 type Records = ReadonlyMap<string, Uint8Array>;
 type Member = Pick<SnapshotServer, 'id' | 'address'>;
@@ -25,15 +26,8 @@ interface Snapshot {
   readonly takenAtMs: () => number | undefined;
 }
 
-const clusterIdRecord = 'core/cluster/local/info';
-
 /** The clocks of two successive leaders are assumed to differ by less than this. */
 const maxClockSkewMs = 300_000;
-
-/** The records that a server writes once, and that are selected for this comparison alone. */
-export function isIdentityRecord(key: string): boolean {
-  return key === clusterIdRecord || key.startsWith('core/versions/');
-}
 
 export async function findOrigin(
   leader: VaultClient,

@@ -1,9 +1,9 @@
 /** Some secrets engines keep state in other systems, which a restore does not roll back. */
 import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
+import { readIfAllowed } from '../../cluster/read-if-allowed.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { MountTable } from '../../sys/routes.ts';
-import { readIfAllowed } from './read-if-allowed.ts';
 import { type Engine, foldersOf } from './stored-tables.ts';
 
 export interface ExternalState {

@@ -5,7 +5,6 @@ import {
   leaderPrefix,
   type RecordSelection,
 } from '../../seal/key-generation/key-records.ts';
-import { isIdentityRecord } from './check-origin.ts';
 import { nonVotersRecord } from './role-changes.ts';
 import { isTableRecord } from './stored-tables.ts';
 
@@ -80,4 +79,11 @@ export function isRestoredSinceElection(cluster: Records): boolean {
 
 function hexOf(record: Uint8Array | undefined): string | undefined {
   return record && toHex(record);
+}
+
+export const clusterIdRecord = 'core/cluster/local/info';
+
+/** Selects the records that a server writes once, which show whether two snapshots have the same origin. */
+export function isIdentityRecord(key: string): boolean {
+  return key === clusterIdRecord || key.startsWith('core/versions/');
 }

@@ -38,8 +38,8 @@ export interface RestoreSnapshotOptions {
   readonly force?: boolean | undefined;
   /**
    * Throws `CLUSTER_MISMATCH` before the upload if the snapshot is another cluster's, or if that cannot be checked.
-   * `force` does not override it. Set it for every rollback: with a shared KMS key, servers accept any cluster's
-   * snapshot. Without it, such a snapshot is restored after a warning, or with `force` without one.
+   * `force` does not override it. Set it to roll back a running cluster: with a shared KMS key, servers accept any
+   * cluster's snapshot. Without it, such a snapshot is restored after a warning, or with `force` without one.
    *
    * A restored copy can go unnoticed. See `docs/reference/restore.md#another-clusters-snapshot`.
    */

@@ -2,11 +2,11 @@
 
 import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/optional-request.ts';
+import { readIfAllowed } from '../../cluster/read-if-allowed.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { hasWarned, warnOnce } from '../../core/warn-once.ts';
-import { readIfAllowed } from '../restore/read-if-allowed.ts';
 
 const defaultLimitMs = 30_000;
 

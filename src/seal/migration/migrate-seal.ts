@@ -20,8 +20,8 @@ import { MigrationRun } from './migration-run.ts';
  * every node twice: first with both seals configured, and then with only the new one. The key shares stay the
  * same.
  *
- * All nodes need the same key for the new seal. Take a backup first. If it is interrupted, run it again with the same plan. For a rollback, swap `from` and
- * `to`.
+ * All nodes need the same key for the new seal. Take a backup first. If it is interrupted, run it again with the same
+ * plan. For a rollback, swap `from` and `to`.
  *
  * See `docs/configuration.md#migrate-the-seal`.
  *
