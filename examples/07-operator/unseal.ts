@@ -1,10 +1,5 @@
 import { isVaultError, type VaultClient } from '@org/vault-lifecycle';
-import {
-  surveyCluster,
-  type UnsealClusterProgress,
-  unsealCluster,
-  unsealNode,
-} from '@org/vault-lifecycle/lifecycle';
+import { surveyCluster, unsealCluster, unsealNode } from '@org/vault-lifecycle/lifecycle';
 import { promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome } from './command.ts';
 import { plain, table } from './print.ts';
@@ -21,54 +16,34 @@ async function run(context: Context): Promise<Outcome> {
   const { connect, timeoutMs, signal, has } = context;
   const vault = await connect({ anonymous: true });
   if (has('one-share')) return await unsealWithOneShare(vault, context);
-  const { nodes } = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
-  const sealed = nodes.filter(({ state }) => state === 'sealed');
-  const shares = promptShares({ threshold: Math.max(1, ...sealed.map(({ seal }) => seal.value?.t ?? 1)) });
-  const unsealed = new Set<string | undefined>();
-  const onProgress = ({ step, node, problem }: UnsealClusterProgress): void => {
-    if (problem !== undefined) console.error(plain(problem));
-    else if (step === 'unsealed') unsealed.add(node);
-    else if (step === 'rejected') console.error(`${node} rejected the shares, and is still sealed.`);
-    else if (step === 'waiting-for-leader')
-      console.error('Unsealed. Waiting for the nodes to elect a leader.');
-  };
-
-  async function unsealAll(): Promise<{ wrongShares?: readonly string[]; nextSteps?: readonly string[] }> {
-    if (sealed.length === 0) return {};
-    // One address may be one node of several, which cannot elect a leader alone.
-    if (nodes.length === 1) {
-      const report = await unsealNode(vault, shares, { signal });
-      unsealed.add(vault.nodes[0]);
-      return report;
-    }
-    try {
-      const report = await unsealCluster(vault, shares, { signal, onProgress });
-      // Someone else may have unsealed a node during the prompt.
-      for (const { address, state } of report.nodes)
-        if (/active|standby/.test(state) && sealed.some(node => node.address === address))
-          unsealed.add(address);
-      return report;
-    } catch (error) {
-      // A missing leader is no surprise while some nodes are down, so the table is printed.
-      const hadQuorum = sealed.length === nodes.length && unsealed.size > nodes.length / 2;
-      if (!isVaultError(error, 'NO_ACTIVE_NODE') || hadQuorum || unsealed.size === 0) throw error;
-      return { nextSteps: [error.message] };
-    }
+  const survey = await surveyCluster(vault, { depth: 'status', timeoutMs, signal });
+  const threshold = Math.max(1, ...survey.nodes.map(({ seal }) => seal.value?.t ?? 1));
+  const shares = promptShares({ threshold });
+  // One address may be one node of several, which cannot elect a leader alone.
+  if (vault.nodes.length === 1) {
+    const { wrongShares } = await unsealNode(vault, shares, { signal });
+    const nextSteps = wrongShares.map(holder => `The share of ${holder} is wrong.`);
+    return outcome([{ address: vault.nodes[0], state: 'unsealed' }], nextSteps);
   }
+  const { nodes, nextSteps } = await unsealCluster(vault, shares, {
+    signal,
+    onProgress({ step, node, problem }) {
+      if (problem !== undefined) console.error(plain(problem));
+      else if (step === 'rejected') console.error(`${node} rejected the shares, and is still sealed.`);
+      else if (step === 'waiting-for-leader') console.error('Waiting for the nodes to elect a leader.');
+    },
+  });
+  const data = nodes.map(({ address, state, changed }) => ({ address, state: changed ? 'unsealed' : state }));
+  return outcome(data, nextSteps);
+}
 
-  const { wrongShares = [], nextSteps } = await unsealAll();
-  for (const holder of wrongShares) console.error(`The share of ${holder} is wrong. The others were enough.`);
-  const data = nodes.map(({ address, state }) => ({
-    address,
-    state: unsealed.has(address) ? 'unsealed' : state,
-  }));
+function outcome(
+  data: readonly { address: string | undefined; state: string }[],
+  nextSteps: readonly string[],
+): Outcome {
   const isHealthy = data.every(({ state }) => ['unsealed', 'active', 'standby'].includes(state));
-  return {
-    code: isHealthy ? exit.fine : exit.warning,
-    data,
-    nextSteps: isHealthy ? [] : nextSteps,
-    lines: table(['ADDRESS', 'STATE'], data.map(Object.values)),
-  };
+  const lines = table(['ADDRESS', 'STATE'], data.map(Object.values));
+  return { code: isHealthy ? exit.fine : exit.warning, data, nextSteps, lines };
 }
 
 /** Sends one holder's share to every sealed node, which keeps it until the other holders have sent theirs. */
