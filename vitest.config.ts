@@ -35,7 +35,7 @@ const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = 
   interop: () => [interopProject()].map(withIncidents),
   long: () =>
     selectedFlavors()
-      .flatMap(id => [longProject(id), historiesProject(id), loadProject(id)])
+      .flatMap(id => [longProject(id), historiesProject(id), loadProject(id), agedProject(id)])
       .map(withIncidents),
 };
 
@@ -208,6 +208,22 @@ function loadProject(id: FlavorId): TestProjectInlineConfiguration {
   };
 }
 
+/** A cluster with 200 MB keeps the disk and the processors busy. */
+const agedTests = ['test/e2e/long/aged/*.test.ts'];
+
+function agedProject(id: FlavorId): TestProjectInlineConfiguration {
+  return {
+    test: {
+      ...longProject(id).test,
+      name: `aged:${id}`,
+      include: agedTests,
+      exclude: [],
+      maxWorkers: 1,
+      sequence: { groupOrder: 4 },
+    },
+  };
+}
+
 /** Each of these runs five clusters at once, which would make other tests miss their deadlines. */
 const historyTests = ['test/e2e/long/histories.test.ts', 'test/e2e/long/model-histories.test.ts'];
 
@@ -230,7 +246,7 @@ function longProject(id: FlavorId): TestProjectInlineConfiguration {
     test: {
       name: `long:${id}`,
       include: ['test/e2e/long/**/*.test.ts'],
-      exclude: [...historyTests, ...loadTests],
+      exclude: [...historyTests, ...loadTests, ...agedTests],
       env: { VAULT_LIFECYCLE_SERVERS: id },
       ...onServers,
     },

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [long-openbao, long-vault, histories, load, previous, interop, slow, soak, install, wine]
+        stage: [long-openbao, long-vault, histories, load, aged, previous, interop, slow, soak, install, wine]
     steps:
       - uses: actions/checkout@v5
         # Earlier releases are built from the history.
