@@ -47,13 +47,23 @@ export async function findOrigin(
   return isRelated ? await compareLeadership(leader, snapshot, meta, signal) : { is: 'unknown' };
 }
 
-/** Judges by the members alone, for a cluster whose storage cannot be read. */
-export function originByMembers(
+/**
+ * Returns the warning for a snapshot that is, or may be, another cluster's.
+ *
+ * @param current - The cluster's members, which are the only evidence if its storage cannot be read.
+ */
+export function describeOrigin(
+  origin: Origin,
   { servers }: SnapshotMeta,
   current: readonly RaftServer[] = [],
-): Origin | undefined {
+): string | undefined {
+  const effect = "It will replace this cluster's data, tokens and key shares";
+  if (origin.is === 'other')
+    return `${describeOtherCluster(origin.evidence)}. ${effect}. For a rollback, set "rejectOtherCluster"`;
   const members = current.map(({ node_id: id, address }) => ({ id, address }));
-  return areDisjoint(servers, members) ? otherMachines(servers, members) : undefined;
+  if (origin.is === 'own' || !areDisjoint(servers, members)) return undefined;
+  const why = origin.failure ? ` (${origin.failure.message})` : '';
+  return `the snapshot may be of another cluster: ${otherMachines(servers, members).evidence}, and their data cannot be compared${why}. ${effect}`;
 }
 
 export function describeOtherCluster(evidence: string): string {
@@ -143,7 +153,10 @@ function areDisjoint(some: readonly Member[], others: readonly Member[]): boolea
   return some.length > 0 && others.length > 0 && !some.some(isShared);
 }
 
-function otherMachines(snapshot: readonly Member[], cluster: readonly Member[]): Origin {
+function otherMachines(
+  snapshot: readonly Member[],
+  cluster: readonly Member[],
+): Extract<Origin, { is: 'other' }> {
   return {
     is: 'other',
     evidence: `it has ${describeMembers(snapshot)}, and this cluster has ${describeMembers(cluster)}`,

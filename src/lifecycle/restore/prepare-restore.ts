@@ -12,11 +12,11 @@ import { checkAuditDevices, whyUnreadable } from './check-audit.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
 import {
+  describeOrigin,
   describeOtherCluster,
   expectOwnSnapshot,
   findOrigin,
   type Origin,
-  originByMembers,
 } from './check-origin.ts';
 import { checkVersion } from './check-version.ts';
 import { type ExternalState, findExternalState } from './external-state.ts';
@@ -80,9 +80,8 @@ export async function prepareRestore(
 }
 
 function warnOfOtherCluster({ origin, good, members }: Checked, options: RestoreSnapshotOptions): void {
-  const found = origin.is === 'unknown' ? originByMembers(good.meta, members.servers) : origin;
-  if (found?.is !== 'other') return;
-  const message = `${describeOtherCluster(found.evidence)}. It will replace this cluster's data, tokens and key shares. For a rollback, set "rejectOtherCluster"`;
+  const message = describeOrigin(origin, good.meta, members.servers);
+  if (message === undefined) return;
   warn(`${where}: ${message}`, 'INPUT');
   reportProgress(options, 'verify', good.archiveBytes, undefined, [], { message });
 }

@@ -36,8 +36,9 @@ export async function findTarget(
     Math.round(3 * Math.max(...statuses.map(({ tookMs }) => tookMs))),
     slowNodeTimeoutMs,
   );
-  // A new leader of a large cluster takes long to become active, but a cluster without one should not take minutes to fail.
-  const wait = { timeoutMs: Math.max(10_000 + 3 * latencyMs, timeoutMs), signal, onFailure };
+  // A new leader of a large cluster takes long to become active, but a cluster that cannot elect one should fail soon.
+  const mayElect = statuses.filter(({ status }) => status?.sealed === false).length > vault.nodes.length / 2;
+  const wait = { timeoutMs: Math.max(10_000 + 3 * latencyMs, mayElect ? timeoutMs : 0), signal, onFailure };
   const leader = await leaderFor(vault, where, wait);
   const address = leader.nodes[0] as string;
   const available = statuses

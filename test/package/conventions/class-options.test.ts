@@ -67,6 +67,7 @@ const allOptions: {
   restoreSnapshot: {
     ...restore,
     force: _,
+    rejectOtherCluster: _,
     unsealKey: _,
     restart: _,
     allowDowntime: _,

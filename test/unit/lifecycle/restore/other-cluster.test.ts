@@ -179,6 +179,14 @@ it('a snapshot that cannot be compared is rejected with "rejectOtherCluster", an
   expect(uploads).toHaveLength(1);
 });
 
+it('only says that a snapshot may be of another cluster if all members are new and nothing else can be read', async () => {
+  const warnings = captureWarnings();
+  const { restore } = await setUp({ snapshot: { members: elsewhere }, isDenied: true });
+  await restore();
+  expect(warnings).toEqual([expect.stringMatching(/may be of another cluster.*permission denied/)]);
+  expect(warnings[0]).not.toContain('rejectOtherCluster');
+});
+
 it('an error that advises "force" says that the snapshot is of another cluster, but only if it is', async () => {
   const records = { 'core/seal-config': '{"type":"shamir"}' };
   for (const keys of ['staging', 'production']) {
