@@ -71,7 +71,7 @@ function unsealStandby(site: Site): Operator {
 
 export const keyRows: readonly Row[] = [
   {
-    advice: 'accepted the shares and is still sealed',
+    advice: 'can try the shares before it has the new key',
     cause: 'a node seals itself after each unseal',
     arrange(site) {
       site.rewrite(/sys\/unseal/, (id, { sealed }) => {

@@ -108,7 +108,7 @@ export const memberRows: readonly Row[] = [
     arrange: site => add(site, { ...site.addSpare(), id: 'other' }),
   },
   {
-    advice: 'and add it again with an empty data directory',
+    advice: 'and add it again with an empty data directory ("addNode")',
     cause: 'a new node has the ID of a member',
     arrange(site) {
       const { fake, vault } = site;

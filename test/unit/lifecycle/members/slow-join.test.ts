@@ -27,7 +27,7 @@ const procedures: [string, Procedure][] = [
 const autoUnseal = { seal: { type: 'transit', key: 'unseal' } } as const;
 const never = 3_600_000;
 
-function problemLog(): { readonly problems: string[] } & Options {
+function problemLog(): { readonly problems: string[] } & Required<Pick<Options, 'onProgress'>> {
   const problems: string[] = [];
   return { problems, onProgress: ({ problem }) => void (problem && problems.push(problem)) };
 }
