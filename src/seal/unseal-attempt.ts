@@ -31,15 +31,25 @@ export function readStatus(vault: VaultClient, signal: AbortSignal | undefined):
   return vault.sys.sealStatus({ signal, timeoutMs: 5000 });
 }
 
+export interface AttemptOptions extends Omit<UnsealNodeOptions, 'timeoutMs'> {
+  /**
+   * How long the response to the last share may take, if that is longer than the client's timeout. It is the
+   * `timeoutMs` that the user has set, and never a default.
+   */
+  readonly lastShareMs?: number | undefined;
+  /** Called if the node is unsealed before it has had enough shares, so that someone else has unsealed it. */
+  readonly onUnsealedByOthers?: () => void;
+}
+
 /** Sends sets of shares to one sealed node. */
 export class UnsealAttempt {
   readonly #vault: VaultClient;
-  readonly #options: UnsealNodeOptions;
+  readonly #options: AttemptOptions;
   status: SealStatus;
   /** The error with which the node rejected the last set of shares. */
   rejection: unknown;
 
-  constructor(vault: VaultClient, status: SealStatus, options: UnsealNodeOptions) {
+  constructor(vault: VaultClient, status: SealStatus, options: AttemptOptions) {
     this.#vault = vault;
     this.status = status;
     this.#options = options;
@@ -52,8 +62,8 @@ export class UnsealAttempt {
     for (let round = 1; ; round++) {
       const foreign = this.status.progress > 0;
       try {
-        await this.#send(shares);
-        return foreign ? 'done' : 'accepted';
+        const wasChecked = await this.#send(shares);
+        return foreign || !wasChecked ? 'done' : 'accepted';
       } catch (error) {
         if (isVaultError(error, 'TIMEOUT')) throw withUnfinished(error, hungJoinAdvice);
         if (!isRejection(error)) throw cannotUseSeal(error) ? withUnfinished(error, sealKeyAdvice) : error;
@@ -65,14 +75,19 @@ export class UnsealAttempt {
     }
   }
 
-  async #send(shares: readonly TakenShare[]): Promise<void> {
-    const { signal, onProgress } = this.#options;
+  /** Returns whether the node has checked the shares. One that is unsealed ignores them. */
+  async #send(shares: readonly TakenShare[]): Promise<boolean> {
+    const { signal, onProgress, onUnsealedByOthers } = this.#options;
     const node = this.#vault.nodes[0] as string;
     for (const { bytes } of shares) {
       const earlier = this.status.progress;
       this.status = await this.#sendShare(formatShare(bytes, 'hex'));
       const { progress, t: threshold, sealed } = this.status;
-      if (!sealed && earlier + 1 < threshold) await expectSameNode(this.#vault, signal);
+      const isEarly = !sealed && earlier + 1 < threshold;
+      if (isEarly) {
+        await expectSameNode(this.#vault, signal);
+        onUnsealedByOthers?.();
+      }
       notify(onProgress, {
         node,
         progress,
@@ -81,7 +96,7 @@ export class UnsealAttempt {
         done: sealed ? progress : threshold,
         total: threshold,
       });
-      if (!sealed || progress < earlier) return;
+      if (!sealed || progress < earlier) return !isEarly;
     }
     const { progress, t: threshold } = this.status;
     if (progress > 0) {
@@ -91,14 +106,15 @@ export class UnsealAttempt {
         { retryable: true },
       );
     }
+    return true;
   }
 
   /** A node responds to the last share only when it has loaded its data, which can outlast the request's timeout. */
   async #sendShare(key: string): Promise<SealStatus> {
     const vault = this.#vault;
     const { clock } = vault;
-    const { signal, migrate, timeoutMs = 0 } = this.#options;
-    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    const { signal, migrate, lastShareMs = 0 } = this.#options;
+    const deadlineMs = clock.monotonicMs() + lastShareMs;
     try {
       return await vault.sys.unseal({ key, migrate }, { signal });
     } catch (error) {
@@ -112,17 +128,23 @@ export class UnsealAttempt {
   }
 }
 
-/** Polls a node until it is unsealed, or shows by its count that the last share has not arrived. */
+/** Polls a node until it responds. While it works on the last share, it holds a lock that its seal status needs. */
 async function untilFinished(
   vault: VaultClient,
   timeoutMs: number,
   signal: AbortSignal | undefined,
 ): Promise<SealStatus | undefined> {
   const where = 'unsealNode';
+  const read = (pollSignal: AbortSignal): Promise<SealStatus | undefined> =>
+    optionalRequest(vault, (node, call) => node.sys.sealStatus(call), pollSignal);
   const poll = (pollSignal: AbortSignal): Promise<SealStatus | undefined> =>
     pollAtMost(
-      () => optionalRequest(vault, (node, call) => node.sys.sealStatus(call), pollSignal),
-      seen => seen !== undefined && (!seen.sealed || seen.progress > 0),
+      async () => {
+        const seen = await read(pollSignal);
+        // A request that has waited for the lock can report the state from before the unseal.
+        return seen?.sealed ? await read(pollSignal) : seen;
+      },
+      seen => seen !== undefined,
       { clock: vault.clock, where, timeoutMs, intervalMs: 1000, signal: pollSignal },
     );
   // A test's clock stands still while a request hangs, so the system clock limits the wait too.

@@ -40,8 +40,8 @@ const unsealClusterOptions: OptionTable<UnsealClusterOptions> = {
  *
  * See `docs/bootstrap.md#unseal-a-cluster`.
  *
- * Request: `GET /sys/seal-status`, `GET /sys/leader`, `PUT /sys/unseal`. Permissions: none. Retries: a share only if
- * nothing was sent.
+ * Request: `GET /sys/seal-status`, `GET /sys/leader`, `PUT /sys/unseal`, `POST /sys/storage/raft/join` (changes
+ * nothing). Permissions: none. Retries: each node twice.
  *
  * @param source - A client that has the address of each node, and not of a load balancer.
  * @param shares - The unseal shares. With auto-unseal, the recovery shares, which only a node that was sealed by hand
@@ -68,6 +68,6 @@ export async function unsealCluster(
   const nodes = eachNode(vault).map(withoutSession);
   const initial: UnsealClusterProgress = { step: 'checking', done: 0, total: nodes.length };
   return await reportSilence(own, initial, (signal, onProgress) =>
-    new UnsealRun(nodes, shares, { signal, onProgress, timeoutMs: own.timeoutMs ?? 60_000 }).run(),
+    new UnsealRun(nodes, shares, { signal, onProgress, timeoutMs: own.timeoutMs }).run(),
   );
 }

@@ -20,7 +20,7 @@ import { findWorkingShares } from './shares/find-working-shares.ts';
 import type { RejectedSets } from './shares/rejected-sets.ts';
 import { ShareIntake } from './shares/share-intake.ts';
 import type { ShareSource } from './shares/share-source.ts';
-import { expectSameNode, readStatus, UnsealAttempt } from './unseal-attempt.ts';
+import { type AttemptOptions, expectSameNode, readStatus, UnsealAttempt } from './unseal-attempt.ts';
 import { type UnsealNodeOptions, type UnsealProgress, unsealOptions } from './unseal-options.ts';
 import { checkCanUnseal, type UnsealWait, untilUnsealed } from './until-unsealed.ts';
 
@@ -70,7 +70,7 @@ export async function unsealNode(
   checkDurations(own, 'timeoutMs');
   const { timeoutMs, migrate } = own;
   return await reportUnsealSilence(own, vault.nodes[0] as string, (signal, onProgress) =>
-    unsealOnce(vault, shares, { signal, onProgress, timeoutMs, migrate }),
+    unsealOnce(vault, shares, { signal, onProgress, timeoutMs, lastShareMs: timeoutMs, migrate }),
   );
 }
 
@@ -90,7 +90,7 @@ export function reportUnsealSilence<Result>(
   );
 }
 
-interface UnsealOnceOptions extends UnsealNodeOptions, UnsealWait {}
+interface UnsealOnceOptions extends AttemptOptions, UnsealWait {}
 
 /** Implements {@link unsealNode}. It skips the sets of shares that `known` knows to be wrong. */
 export async function unsealOnce(

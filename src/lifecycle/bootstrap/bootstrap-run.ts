@@ -10,7 +10,8 @@ import type { RaftConfiguration, RaftServer } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
-import type { UnsealNodeOptions, UnsealProgress } from '../../seal/unseal-node.ts';
+import type { AttemptOptions } from '../../seal/unseal-attempt.ts';
+import type { UnsealProgress } from '../../seal/unseal-node.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { findMemberAmong } from '../members/find-member.ts';
 import type { AnyBootstrapPlan } from './bootstrap-plan.ts';
@@ -214,9 +215,10 @@ export class BootstrapRun {
   }
 
   /** Returns the options that forward the progress of `unsealNode` and `joinNode` as bootstrap events. */
-  unsealOptions(): Pick<UnsealNodeOptions, 'signal' | 'onProgress'> {
+  unsealOptions(): Pick<AttemptOptions, 'signal' | 'onProgress' | 'lastShareMs'> {
     return {
       ...this.call,
+      lastShareMs: this.#options.timeoutMs,
       onProgress: (seen: UnsealProgress): void => {
         const handedIn = seen.progress === 0 ? seen.threshold : seen.progress;
         const detail = seen.sealed ? `${handedIn} of ${seen.threshold} key shares` : 'open';

@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { hasNoData } from '../../cluster/has-no-data.ts';
 import type { RejectedSets } from '../../seal/shares/rejected-sets.ts';
-import { hasNoData } from '../members/has-no-data.ts';
 import { currentChallenge, decryptsChallenge } from '../members/join-challenge.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
@@ -16,7 +16,7 @@ export function guardPendingJoin(
   if (member === undefined || !run.hasRaft) return undefined;
   let fetched: Promise<Uint8Array | undefined> | undefined;
   const fetchIfJoining = async (): Promise<Uint8Array | undefined> =>
-    (await hasNoData(node, run.call.signal))
+    (await hasNoData(node.vault, run.call.signal))
       ? (await currentChallenge(member.vault, run.pollOptions(member, 500))).challenge
       : undefined;
   return {

@@ -183,8 +183,11 @@ async function joinAndCatchUp(
   const isLeaderReplaced = members.some(member => member.leader && member.node_id === replacedId);
   const addressSteps = isLeaderReplaced ? [] : leaderAddressSteps(members, leadership);
   report('join');
-  const joined = await joinMember(node, { ...join, member: vault }, { signal, timeoutMs }, failure =>
-    report('join', failure),
+  const joined = await joinMember(
+    node,
+    { ...join, member: vault },
+    { signal, timeoutMs, lastShareMs: options.timeoutMs },
+    failure => report('join', failure),
   );
   report('catch-up');
   const caughtUp = await untilCaughtUp(vault, leader, node, {

@@ -13,6 +13,7 @@ import type { Secret } from '../../core/secret.ts';
 import { printWarning } from '../../core/warn.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
+import type { AttemptOptions } from '../../seal/unseal-attempt.ts';
 import { reportUnsealSilence } from '../../seal/unseal-node.ts';
 import { checkNode } from './check-node.ts';
 import { type Join, type JoinOptions, type JoinPlan, optionsBeside, readJoin } from './join-plan.ts';
@@ -83,7 +84,7 @@ interface Joined {
 export async function joinMember(
   node: ClusterNode,
   plan: Join & { readonly member: ClientOrSession<VaultClient> },
-  options: JoinOptions,
+  options: JoinOptions & Pick<AttemptOptions, 'lastShareMs'>,
   onFailure: OnFailure,
 ): Promise<Joined> {
   const member = clientOf(plan.member, 'member');
@@ -95,7 +96,8 @@ export async function joinMember(
     const first = await leaderAmong(member, { signal, timeoutMs, onFailure });
     const target = await first.sys.sealStatus({ signal });
     if (!storesInRaft(target)) await expectRaft(first, 'joinNode', { signal });
-    const run = new JoinRun(node, { ...plan, member }, target, { ...options, timeoutMs, onFailure });
+    const waits = { lastShareMs: options.timeoutMs, ...options, timeoutMs, onFailure };
+    const run = new JoinRun(node, { ...plan, member }, target, waits);
     const joined = await run
       .advance()
       .then(state => (state.server ? state : joinWithShares(run, { member, shares }, state.status.t)))

@@ -12,6 +12,7 @@ import type { WithSecrets } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
 import type { RaftJoinRequest, RaftServer } from '../../raft/routes.ts';
 import { hungJoinAdvice, sealKeyAdvice } from '../../seal/rejection.ts';
+import type { AttemptOptions } from '../../seal/unseal-attempt.ts';
 import { unsealOnce } from '../../seal/unseal-node.ts';
 import { defaultUnsealMs, untilUnsealed } from '../../seal/until-unsealed.ts';
 import type { SealStatus } from '../../sys/routes.ts';
@@ -52,7 +53,7 @@ interface Unseal extends Pick<JoinOptions, 'onProgress'> {
 
 type RunPlan = Omit<Join, 'shares'> & Pick<JoinPlan, 'member'>;
 
-interface RunOptions extends JoinOptions {
+interface RunOptions extends JoinOptions, Pick<AttemptOptions, 'lastShareMs'> {
   readonly timeoutMs: number;
   readonly onFailure: OnFailure;
 }
@@ -239,7 +240,7 @@ export class JoinRun {
     signal: AbortSignal,
   ): Promise<SealStatus> {
     const { vault } = this.node;
-    const { timeoutMs, onFailure } = this.options;
+    const { timeoutMs, lastShareMs, onFailure } = this.options;
     const startedMs = vault.clock.monotonicMs();
     const whileSealed = async (pollSignal: AbortSignal): Promise<void> => {
       this.#isSilent = false;
@@ -266,7 +267,7 @@ export class JoinRun {
     this.#joined = undefined;
     this.#isSilent = true;
     try {
-      const status = await unsealOnce(vault, shares, { ...wait, onProgress });
+      const status = await unsealOnce(vault, shares, { ...wait, lastShareMs, onProgress });
       this.#isSilent = false;
       return status;
     } catch (error) {

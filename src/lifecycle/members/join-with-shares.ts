@@ -1,11 +1,11 @@
 import { addressOf } from '../../cluster/cluster-node.ts';
+import { hasNoData } from '../../cluster/has-no-data.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { explainRejection, missedRekeyAdvice } from '../../seal/rejection.ts';
 import { findWorkingShares } from '../../seal/shares/find-working-shares.ts';
 import { sendingProgress, takeWhileSealed, unsealIntake } from '../../seal/unseal-node.ts';
 import { formatShare } from '../../shamir/share-text.ts';
-import { hasNoData } from './has-no-data.ts';
 import { currentChallenge, decryptsChallenge } from './join-challenge.ts';
 import type { JoinPlan } from './join-plan.ts';
 import type { JoinRun, JoinState } from './join-run.ts';
@@ -29,7 +29,7 @@ export async function joinWithShares(
     const unsealed = await takeWhileSealed(node.vault, intake, threshold, options);
     if (unsealed !== undefined) return await run.advance({ shares: [], needsChallenge: false });
     // A member checks shares against its own data, and needs the previous ones if it has missed a rekey.
-    const isEmpty = run.isEmpty || (await hasNoData(node, options.signal));
+    const isEmpty = run.isEmpty || (await hasNoData(node.vault, options.signal));
     const { challenge, error: cause } = isEmpty
       ? await currentChallenge(member, { ...options, where: 'joinNode' })
       : {};

@@ -30,7 +30,7 @@ export interface UnsealClusterReport {
   readonly nextSteps: readonly string[];
 }
 
-type Outcomes = Pick<UnsealTogether, 'unsealed' | 'failures' | 'wrongShares'>;
+type Outcomes = Pick<UnsealTogether, 'unsealed' | 'failures' | 'wrongShares' | 'withoutData'>;
 
 export function unsealReport(
   leader: string,
@@ -109,6 +109,8 @@ function stepFor(node: NodeWithSeal, outcomes: Outcomes): string | undefined {
   if (!seal.initialized)
     return `${address} is not initialized. If it was a member, check its data directory; otherwise join it to the cluster.`;
   if (seal.removed_from_cluster) return `${address} was removed from its cluster, and takes no share.`;
+  if (outcomes.withoutData.has(address) && !outcomes.unsealed.has(address))
+    return `${address} has begun to join, and got no share, because a wrong one would hang it. Finish its join with joinNode or addNode, which verify the shares first.`;
   return `${address} was unsealed, and is sealed now. Its log says why.`;
 }
 

@@ -1,14 +1,15 @@
 import type { VaultClient } from '../../client.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { sampleAddress } from '../../cluster/load-balancer.ts';
-import { mainFailure } from '../../cluster/node-failure.ts';
+import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import type { Clock } from '../../core/clock.ts';
-import { VaultError } from '../../core/errors.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../../core/poll.ts';
 import { type NodeSeal, type NodeWithSeal, readSeal } from '../node-seal.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { firstFailure, type NodeFailure } from '../unseal-each.ts';
+import { defaultUnsealMs } from '../until-unsealed.ts';
 import { failureOf, noLeaderAfterUnseal, type UnsealClusterReport, unsealReport } from './unseal-report.ts';
 import { type SealedNode, UnsealTogether, where } from './unseal-together.ts';
 
@@ -35,7 +36,7 @@ export interface UnsealClusterProgress {
 interface RunOptions {
   readonly signal: AbortSignal | undefined;
   readonly onProgress: ((progress: UnsealClusterProgress) => void) | undefined;
-  readonly timeoutMs: number;
+  readonly timeoutMs: number | undefined;
 }
 
 type States = readonly NodeWithSeal[];
@@ -46,13 +47,20 @@ type States = readonly NodeWithSeal[];
  */
 const autoUnsealMs = 15_000;
 
-/** One run of `unsealCluster`. Each node gets the shares once, also one that comes up during the wait for a leader. */
+/** Once there is a leader, a node that has not responded for this long counts as down. */
+const unreachableMs = 3000;
+
+/** How often a node gets the shares if its connection keeps failing. */
+const maxAttempts = 3;
+
+/** One run of `unsealCluster`. A node that comes up during the wait for a leader gets the shares too. */
 export class UnsealRun {
   readonly #nodes: readonly VaultClient[];
   readonly #options: RunOptions;
   readonly #clock: Clock;
   readonly #shares: UnsealTogether;
-  readonly #attempted = new Set<string>();
+  readonly #attempts = new Map<string, number>();
+  readonly #unreachableSinceMs = new Map<string, number>();
   readonly #sealedSinceMs = new Map<string, number>();
   #states: States = [];
   #step: UnsealClusterProgress['step'] = 'checking';
@@ -67,10 +75,9 @@ export class UnsealRun {
   async run(): Promise<UnsealClusterReport> {
     this.#report('checking');
     try {
-      for (let due = await this.#untilDue(); due.length > 0; due = await this.#untilDue()) {
-        for (const { address } of due) this.#attempted.add(address);
-        await this.#shares.unseal(due);
-      }
+      // A join needs a leader.
+      do await this.#unsealDue();
+      while (leaderOf(this.#states) !== undefined && (await this.#shares.finishJoins()));
     } finally {
       await this.#shares.close();
     }
@@ -82,17 +89,29 @@ export class UnsealRun {
     return unsealReport(leader, this.#states, this.#shares);
   }
 
+  async #unsealDue(): Promise<void> {
+    for (let due = await this.#untilDue(); due.length > 0; due = await this.#untilDue()) {
+      for (const { address } of due) this.#attempts.set(address, (this.#attempts.get(address) ?? 0) + 1);
+      await this.#shares.unseal(due);
+    }
+  }
+
   /** Waits until nodes need the shares, and returns them. Returns none when there is nothing more to wait for. */
   async #untilDue(): Promise<readonly SealedNode[]> {
-    const { signal, timeoutMs } = this.#options;
+    const { signal, timeoutMs = defaultUnsealMs } = this.#options;
     const poll = async (failed: RecordFailure): Promise<boolean> => {
       const states = await this.#read();
       failed(mainFailure(states));
       const waiting = states.filter(state => this.#isWaiting(state));
       if (waiting.some(state => !this.#mayUnsealItself(state))) return true;
-      const mayElect = states.some(isUnsealed) && this.#uselessShares(states).length === 0;
-      if (waiting.length === 0 && (leaderOf(states) !== undefined || !mayElect)) return true;
-      const step = waiting.length > 0 ? 'waiting-for-auto-unseal' : 'waiting-for-leader';
+      const hasLeader = leaderOf(states) !== undefined;
+      const mayChange = hasLeader
+        ? states.some(state => this.#mayRespondSoon(state))
+        : states.some(state => isUnsealed(state) || isUnreachable(state));
+      const haveFailed = this.#uselessShares(states).some(({ error }) => !isConnectionFailure(error));
+      if (waiting.length === 0 && (haveFailed || !mayChange)) return true;
+      const step =
+        waiting.length > 0 ? 'waiting-for-auto-unseal' : hasLeader ? 'checking' : 'waiting-for-leader';
       if (step !== this.#step) this.#report(step);
       return false;
     };
@@ -101,7 +120,14 @@ export class UnsealRun {
     const isInTime = await pollAtMost(poll, Boolean, { ...schedule, onFailure });
     return this.#states.flatMap((state, at) => {
       if (!this.#isWaiting(state) || (isInTime && this.#mayUnsealItself(state))) return [];
-      return { vault: this.#nodes[at] as VaultClient, address: state.address, threshold: state.seal?.t ?? 1 };
+      const seal = state.seal as NodeSeal;
+      const mayBeJoining = isShamir(seal) && (seal.storage_type ?? 'raft') === 'raft';
+      return {
+        vault: this.#nodes[at] as VaultClient,
+        address: state.address,
+        threshold: seal.t ?? 1,
+        mayBeJoining,
+      };
     });
   }
 
@@ -114,12 +140,25 @@ export class UnsealRun {
     for (const { address, seal } of states)
       if (seal?.sealed && !this.#sealedSinceMs.has(address))
         this.#sealedSinceMs.set(address, this.#clock.monotonicMs());
+    for (const state of states)
+      if (!isUnreachable(state)) this.#unreachableSinceMs.delete(state.address);
+      else if (!this.#unreachableSinceMs.has(state.address))
+        this.#unreachableSinceMs.set(state.address, this.#clock.monotonicMs());
     this.#states = states;
     return states;
   }
 
   #isWaiting({ address, seal }: NodeWithSeal): boolean {
-    return seal !== undefined && takesShares(seal) && !this.#attempted.has(address);
+    if (seal === undefined || !takesShares(seal)) return false;
+    const attempts = this.#attempts.get(address) ?? 0;
+    return (
+      attempts === 0 || (attempts < maxAttempts && isConnectionFailure(this.#shares.failures.get(address)))
+    );
+  }
+
+  #mayRespondSoon({ address }: NodeWithSeal): boolean {
+    const sinceMs = this.#unreachableSinceMs.get(address);
+    return sinceMs !== undefined && this.#clock.monotonicMs() - sinceMs < unreachableMs;
   }
 
   #mayUnsealItself({ address, seal }: NodeWithSeal): boolean {
@@ -164,6 +203,15 @@ export class UnsealRun {
 
 function isUnsealed({ seal }: NodeWithSeal): boolean {
   return seal?.sealed === false;
+}
+
+/** A failure that lasts, such as an untrusted certificate, does not count. */
+function isUnreachable({ seal, error }: NodeWithSeal): boolean {
+  return seal === undefined && error !== undefined && isOutage(error);
+}
+
+function isConnectionFailure(error: unknown): boolean {
+  return (isVaultError(error, 'NETWORK') || isVaultError(error, 'TIMEOUT')) && isOutage(error);
 }
 
 /** Shares would confirm a pending migration, which is for `migrateSeal` to do. */

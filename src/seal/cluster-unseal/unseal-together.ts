@@ -1,13 +1,14 @@
 import type { VaultClient } from '../../client.ts';
+import { hasNoData } from '../../cluster/has-no-data.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import { readSeal } from '../node-seal.ts';
 import { missedRekeyAdvice } from '../rejection.ts';
-import { oneIsWrong, thresholdOf } from '../shares/find-working-shares.ts';
+import { oneIsWrong, type SubmitOutcome, thresholdOf } from '../shares/find-working-shares.ts';
 import { RejectedSets } from '../shares/rejected-sets.ts';
-import { ShareIntake } from '../shares/share-intake.ts';
+import { ShareIntake, type TakenShare } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { unsealOnce } from '../unseal-node.ts';
 
@@ -18,11 +19,13 @@ export interface SealedNode {
   readonly address: string;
   /** A node that missed a rekey can have another threshold than the rest. */
   readonly threshold: number;
+  /** It has a Shamir seal and raft storage, so its status may be that of a pending join. */
+  readonly mayBeJoining: boolean;
 }
 
 interface UnsealCall {
   readonly signal: AbortSignal | undefined;
-  readonly timeoutMs: number;
+  readonly timeoutMs: number | undefined;
   report(
     step: 'reading-shares' | 'unsealing' | 'rejected' | 'unsealed',
     node?: string,
@@ -37,7 +40,12 @@ export class UnsealTogether {
   #intake: ShareIntake | undefined;
   #threshold = 0;
   readonly #rejected = new Map<string, RejectedSets>();
-  /** The wrong shares according to each node that was unsealed, by its address. */
+  /** A set that a node has accepted with nobody else's shares mixed in. */
+  #proven: readonly TakenShare[] | undefined;
+  #joining: SealedNode[] = [];
+  /** The addresses of the nodes that have begun to join, and have no data yet. */
+  readonly withoutData: Set<string> = new Set();
+  /** The wrong shares according to each node that these shares have unsealed, by its address. */
   readonly unsealed: Map<string, readonly string[]> = new Map();
   readonly failures: Map<string, VaultError> = new Map();
 
@@ -52,19 +60,42 @@ export class UnsealTogether {
     return first.filter(name => others.every(wrong => wrong.includes(name)));
   }
 
-  /** Records the outcome for each node that is still sealed once the shares have been read. */
+  /** Unseals the members, and leaves the nodes without data to `finishJoins`. */
   async unseal(sealed: readonly SealedNode[]): Promise<void> {
+    const { signal } = this.#call;
+    const isEmpty = await Promise.all(sealed.map(node => node.mayBeJoining && hasNoData(node.vault, signal)));
+    this.#joining.push(...sealed.filter((_, at) => isEmpty[at]));
+    for (const { address } of this.#joining) this.withoutData.add(address);
+    const members = sealed.filter((_, at) => !isEmpty[at]);
+    if (members.length > 0) await this.#unsealMembers(members);
+  }
+
+  /**
+   * A wrong share hangs a node that joins through `retry_join`, so it gets only a set that a member has accepted, and
+   * none if another member has rejected the shares. Returns whether it has sent any.
+   */
+  async finishJoins(): Promise<boolean> {
+    const proven = this.#proven;
+    const isDisputed = [...this.failures.values()].some(({ code }) => code === 'SHARES_REJECTED');
+    if (proven === undefined || isDisputed) return false;
+    const nodes = this.#joining.splice(0).filter(({ threshold }) => threshold === proven.length);
+    await settleAll(nodes.map(node => this.#send(node, proven)));
+    return nodes.length > 0;
+  }
+
+  /** Records the outcome for each node that is still sealed once the shares have been read. */
+  async #unsealMembers(sealed: readonly SealedNode[]): Promise<void> {
     const intake = this.#intake ?? this.#open(commonThreshold(sealed));
     let nodes = sealed;
-    while (intake.taken.length < this.#threshold && this.unsealed.size === 0) {
+    while (intake.taken.length < this.#threshold && this.#proven === undefined) {
       this.#call.report('reading-shares');
       if ((await intake.next()) === undefined) break;
       nodes = await stillSealed(nodes, this.#call.signal);
       if (nodes.length === 0) return;
     }
     // Nodes are unsealed concurrently, because one may hang, or stay sealed until the others have a leader.
-    do await settleAll(nodes.map(node => this.#send(node, intake)));
-    while (this.unsealed.size === 0 && (await this.#readMore(nodes, intake)));
+    do await settleAll(nodes.map(node => this.#sendIfEnough(node, intake)));
+    while (this.#proven === undefined && (await this.#readMore(nodes, intake)));
   }
 
   async close(): Promise<void> {
@@ -90,16 +121,16 @@ export class UnsealTogether {
     return mayBeMistyped && (await intake.retype(taken, oneIsWrong));
   }
 
-  async #send({ vault, address, threshold }: SealedNode, intake: ShareIntake): Promise<void> {
+  async #sendIfEnough(node: SealedNode, intake: ShareIntake): Promise<void> {
+    const { address, threshold } = node;
+    if (threshold !== this.#threshold || intake.taken.length >= threshold)
+      return await this.#send(node, intake.taken);
+    this.failures.set(address, intake.tooFew('To send one share per holder, call vault.sys.unseal({ key })'));
+  }
+
+  async #send({ vault, address, threshold }: SealedNode, taken: readonly TakenShare[]): Promise<void> {
     const { signal, timeoutMs, report } = this.#call;
-    if (threshold === this.#threshold && intake.taken.length < threshold) {
-      this.failures.set(
-        address,
-        intake.tooFew('To send one share per holder, call vault.sys.unseal({ key })'),
-      );
-      return;
-    }
-    const shares = intake.taken.map(({ name, bytes }) => ({
+    const shares = taken.map(({ name, bytes }) => ({
       holder: name,
       share: new Secret(formatShare(bytes, 'hex')),
     }));
@@ -108,11 +139,28 @@ export class UnsealTogether {
     const onProgress = ({ problem }: { readonly problem?: string }): void => {
       if (problem !== undefined) report('unsealing', address, problem);
     };
+    let wasTaken = false;
+    let isByOthers = false;
+    const onUnsealedByOthers = (): void => {
+      isByOthers = true;
+    };
+    const unlessKnown: RejectedSets['unlessKnown'] = async (set, submit): Promise<SubmitOutcome> => {
+      const outcome = await rejected.unlessKnown(set, submit);
+      wasTaken = outcome !== 'refused';
+      // The set is a copy, which does not outlive this unseal.
+      if (outcome === 'accepted')
+        this.#proven ??= taken.filter(one =>
+          set.some(({ bytes }) => bytes.every((byte, at) => byte === one.bytes[at])),
+        );
+      return outcome;
+    };
+    const options = { signal, timeoutMs, lastShareMs: timeoutMs, onProgress, onUnsealedByOthers };
     report('unsealing', address);
     try {
-      const { wrongShares } = await unsealOnce(vault, shares, { signal, timeoutMs, onProgress }, rejected);
-      this.unsealed.set(address, wrongShares);
+      const { wrongShares } = await unsealOnce(vault, shares, options, { unlessKnown });
       this.failures.delete(address);
+      if (!wasTaken || isByOthers) return;
+      this.unsealed.set(address, wrongShares);
       report('unsealed', address);
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED') throw error;

@@ -198,6 +198,95 @@ describe('unsealCluster unseals the other nodes', () => {
   });
 });
 
+describe('unsealCluster retries', () => {
+  it.each<[string, (cluster: Site) => unknown]>([
+    [
+      'a node whose first status request fails',
+      ({ fake }) => fake.faults.on({ node: 'node3', path: 'sys/seal-status' }).reset('before').times(1),
+    ],
+    [
+      'nodes that are all unreachable at first',
+      ({ fake }) => fake.faults.on({}).reset('before').until('20s'),
+    ],
+    [
+      'a node that is unreachable for a second',
+      ({ fake }) => fake.faults.on({ node: 'node3' }).reset('before').until('1s'),
+    ],
+    ...(['before', 'after-commit'] as const).map((when): [string, (cluster: Site) => unknown] => [
+      `a node whose second share is reset (${when})`,
+      ({ fake }) => fake.faults.on({ node: 'node3', path: 'sys/unseal' }).reset(when).skip(1).times(1),
+    ]),
+  ])('%s', async (_, harm) => {
+    const cluster = site();
+    cluster.fake.restart('node3');
+    harm(cluster);
+    const { nodes, nextSteps } = await unsealCluster(cluster.vault, cluster.source());
+    expect([nodes[2]?.changed, nextSteps, cluster.read.mock.calls.length]).toEqual([true, [], 3]);
+  });
+
+  it('a node whose shares never arrive only a few times', async () => {
+    const { fake, vault, shares, sentTo, restartAll } = site();
+    restartAll();
+    fake.faults.on({ node: 'node3', path: 'sys/unseal' }).reset('before');
+    const { nodes } = await unsealCluster(vault, shares);
+    expect(nodes[2]).toMatchObject({ state: 'sealed', error: { code: 'NETWORK' } });
+    expect(sentTo.filter(id => id === 'node3')).toHaveLength(3);
+  });
+
+  it('no failure that is not an outage', async () => {
+    const { fake, vault, shares } = site();
+    fake.faults.on({}).respond(403);
+    const startMs = fake.clock.now();
+    await failure(unsealCluster(vault, shares));
+    expect(fake.clock.now() - startMs).toBeLessThan(1000);
+  });
+});
+
+describe('unsealCluster, with a node that joins through retry_join,', () => {
+  async function joiningSite() {
+    const cluster = site();
+    const { fake, nodeOf, connect } = cluster;
+    const { id } = fake.add();
+    await nodeOf(id).vault.raft.join({ leader_api_addr: fake.node('node1').url, retry: true });
+    fake.clock.advance('3s');
+    const vault = connect({ nodes: fake.nodes.slice(1).map(({ url }) => url), timeoutMs: 500 });
+    return { ...cluster, vault, sent: () => fake.requests.match({ node: id, path: 'sys/unseal' }) };
+  }
+
+  it('sends it only the set that a member has accepted', async () => {
+    const { fake, vault, source, shares, sent } = await joiningSite();
+    fake.restart('node3');
+    const report = await unsealCluster(vault, source([mistyped(shares[0]!), ...shares.slice(1)]));
+    expect([report.nodes[3]?.changed, report.wrongShares, sent().length]).toEqual([true, ['shares[0]'], 3]);
+  });
+
+  it('leaves it sealed, and reads no share, if no member can verify them', async () => {
+    const { vault, source, read, sent } = await joiningSite();
+    const { nextSteps } = await unsealCluster(vault, source());
+    expect([nextSteps, read.mock.calls, sent()]).toEqual([[expect.stringContaining('joinNode')], [], []]);
+  });
+});
+
+describe('unsealCluster, if someone else unseals a node', () => {
+  it.each([
+    ['after the last share was read', 'seal-status', 2],
+    ['just before its first share', 'unseal', 1],
+  ])('%s, takes that for no proof of the shares', async (_, path, turn) => {
+    const { fake, connect, nodeOf, source, shares, read, restartAll } = site();
+    restartAll();
+    let turns = 0;
+    const transport: Transport = async request => {
+      const isWatched = request.origin === fake.node('node1').url && request.path.endsWith(`/${path}`);
+      if (isWatched && read.mock.calls.length === 3 && ++turns === turn)
+        await unsealNode(nodeOf('node1').vault, shares);
+      return await fake.transport(request);
+    };
+    const typed = source([mistyped(shares[0]!), ...shares.slice(1)]);
+    const { nodes, wrongShares } = await unsealCluster(connect({ transport }), typed);
+    expect([nodes.map(({ changed }) => changed), wrongShares]).toEqual([[false, true, true], ['shares[0]']]);
+  });
+});
+
 describe('unsealCluster throws', () => {
   it('if the shares unseal only the node that has missed a rekey, and names the others', async () => {
     const cluster = site();

@@ -131,14 +131,20 @@ describe('unsealNode', () => {
   });
 
   it.each([
-    ['unseals within timeoutMs', 200_000, 0, 'unsealed'],
-    ['stays sealed', 900_000, 0, 'TIMEOUT'],
+    ['unseals within timeoutMs', 200_000, undefined, 'unsealed'],
+    ['stays sealed', 900_000, undefined, 'TIMEOUT'],
     ['has not received it', 200_000, 1, 'TIMEOUT'],
+    ['responds that it is sealed, and counts no share', 200_000, 0, 'TIMEOUT'],
   ])('outlasts the timeout of the last share if the node %s', async (_, unsealMs, progress, expected) => {
     let puts = 0;
+    let lateResponses = 0;
     const { vault, clock } = node(({ method }) => {
       if (method === 'PUT' && ++puts === 2) throw new TransportTimeout(60_000);
-      return sealed({ progress: puts < 2 ? puts : progress, sealed: clock.monotonicMs() < untilMs });
+      if (puts < 2 || progress !== undefined)
+        return sealed({ progress: puts < 2 ? puts : progress, sealed: clock.monotonicMs() < untilMs });
+      // A busy node does not respond, and the request that was waiting for it gets the earlier state.
+      if (clock.monotonicMs() < untilMs) throw new TransportTimeout(8000);
+      return sealed({ sealed: ++lateResponses === 1 });
     });
     const untilMs: number = clock.monotonicMs() + unsealMs;
     const outcome = unsealNode(vault, shares, { timeoutMs: 300_000 }).then(
