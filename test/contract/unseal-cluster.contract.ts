@@ -70,3 +70,25 @@ describe('unsealCluster', () => {
     expect((await unsealCluster(vault, shares)).nextSteps).toEqual([]);
   });
 });
+
+describe('unsealCluster, with a node that joins through retry_join,', () => {
+  let subject: ReadySubject;
+  beforeAll(async () => {
+    subject = await startReady({ nodes: 3, members: 2 });
+  });
+  afterAll(async () => await subject.stop());
+
+  it('sends it no wrong share, and finishes its join once a member has accepted a set', async () => {
+    const [first, second, joining] = subject.nodes as [SubjectNode, SubjectNode, SubjectNode];
+    const vault = subject.connect({ clock: subject.clock });
+    const node = vault.withNode(joining.address);
+    await node.raft.join({ leader_api_addr: first.address, retry: true });
+    await subject.eventually('it has begun to join', async () => await node.sys.initialized());
+    const shares = [mistyped(subject.unsealKeys[0] as string), ...subject.unsealKeys.slice(1)];
+    expect((await unsealCluster(vault, shares)).nextSteps).toEqual([expect.stringContaining('joinNode')]);
+    await second.kill();
+    await second.start();
+    const { nodes } = await unsealCluster(vault, shares);
+    expect(nodes.map(({ changed }) => changed)).toEqual([false, true, true]);
+  });
+});
