@@ -10,7 +10,7 @@ import { revokeWithRetries } from './revoke-with-retries.ts';
 export interface RevokeRootTokenOptions {
   /** A client or session of the administrator who takes over, with their own token. */
   readonly successor: VaultClient;
-  /** Ends the wait. A revocation that the server has begun goes on. */
+  /** Ends the checks, or the wait for a slow revocation, which the server goes on with. */
   readonly signal?: AbortSignal | undefined;
   /** How long to wait while the revocation makes no progress. Default and minimum 60,000. */
   readonly timeoutMs?: number | undefined;

@@ -5,9 +5,10 @@ import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { Deadline } from '../../core/poll.ts';
-import { sleep, waitAtMost } from '../../core/wait.ts';
-import { addedCheck } from '../../http/request/added-check.ts';
+import { timeoutClock } from '../../core/timeout-clock.ts';
+import { sleep, type WaitOptions, waitAtMost, waitFor } from '../../core/wait.ts';
 import { revokedWithIt } from './revoked-with-it.ts';
+import { TokenCount } from './token-count.ts';
 
 export interface RevocationOptions {
   readonly signal?: AbortSignal | undefined;
@@ -15,9 +16,7 @@ export interface RevocationOptions {
   readonly onProgress?:
     | ((progress: { readonly done: number; readonly total: number; readonly problem?: string }) => void)
     | undefined;
-  /** Nobody else has the token, so an abort counts only while the server is seen to be revoking it. */
-  readonly isOnlyHolder?: boolean;
-  /** Sends the request without a lookup, and throws its error if it fails at once. */
+  /** Makes the first request an ordinary one: it has the client's timeout, and a prompt failure or an abort ends the call. */
   readonly failsFast?: boolean;
   /** The `cause` of the error, in place of the last failure. */
   readonly earlier?: unknown;
@@ -27,15 +26,14 @@ export interface RevocationOptions {
 const minTimeoutMs = 60_000;
 const requestTimeoutMs = 5000;
 const checkIntervalMs = 2500;
-/** A child with many leases holds up a revocation, and a busy server can miss a check. */
-const maxChecksWithoutProgress = 3;
+const maxResendIntervalMs = 30_000;
 
 /**
  * Revokes the client's own root token, and waits until the server has finished.
  *
  * A server revokes the children one by one, and accepts the token until they are gone. It goes on if the client
- * disconnects, and past its `max_request_duration`. A second request would only walk the same tree beside the first,
- * so one is sent only if the number of tokens does not fall, as when the first was lost or the leader is frozen.
+ * disconnects, and past its `max_request_duration`. A second request only walks the same tree beside the first, so
+ * they are rare while the number of tokens changes. They never stop, because other tokens also come and go.
  */
 export async function revokeWithRetries(
   root: VaultClient,
@@ -50,134 +48,119 @@ class Revocation {
   readonly #root: VaultClient;
   readonly #where: string;
   readonly #options: RevocationOptions;
-  readonly #timeoutMs: number;
   readonly #deadline: Deadline;
+  readonly #tokens: TokenCount;
+  /** No request is cut before the call ends, because it may still be on its way. */
+  readonly #stop = new AbortController();
+  readonly #requests: Promise<void>[] = [];
+  #firstSentMs = Number.POSITIVE_INFINITY;
   #accessor = '';
-  #progress = { done: 0, total: 1 };
-  #firstCount: number | undefined;
-  /** What is known of the requests so far. */
-  #state: 'unsent' | 'sent' | 'slow' | 'begun' = 'unsent';
-  #isWorking = false;
+  #isSlow = false;
 
   constructor(root: VaultClient, where: string, options: RevocationOptions) {
     this.#root = root;
     this.#where = where;
     this.#options = options;
-    this.#timeoutMs = Math.max(options.timeoutMs ?? 0, minTimeoutMs);
-    this.#deadline = new Deadline(root.clock, this.#timeoutMs);
+    const timeoutMs = Math.max(options.timeoutMs ?? 0, minTimeoutMs);
+    this.#deadline = new Deadline(root.clock, timeoutMs);
+    this.#tokens = new TokenCount(root, { timeoutMs, signal: this.#stop.signal }, count => {
+      this.#deadline.record(count);
+      notify(options.onProgress, this.#tokens.progress);
+    });
   }
 
-  get #signal(): AbortSignal | undefined {
-    return this.#options.isOnlyHolder && !this.#isWorking ? undefined : this.#options.signal;
+  /** An abort counts once the first request has had the time that an ordinary revocation needs. */
+  get #waiting(): WaitOptions {
+    const { failsFast, signal } = this.#options;
+    return failsFast || timeoutClock.monotonicMs() - this.#firstSentMs >= requestTimeoutMs ? { signal } : {};
   }
 
   async run(): Promise<void> {
-    let problem: string | undefined;
-    for (;;) {
+    try {
+      await this.#retry();
+    } catch (error) {
+      throw isVaultError(error, 'ABORTED') ? this.#unfinished('ABORTED', error, error.cause) : error;
+    } finally {
+      this.#stop.abort();
+    }
+  }
+
+  async #retry(): Promise<void> {
+    for (let problem: string | undefined; ; await sleep(this.#root.clock, 500, this.#waiting)) {
       try {
-        if (problem !== undefined) await sleep(this.#root.clock, 500, { signal: this.#signal });
         return await this.#attempt();
       } catch (error) {
-        if (isVaultError(error, 'ABORTED')) throw this.#unfinished('ABORTED', error, error.cause);
-        if (this.#options.failsFast && this.#state === 'sent') throw error;
+        if (isVaultError(error, 'ABORTED') || (this.#options.failsFast && !this.#isSlow)) throw error;
         // The token is already revoked, either by an earlier attempt or by the caller's `work`.
         if (isVaultError(error, 'PERMISSION_DENIED')) return;
-        if (this.#deadline.leftMs <= 0) throw this.#unfinished('NOT_CONVERGED', error, error);
-        if (problem !== messageOf(error))
-          notify(this.#options.onProgress, { ...this.#progress, problem: messageOf(error) });
+        if (this.#deadline.leftMs <= 0) {
+          if (await waitFor(this.#anySucceeds(), this.#waiting)) return;
+          throw this.#unfinished('NOT_CONVERGED', error, error);
+        }
+        if (this.#tokens.isFalling || problem === messageOf(error)) continue;
         problem = messageOf(error);
+        notify(this.#options.onProgress, { ...this.#tokens.progress, problem });
       }
     }
   }
 
+  /** Sends a request, and throws when the next one is due. Like the timeouts of requests, it runs on the system clock. */
   async #attempt(): Promise<void> {
     const { token } = this.#root.auth;
-    const signal = this.#signal;
-    if (!this.#options.failsFast)
-      this.#accessor ||= (await token.lookupSelf({ timeoutMs: requestTimeoutMs, signal })).accessor;
-    if (signal?.aborted) throw abortedError(signal, this.#where);
+    const { failsFast, signal } = this.#options;
+    if (!failsFast) this.#accessor ||= (await token.lookupSelf({ timeoutMs: requestTimeoutMs })).accessor;
+    else if (signal?.aborted) throw abortedError(signal, this.#where);
+    const limit = failsFast && this.#requests.length === 0 ? {} : { timeoutMs: requestTimeoutMs };
+    const sentMs = timeoutClock.monotonicMs();
     // The request has its own signal, so that a server that is busy with it is not reported as silent.
-    const stop = new AbortController();
-    const request = token.revokeSelf({ timeoutMs: requestTimeoutMs, signal: stop.signal });
-    if (this.#state === 'unsent') this.#state = 'sent';
-    try {
-      // Like the timeouts of requests, this runs on the system clock.
-      if (await waitAtMost(checkIntervalMs, request, { signal })) return;
-      if (this.#state === 'sent') this.#state = 'slow';
-      await this.#follow(request);
-    } finally {
-      this.#isWorking = false;
-      stop.abort();
-    }
-  }
-
-  /** Waits for a slow request while the number of tokens falls, also after it has timed out. */
-  async #follow(request: Promise<void>): Promise<void> {
+    const request = token.revokeSelf({ ...limit, signal: this.#stop.signal });
+    this.#requests.push(request);
+    this.#firstSentMs = Math.min(this.#firstSentMs, sentMs);
     let failure: VaultError | undefined;
-    const response = request.catch((error: unknown) => {
-      if (!isLeaderUnavailable(error)) throw error;
-      failure = error;
-      return new Promise<never>(() => {});
+    const revoked = new Promise<true>((resolve, reject) => {
+      void this.#anySucceeds().then(hasSucceeded => hasSucceeded && resolve(true));
+      request.catch((error: unknown) => {
+        // The server may be at work on a slow request although the client or a gateway has given it up.
+        if (timeoutClock.monotonicMs() - sentMs >= checkIntervalMs && isLeaderUnavailable(error))
+          failure = error;
+        else reject(error);
+      });
     });
-    response.catch(() => {}); // It may reject while the tokens are being counted.
-    let least: number | undefined;
-    for (let idleChecks = 0; ; ) {
-      const count = await this.#countTokens();
-      if (count !== undefined && (least === undefined || count < least)) {
-        this.#record(count, least !== undefined);
-        least = count;
-        idleChecks = 0;
-      } else if (!this.#isWorking || ++idleChecks === maxChecksWithoutProgress) {
-        const message = 'the request got no response, and the number of tokens is not seen to fall';
-        throw failure ?? new VaultError('TIMEOUT', message, { retryable: true });
-      }
-      if (await waitAtMost(checkIntervalMs, response, { signal: this.#signal })) return;
+    while (!(await waitAtMost(checkIntervalMs, revoked, this.#waiting))) {
+      this.#isSlow = true;
+      const counted = Promise.race([revoked, this.#tokens.update()]);
+      if ((await waitAtMost(checkIntervalMs, counted, this.#waiting))?.value) return;
+      if (timeoutClock.monotonicMs() - sentMs >= this.#resendIntervalMs)
+        throw failure ?? new VaultError('TIMEOUT', 'the request got no response', { retryable: true });
     }
   }
 
-  /**
-   * Returns the number of the cluster's tokens, because no endpoint counts the children of one.
-   *
-   * @throws {@link VaultError} `PERMISSION_DENIED` once the token is revoked.
-   */
-  async #countTokens(): Promise<number | undefined> {
-    const { token } = this.#root.auth;
-    const call = { signal: this.#signal, repeat: 'never' };
-    let isValid = false;
-    try {
-      // A long list is slow, so only this lookup can show in time that the leader is frozen.
-      const { accessor } = await token.lookupSelf(addedCheck({ ...call, timeoutMs: checkIntervalMs }));
-      this.#accessor = accessor;
-      isValid = true;
-      return (await token.accessors(addedCheck({ ...call, timeoutMs: this.#timeoutMs }))).length;
-    } catch (error) {
-      if (isVaultError(error, 'ABORTED') || (!isValid && isVaultError(error, 'PERMISSION_DENIED')))
-        throw error;
-      return undefined;
-    }
+  /** Logins can outnumber the revoked tokens, and a child with many leases holds up a revocation. */
+  get #resendIntervalMs(): number {
+    if (this.#tokens.isFalling) return maxResendIntervalMs;
+    if (!this.#tokens.hasChanged) return requestTimeoutMs;
+    return Math.min(12_500 * this.#requests.length, maxResendIntervalMs);
   }
 
-  #record(count: number, hasFallen: boolean): void {
-    this.#isWorking = hasFallen;
-    if (hasFallen) this.#state = 'begun';
-    this.#deadline.record(count);
-    this.#firstCount ??= count;
-    const done = Math.max(this.#progress.done, this.#firstCount - count);
-    this.#progress = { done, total: Math.max(this.#firstCount, 1) };
-    notify(this.#options.onProgress, this.#progress);
+  async #anySucceeds(): Promise<boolean> {
+    return await Promise.any(this.#requests).then(
+      () => true,
+      () => false,
+    );
   }
 
   #unfinished(code: 'ABORTED' | 'NOT_CONVERGED', error: unknown, cause: unknown): VaultError {
-    const token = `the root token${this.#accessor === '' ? '' : ` (accessor ${this.#accessor})`}`;
-    const mayHaveArrived = this.#state === 'slow' || (this.#state === 'sent' && code === 'ABORTED');
+    const accessor = this.#accessor || this.#tokens.ownAccessor;
+    const token = `the root token${accessor === '' ? '' : ` (accessor ${accessor})`}`;
+    const hasFallen = this.#tokens.progress.done > 0;
+    const outlook = hasFallen
+      ? 'Its revocation appears to be in progress, and goes on without this call'
+      : 'If the server has received the request, the revocation goes on';
     const state =
-      this.#state === 'begun'
-        ? `${token} is valid until the server has revoked its child tokens. That has begun, and goes on without this call. Check later with findRootTokens, and revoke it again if it is left`
-        : mayHaveArrived
-          ? `${token} may still be valid. If the server has received the request, the revocation goes on. Check with findRootTokens, and revoke it again if it is left`
-          : `${token} could not be revoked and is still valid; find it with findRootTokens and revoke it`;
-    const advice = this.#state === 'begun' ? '' : `. ${revokedWithIt}`;
-    const message = `${this.#where}: ${state} (${messageOf(error)})${advice}`;
+      this.#isSlow || (code === 'ABORTED' && this.#requests.length > 0)
+        ? `${token} may still be valid. ${outlook}. Check with findRootTokens, and revoke it again if it is left`
+        : `${token} could not be revoked and is still valid; find it with findRootTokens and revoke it`;
+    const message = `${this.#where}: ${state} (${messageOf(error)})${hasFallen ? '' : `. ${revokedWithIt}`}`;
     return new VaultError(code, message, { cause: this.#options.earlier ?? cause });
   }
 }

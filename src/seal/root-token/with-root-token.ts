@@ -22,7 +22,7 @@ const withRootOptions: OptionTable<NonNullable<Parameters<typeof withRootToken>[
  *
  * Wire and token: as {@link generateRootToken}; then `POST /auth/token/revoke-self`.
  *
- * @throws Any error that `work` throws. `NOT_CONVERGED` or `ABORTED`, with the token's accessor, when the token may
+ * @throws Any error that `work` throws. `NOT_CONVERGED`, with the token's accessor, when the token may
  *   still be valid. If `work` has succeeded, that error has its `result`.
  *
  * @example
@@ -60,7 +60,8 @@ export async function withRootToken<Result>(
       'must be a function, as in withRootToken(vault, shares, async root => {})',
     );
   const root = vault.withToken(await generateRootToken(vault, shares, own));
-  const revocation = { signal: own.signal, timeoutMs: own.timeoutMs, onProgress, isOnlyHolder: true };
+  // Nobody else has the token, so its revocation ignores the signal.
+  const revocation = { timeoutMs: own.timeoutMs, onProgress };
   let result: Result;
   try {
     result = await work(root);

@@ -33,8 +33,7 @@ export const exemptWords: Readonly<Record<string, string>> = {
   'kill it and start it again': 'It restarts a node that is already out of service.',
   'if a node reports that it was removed': 'The row for a removed node follows the same advice.',
   '"stepDown"), and add it again': 'It replaces a member, which the checks of the quorum guard.',
-  'Check later with findRootTokens': 'A revocation is idempotent.',
-  'If the server has received the request': 'A revocation is idempotent.',
+  'Check with findRootTokens, and revoke it again': 'A revocation is idempotent.',
   'a concurrent run may have revoked it': 'The test of two bootstraps runs the plan again.',
   'SHA256SUMS.sealed is empty': 'The row for a truncated snapshot follows the same advice.',
 };
