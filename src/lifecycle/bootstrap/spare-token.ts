@@ -1,13 +1,27 @@
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import type { VaultError } from '../../core/errors.ts';
+import { sleep } from '../../core/wait.ts';
+import { warn } from '../../core/warn.ts';
+import type { ResponseError } from '../../http/errors/error-from-response.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
+import { transportErrorCode } from '../../http/transport.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 
 const minTtlSeconds = 900;
 
 /** One use registers a secret_id, and the others allow for an election. A token with this limit cannot create tokens. */
 const uses = 3;
+
+const maxAttempts = 3;
+
+/** The fake keeps requests with this marker from the faults that are set on their paths. */
+const marker = 'spare-token';
+
+/** How a response is lost. Other network errors can be those of a mock that does not know the request. */
+const lostCodes: readonly unknown[] = ['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'UND_ERR_SOCKET'];
+const lostStatuses: readonly unknown[] = [502, 504];
 
 type Created = { readonly auth: { readonly client_token: string; readonly accessor: string } };
 
@@ -26,6 +40,7 @@ export async function withSpareToken(
   root: VaultClient,
   work: (spare: VaultClient | undefined) => Promise<void>,
 ): Promise<void> {
+  if (!run.mayLoseToken) return await work(undefined);
   const ttl = `${Math.ceil(Math.min(Math.max(run.timeoutMs / 1000, minTtlSeconds), 86_400))}s`;
   const body = {
     policies: ['root'],
@@ -35,27 +50,49 @@ export async function withSpareToken(
     display_name: 'bootstrap-deliver',
   };
   const request = { route: 'PUT /auth/token/create-orphan', body, needs: ['auth.client_token'] };
-  const response = run.mayLoseToken
-    ? await optionalRequest(
-        root,
-        (_, call) => root.send(addedCheck({ ...call, ...request })),
-        run.call.signal,
-      )
-    : undefined;
-  if (response === undefined) return await work(undefined);
-  const { client_token, accessor } = (response.body as Created).auth;
-  const spare = root.withToken(client_token);
+  const { response, error } = await queryNode(
+    root,
+    (_, call) => root.send(addedCheck({ ...call, ...request }, marker)),
+    { signal: run.call.signal, nodeTimeoutMs: slowNodeTimeoutMs },
+  );
+  const spare = response && (response.body as Created).auth;
+  let hasFailed = true;
   try {
-    await work(spare);
+    await work(spare && root.withToken(spare.client_token));
+    hasFailed = false;
   } finally {
+    const note = spare ? await revoke(root, spare, ttl) : describeLoss(error, ttl);
+    // A run that throws has no report.
+    if (note !== undefined && hasFailed) warn(`bootstrapCluster: ${note}`, 'CREDENTIALS');
+    else if (note !== undefined) run.ledger.notes.push(note);
+  }
+}
+
+/** Returns a note if the server may have created the token although the request failed. */
+function describeLoss(error: VaultError | undefined, ttl: string): string | undefined {
+  if (error === undefined || (error as Partial<ResponseError>).unsent) return undefined;
+  const { status } = error as Partial<ResponseError>;
+  const isLost =
+    error.code === 'TIMEOUT' ||
+    lostStatuses.includes(status) ||
+    lostCodes.includes(transportErrorCode(error.cause));
+  if (!isLost) return undefined;
+  return `a temporary root token that nobody has may exist, because the response to its creation was lost (${error.message}). It expires within ${ttl}`;
+}
+
+/** Revokes the token, and returns a note if that fails. */
+async function revoke(root: VaultClient, auth: Created['auth'], ttl: string): Promise<string | undefined> {
+  const spare = root.withToken(auth.client_token);
+  for (let attempt = 1; ; attempt++) {
     const { error } = await queryNode(
       spare,
-      (_, call) => spare.send(addedCheck({ ...call, route: 'PUT /auth/token/revoke-self' })),
+      (_, call) => spare.send(addedCheck({ ...call, route: 'PUT /auth/token/revoke-self' }, marker)),
       { nodeTimeoutMs: slowNodeTimeoutMs },
     );
-    if (error !== undefined && error.code !== 'PERMISSION_DENIED')
-      run.ledger.notes.push(
-        `a temporary root token of this run could not be revoked (${error.message}). It expires within ${ttl}, or revoke it with auth.token.revokeAccessor('${accessor}')`,
-      );
+    if (error === undefined || error.code === 'PERMISSION_DENIED') return undefined;
+    const isTransient: boolean = error.retryable || isLeaderUnavailable(error);
+    if (attempt === maxAttempts || !isTransient)
+      return `a temporary root token of this run could not be revoked (${error.message}). It expires within ${ttl}, or revoke it with auth.token.revokeAccessor('${auth.accessor}')`;
+    await sleep(root.clock, attempt * 1000);
   }
 }

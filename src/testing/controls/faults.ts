@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { isForSpareToken } from '../server/added-requests.ts';
 import type { Buggify, BuggifySite } from './buggify.ts';
 import { aStep, aString, checkArgument, checkMembers, oneOf, positive } from './check-argument.ts';
 import type { Life } from './disposal.ts';
@@ -236,7 +237,14 @@ export class Faults {
    */
   strike(request: MatchedRequest, kvMount?: () => string | undefined): Strike {
     const mount = this.#requestFaults.length > 0 ? kvMount?.() : undefined;
-    const fault = this.#requestFaults.find(one => matchesAnyPath(one.match, request, mount) && one.strikes());
+    // A fault that names a path is meant for the program's own requests to it.
+    const isAdded = isForSpareToken(request.headers);
+    const fault = this.#requestFaults.find(
+      one =>
+        !(isAdded && one.match.path !== undefined) &&
+        matchesAnyPath(one.match, request, mount) &&
+        one.strikes(),
+    );
     if (fault !== undefined) return strikeOf(fault.effect, this.#random);
     return this.#buggify === undefined ? noStrike : strikeByChance(this.#buggify);
   }

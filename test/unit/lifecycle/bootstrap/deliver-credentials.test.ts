@@ -4,10 +4,12 @@ import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstra
 import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
 import { findRootTokens } from '../../../../src/seal/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 import { init, runningServers } from './servers.ts';
 
 const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
 const createOrphan = { path: '/v1/auth/token/create-orphan' };
+const revokeSelf = { path: '/v1/auth/token/revoke-self' };
 
 /** Runs that share one credential store. `before` runs in `deliver`, before it stores anything. */
 function replicas() {
@@ -26,7 +28,25 @@ function replicas() {
     },
     admin: () => logIn('admin'),
   });
-  return { ...servers, plan, logIn };
+  /** Sets a fault on the spare token's requests to a path, which a fault that names the path does not match. */
+  const runWithFault = (
+    { path }: { path: string },
+    fail: (faults: ReturnType<typeof servers.fake.faults.on>) => { remove(): void },
+    { times = Number.POSITIVE_INFINITY, before = (): void => {} } = {},
+  ) => {
+    const { fake, root, token } = servers;
+    const vault = new VaultClient({
+      address: root.nodes[0] as string,
+      clock: root.clock,
+      async transport(request) {
+        const isHit = request.method === 'PUT' && request.path === path && times-- > 0;
+        const fault = isHit ? fail(fake.faults.on({})) : undefined;
+        return await fake.transport(request).finally(() => fault?.remove());
+      },
+    });
+    return bootstrapCluster([{ id: 'node1', vault }], { init, onKeys() {}, ...plan(before) }, { token });
+  };
+  return { ...servers, plan, logIn, runWithFault };
 }
 
 describe('a bootstrap whose root token is revoked by another run', () => {
@@ -98,17 +118,66 @@ describe('the spare token of a bootstrap', () => {
   });
 
   it.each([400, 403, 404, 500])('is done without if its creation gets a %i', async status => {
+    const report = await replicas().runWithFault(createOrphan, on => on.respond(status));
+    expect(report).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+
+  it('is not reported if a mock throws at its creation', async () => {
+    const report = await replicas().runWithFault(createOrphan, () => {
+      throw new Error('no mock matches');
+    });
+    expect(report).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+  });
+
+  it.each(['after-commit', { midBody: 5 }] as const)(
+    'is reported if the response to its creation is lost (%j)',
+    async phase => {
+      const { runWithFault, logIn } = replicas();
+      const { nextSteps } = await runWithFault(createOrphan, on => on.reset(phase), { times: 1 });
+      expect(await findRootTokens(await logIn('admin'))).toHaveLength(1);
+      expect(nextSteps).toEqual([expect.stringContaining('900s')]);
+    },
+  );
+
+  it('is revoked after a brief outage', async () => {
+    const { runWithFault, logIn } = replicas();
+    const { nextSteps } = await runWithFault(revokeSelf, on => on.respond(503), { times: 2 });
+    expect([nextSteps, await findRootTokens(await logIn('admin'))]).toEqual([[], []]);
+  });
+
+  it('is named in a warning if it cannot be revoked and deliver throws', async () => {
+    const { runWithFault, root } = replicas();
+    const warnings = captureWarnings();
+    const before = (): never => {
+      throw new Error('the store is down');
+    };
+    await expect(runWithFault(revokeSelf, on => on.respond(500), { before })).rejects.toThrow(
+      'the store is down',
+    );
+    const [left] = await findRootTokens(root);
+    expect(warnings).toEqual([expect.stringContaining(left?.accessor as string)]);
+  });
+
+  it("uses up no fault that is meant for the program's own requests", async () => {
     const { run, plan, fake } = replicas();
-    fake.faults.on(createOrphan).respond(status);
-    expect(await run(plan())).toMatchObject({ rootTokenRevoked: true, nextSteps: [] });
+    const creation = fake.faults
+      .on({ method: 'POST', ...createOrphan })
+      .respond(400)
+      .times(1);
+    fake.faults
+      .on({ method: 'POST', ...revokeSelf })
+      .respond(400)
+      .times(1);
+    const error = await failure(run({ ...plan(), admin: undefined, revokeRootToken: true, configure() {} }));
+    expect([error.code, creation.struck]).toEqual(['INVALID_REQUEST', 0]);
   });
 
   it('is named in the next steps if it cannot be revoked', async () => {
-    const { run, plan, fake, logIn } = replicas();
-    fake.faults.on({ path: '/v1/auth/token/revoke-self' }).respond(500).times(1);
-    const { nextSteps } = await run(plan());
-    const [left] = await findRootTokens(await logIn('admin'));
-    expect(nextSteps).toEqual([expect.stringContaining(left?.accessor as string)]);
+    const { runWithFault, logIn } = replicas();
+    const { nextSteps } = await runWithFault(revokeSelf, on => on.respond(500));
+    const left = await findRootTokens(await logIn('admin'));
+    expect(nextSteps).toHaveLength(2);
+    for (const { accessor } of left) expect(nextSteps).toContainEqual(expect.stringContaining(accessor));
   });
 
   it('is not created for a plan that keeps the root token', async () => {
