@@ -73,7 +73,7 @@ function desiredChange(
     return {
       fromMs: peer.downSinceMs + config.dead_server_last_contact_threshold * 1000,
       run: atMs => {
-        state.peers = state.peers.filter(one => one !== peer);
+        group.remove(peer);
         world.onEvent({ atMs, kind: 'removed', node: peer.id });
         statusChanged(world, atMs);
       },

@@ -157,7 +157,7 @@ export function removePeer(active: FakeNode, id: string): void {
   if (peer.voter && group.voters().length === 1) {
     throw new ErrorResponse(500, '1 error occurred:\n\t* need at least one voter in configuration: {[]}\n\n');
   }
-  group.state.peers = group.state.peers.filter(one => one !== peer);
+  group.remove(peer);
   const now = world.clock.now();
   const removed = world.nodes.find(node => node.id === id && node.group === group);
   if (removed && !world.facts.openbao) removed.state.removalAtMs = now + world.timing.removalMs;

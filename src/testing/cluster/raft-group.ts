@@ -46,6 +46,8 @@ const defaultAutopilot: AutopilotConfig = {
 /** The state of raft, without the storage. Plain data. */
 export interface GroupState {
   peers: Peer[];
+  /** The index at which a member was last removed. It shows a restore that the members have changed since a snapshot. */
+  configurationIndex?: number;
   term: number;
   /** The active node, or `undefined` if there is none. */
   activeId: string | undefined;
@@ -102,6 +104,11 @@ export class RaftGroup {
 
   peer(id: string): Peer | undefined {
     return this.state.peers.find(peer => peer.id === id);
+  }
+
+  remove(peer: Peer | undefined): void {
+    this.state.peers = this.state.peers.filter(one => one !== peer);
+    this.state.configurationIndex = this.index();
   }
 
   voters(): readonly Peer[] {

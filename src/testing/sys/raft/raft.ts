@@ -206,7 +206,7 @@ function takeSnapshot(call: AnyCall): LogicalResponse {
     {
       index: group.index(),
       term: group.state.term,
-      configurationIndex: 1,
+      configurationIndex: group.state.configurationIndex ?? 1,
       servers: group.state.peers.map(({ id, address, voter }) => ({ id, address, voter })),
     },
     snapshotEntries(group.store, rootKey, world),
