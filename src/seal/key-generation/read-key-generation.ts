@@ -3,7 +3,7 @@ import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { snapshotEntries } from '../../raft/archive/snapshot-entries.ts';
 import type { KeyMark } from './key-mark.ts';
-import { coreKeyRecords, keyGenerationOfRecords, type RecordSelection } from './key-records.ts';
+import { coreKeyRecords, keyGenerationOfRecords } from './key-records.ts';
 
 /**
  * Returns the current key generation of a cluster. `generation` is missing if no snapshot can be read.
@@ -11,41 +11,26 @@ import { coreKeyRecords, keyGenerationOfRecords, type RecordSelection } from './
  * @param leader - A client of the active node.
  */
 export async function readKeyGeneration(leader: VaultClient, signal?: AbortSignal): Promise<KeyMark> {
-  return (await readClusterKeys(leader, signal)).mark;
-}
-
-export interface ClusterKeyRecords {
-  readonly mark: KeyMark;
-  readonly records: ReadonlyMap<string, Uint8Array> | undefined;
-}
-
-/** Returns the key generation together with the storage records that it was computed from. */
-export async function readClusterKeys(
-  leader: VaultClient,
-  signal: AbortSignal | undefined,
-  selection?: RecordSelection,
-): Promise<ClusterKeyRecords> {
   const { cluster_id: clusterId, type, n, t, storage_type } = await leader.sys.sealStatus({ signal });
-  const records = storage_type === 'raft' ? await readCoreRecords(leader, signal, selection) : undefined;
+  const records = storage_type === 'raft' ? await readCoreRecords(leader, signal) : undefined;
   const mark = records && keyGenerationOfRecords(records, clusterId);
-  return { mark: mark ?? { clusterId, seal: type, shares: n, threshold: t }, records };
+  return mark ?? { clusterId, seal: type, shares: n, threshold: t };
 }
 
 /**
  * Returns the records that describe the keys, or `undefined` if no snapshot can be read. The download ends as soon as
- * the selection is complete.
+ * they are complete.
  */
 export async function readCoreRecords(
   leader: VaultClient,
   signal: AbortSignal | undefined,
-  selection: RecordSelection = coreKeyRecords,
 ): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
   const records = new Map<string, Uint8Array>();
   try {
     const snapshot = await leader.raft.snapshot({ signal });
     for await (const { key, value } of snapshotEntries(snapshot, { ...nativeChecksums, signal })) {
-      if (selection.includes(key)) records.set(key, value);
-      if (selection.isComplete(key)) break;
+      if (coreKeyRecords.includes(key)) records.set(key, value);
+      if (coreKeyRecords.isComplete(key)) break;
     }
     return records;
   } catch (error) {
