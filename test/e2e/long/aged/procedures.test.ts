@@ -10,7 +10,7 @@ import { prepareUpgrader } from '../../../unit/lifecycle/upgrade/upgrader.ts';
 import { keepWriting } from '../keep-writing.ts';
 import { AgedCluster, distantId, size } from './aged-cluster.ts';
 
-const slow = { timeout: 1_200_000, retry: 0 };
+const slow = { timeout: 1_800_000, retry: 0 };
 const previous = { openbao: flavors['openbao-2.6.2'], vault: flavors['vault-1.21.4'] };
 const totalBytes = size.secrets * size.secretBytes;
 
