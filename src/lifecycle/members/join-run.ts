@@ -22,9 +22,11 @@ import { discardChallenge } from './join-challenge.ts';
 import {
   clusterSealed,
   isHalfJoined,
+  isRemoved,
   isRetryable,
   joinAdvice,
   maxMisconfiguredJoins,
+  removedItselfAdvice,
 } from './join-failure.ts';
 import { type Join, type JoinOptions, type JoinPlan, placeOfTls } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
@@ -98,10 +100,9 @@ export class JoinRun {
 
   #missing(): string {
     const sealed = this.#joined?.failure ?? this.#tracker.adviceIfSealed();
-    const advice = isShamir(this.#target) ? '' : `. ${sealKeyAdvice}`;
+    const advice = isShamir(this.#target) ? '; its log says why' : `. ${sealKeyAdvice}`;
     return (
-      [this.#problem, sealed].filter(Boolean).join('; ') ||
-      `${addressOf(this.node)} did not join; its log says why${advice}`
+      [this.#problem, sealed].filter(Boolean).join('; ') || `${addressOf(this.node)} did not join${advice}`
     );
   }
 
@@ -110,6 +111,7 @@ export class JoinRun {
     if (!this.#tracker.joinRequested || isAboutNodeId(error) || error instanceof InitHalfDoneError)
       return error;
     if (this.#isSilent) withUnfinished(error, hungJoinAdvice);
+    if (this.isEmpty && isRemoved(error)) withUnfinished(error, removedItselfAdvice);
     return withUnfinished(error, `The join of ${this.node.id} is unfinished`);
   }
 

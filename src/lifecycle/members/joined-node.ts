@@ -75,7 +75,7 @@ export class JoinedNode {
       }
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED') throw error;
-      const message = `${this.#vault.nodes[0]} has joined, and does not take the shares yet, as when it replays the log from before a rekey (${error.message})`;
+      const message = `${this.#vault.nodes[0]} has joined, and does not take the shares yet, as when it replays the log from before a rekey (${error.message}). That can take longer than "timeoutMs"; the leader's log shows whether it stalls`;
       if (message !== this.failure) this.#onFailure(amendError(error, { message }));
       this.failure = message;
     }

@@ -89,7 +89,10 @@ function stateOf({ seal, active }: NodeWithSeal): UnsealClusterNode['state'] {
 function nextSteps(states: readonly NodeWithSeal[], outcomes: Outcomes): string[] {
   return [
     ...states.flatMap(node => stepFor(node, outcomes) ?? []),
-    ...outcomes.wrongShares.map(name => `The share of ${name} is wrong. Check that copy of it.`),
+    ...outcomes.wrongShares.map(
+      name =>
+        `${name.startsWith('shares[') ? name : `The share of ${name}`} is wrong. Check that copy of it.`,
+    ),
   ];
 }
 
@@ -104,7 +107,7 @@ function stepFor(node: NodeWithSeal, outcomes: Outcomes): string | undefined {
   }
   if (seal === undefined) {
     const error = node.error as VaultError;
-    return `${describeFailure(address, error)}. ${isOutage(error) ? 'Start' : 'Fix'} it, and check its seal.`;
+    return `${describeFailure(address, error)}. ${isOutage(error) ? 'Start or restart' : 'Fix'} it, and check its seal.`;
   }
   if (!seal.initialized)
     return `${address} is not initialized. If it was a member, check its data directory; otherwise join it to the cluster.`;

@@ -166,3 +166,26 @@ it.each([
   const { message } = await failure(joinNode(node, { member: vault }, { timeoutMs: 2000 }));
   expect([message.includes('same key'), message.includes('leaderApiAddress')]).toEqual([isBlamed, !isBlamed]);
 });
+
+it('explains why a new Vault node marks itself as removed, but not for one that was removed before', async () => {
+  const cluster = clusterWithSpare({ flavor: 'vault-2.0', timing: { joinUnsealMs: never } });
+  const transport: Transport = async request => {
+    const response = await cluster.fake.transport(request);
+    if (!request.path.endsWith('/seal-status')) return response;
+    const isListed = (await cluster.vault.raft.configuration()).servers.length === 4;
+    const status = { ...JSON.parse(await response.text()), removed_from_cluster: isListed };
+    return { ...response, header: name => response.header(name), text: async () => JSON.stringify(status) };
+  };
+  const [address] = cluster.node.vault.nodes as [string];
+  const node = { id: 'node4', vault: new VaultClient({ address, transport, clock: cluster.vault.clock }) };
+  const add = () => failure(addNode(cluster.vault, node, cluster.join));
+  expect((await add()).message).toContain('trailing_logs');
+  expect((await add()).message).toMatch(/was removed(?!.*trailing_logs)/);
+});
+
+it('advises a longer timeoutMs if a node is still replaying the log from before a rekey', async () => {
+  const cluster = afterRekey(5000, never);
+  expect((await failure(addNode(cluster.vault, cluster.node, cluster.join))).message).toContain(
+    '"timeoutMs"',
+  );
+});
