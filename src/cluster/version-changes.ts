@@ -51,9 +51,9 @@ export const versionChanges: readonly VersionChange[] = [
 ];
 
 /*
- * The sources of the next two tables are the release notes that `known-defects.ts` links to, and this page with the files
- * that it includes:
- * https://github.com/hashicorp/web-unified-docs/blob/1bd7f4b10f82e997d743e75a7d3124b312cfe2d8/content/vault/v2.x/content/docs/updates/important-changes.mdx
+ * The sources of the next two tables are the release notes that `known-defects.ts` links to, and Vault's page
+ * "Important changes" for 2.x, with the files that it includes, at this revision:
+ * https://github.com/hashicorp/web-unified-docs/tree/1bd7f4b10f82e997d743e75a7d3124b312cfe2d8
  */
 const templateChanges: readonly TemplateChange[] = [
   { product: 'openbao', since: ['2.6.0'], characters: ['/', '+', '*'], loses: 'rule' },
