@@ -116,6 +116,12 @@ export class Network {
     if (id !== 'node4') this.restarts++;
   }
 
+  /** Stops a drill's server, unless a slip has put a member in its place. */
+  stopSpare(address: string): void {
+    const { fake, id } = this.#machines.get(address)!;
+    if (id === 'node4') fake.kill(id);
+  }
+
   client([address = '', ...nodes]: readonly string[], token?: string): VaultClient {
     const first = movingClock(this.#fakes[0] as Fake);
     const clock: Clock = {

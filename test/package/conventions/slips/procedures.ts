@@ -364,7 +364,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       return lifecycle.restoreDrill({
         source: given.snapshot,
         shares: given.shares,
-        start: async () => ({ nodes, stop: async () => {} }),
+        start: async () => ({ nodes, stop: async () => network.stopSpare(given.spare.address) }),
         login: node => node.withToken(given.token),
         canary: async () => true,
       });
