@@ -75,7 +75,7 @@ export function isRemoved(error: unknown): boolean {
 /** Vault checks each second whether its raft configuration lists it, and the old ones in the log do not. */
 export const removedItselfAdvice: string =
   'If nobody has removed it, it has replayed the raft log too slowly, at which Vault marks a new node as removed. ' +
-  "Use a faster link, or first restart the members with trailing_logs = 10 and take a backup, so that the leader compacts its log and sends a snapshot";
+  'Use a faster link, or first restart the members with trailing_logs = 10 and take a backup, so that the leader compacts its log and sends a snapshot';
 
 /** Returns whether a retry can help, as after an election, or when a challenge was lost with its leader. */
 export function isRetryable(error: unknown): error is VaultError {
