@@ -1,5 +1,4 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { isForSpareToken } from '../server/added-requests.ts';
 import type { Buggify, BuggifySite } from './buggify.ts';
 import { aStep, aString, checkArgument, checkMembers, oneOf, positive } from './check-argument.ts';
 import type { Life } from './disposal.ts';
@@ -289,4 +288,9 @@ function isBroken(fault: StorageFault, node: string): boolean {
 
 function withSlash(device: string): string {
   return device.endsWith('/') ? device : `${device}/`;
+}
+
+/** Returns whether a request creates or revokes a bootstrap's spare token, on a path that programs use themselves. */
+function isForSpareToken(headers: Readonly<Record<string, string>> = {}): boolean {
+  return headers['x-requested-with']?.startsWith('vault-lifecycle/check/spare-token/') === true;
 }

@@ -20,11 +20,6 @@ export function addedRequestRandom(
   return random;
 }
 
-/** Returns whether a request creates or revokes a bootstrap's spare token, on a path that programs use themselves. */
-export function isForSpareToken(headers: Readonly<Record<string, string>> = {}): boolean {
-  return checkMarker.exec(headers['x-requested-with'] ?? '')?.[1] === 'spare-token';
-}
-
 /** These checks drew from the seeded sequence when they were released, so the IDs after them depend on it. */
 function isInReleasedSequence(core: Core, path: string, name: string | undefined): boolean {
   if (path === 'sys/step-down') return name !== 'upgradeCluster';
