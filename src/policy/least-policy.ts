@@ -46,8 +46,8 @@ export function leastPolicy(entries: readonly AuditLogEntry[], options?: CallerF
  *
  * @example
  * ```ts
- * const fake = createFakeVault({ rootToken: 'root' });
- * const client = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
+ * const fake = createFakeVault();
+ * const client = new VaultClient(fake.clientOptions);
  * await client.kv('secret').write('app', { mode: 'on' });
  * console.log(leastPolicy(fake.requests.needs()));
  * ```

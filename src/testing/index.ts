@@ -3,7 +3,7 @@
 export type { Listening, ListenOptions, TlsFiles } from './adapters/listen.ts';
 export type { AuditTap, AuditWhich } from './api/audit-tap.ts';
 export type { FakeClusterNode } from './api/cluster-node.ts';
-export { Fake } from './api/fake.ts';
+export { Fake, type FakeClientOptions } from './api/fake.ts';
 export { createFakeCluster, FakeCluster, type FakeInitResult } from './api/fake-cluster.ts';
 export type { FakeClusterOptions, FakeOptions, FakeVaultOptions } from './api/fake-options.ts';
 export { createFakeVault, type FakeKeys, FakeVault } from './api/fake-vault.ts';

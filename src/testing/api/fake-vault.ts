@@ -92,7 +92,7 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
 
   /** Mounts KV v2 at `secret/` and replaces the root token with the chosen one, as `-dev` does. */
   #makeDev(rootToken: string, chosen: string | undefined): string {
-    const { core } = this.#node;
+    const { core, group } = this.#node;
     const secret = core.mounts.add({
       path: 'secret/',
       type: 'kv',
@@ -112,6 +112,7 @@ export class FakeVault<F extends FakeFlavor = Flavor> extends Fake<F> {
       namespace: rootNamespace,
     });
     core.tokens.revoke(first);
+    if (group) group.state.rootToken = chosen;
     return chosen;
   }
 }
@@ -128,7 +129,7 @@ export function checkShares(
 /**
  * Creates a fake Vault or OpenBao server in this process. It needs no ports, timers or files.
  *
- * Connect to it with `vault.fetch`, with `vault.transport` for the client, with `vault.agent()` for
+ * Connect to it with `vault.fetch`, with `vault.clientOptions` for the client, with `vault.agent()` for
  * `node:http`, through MSW, or on a real port after `vault.listen()`. Control time with `vault.clock`, and
  * inject failures with `vault.faults`.
  *
@@ -137,9 +138,9 @@ export function checkShares(
  *
  * @example
  * ```ts
- * const fake = createFakeVault({ rootToken: 'root' });
+ * const fake = createFakeVault();
  * fake.seed({ kv: { 'secret/app': { mode: 'on' } } });
- * const client = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
+ * const client = new VaultClient(fake.clientOptions);
  * console.log((await client.kv('secret').get('app')).data);
  * ```
  */

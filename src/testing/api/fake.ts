@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Agent, AgentOptions } from 'node:http';
+import type { Clock } from '../../core/clock.ts';
 import { durationMs } from '../../core/duration.ts';
 import type { Transport } from '../../http/transport.ts';
 import { fakeAgent } from '../adapters/agent.ts';
@@ -25,6 +26,17 @@ import { mountStub, type StubEngine, type StubHandler } from './stub-engine.ts';
 
 /** A promise, unless the argument is `any`, such as parsed JSON, which may or may not have `writes`. */
 type Seeding<Fixture> = unknown extends Fixture ? Fixture : Promise<void>;
+
+/** The options that connect a `VaultClient` to a fake. */
+export interface FakeClientOptions {
+  readonly address: string;
+  /** The other nodes of a cluster. */
+  readonly nodes: readonly string[];
+  readonly transport: Transport;
+  /** The initial root token, or `undefined` until the fake is initialized. */
+  readonly token: string | undefined;
+  readonly clock: Clock;
+}
 
 /**
  * The base class of `FakeVault` and `FakeCluster`.
@@ -81,6 +93,22 @@ export class Fake<F extends FakeFlavor = Flavor> implements AsyncDisposable {
     this.transport = fakeTransport(this.world);
     // This is what `console.log` and test reporters show.
     Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), { value: () => this.toString() });
+  }
+
+  /**
+   * The options for a client of this fake, with its root token and its clock. Read it after a cluster is
+   * initialized, and after `listen`, which changes the addresses.
+   *
+   * @example
+   * ```ts
+   * const client = new VaultClient(createFakeVault().clientOptions);
+   * ```
+   */
+  get clientOptions(): FakeClientOptions {
+    const { nodes } = this.world;
+    const [address = '', ...others] = nodes.map(node => node.url);
+    const token = nodes.find(node => node.group)?.group?.state.rootToken;
+    return { address, nodes: others, transport: this.transport, token, clock: this.clock.forClient };
   }
 
   /**

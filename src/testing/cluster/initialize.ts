@@ -50,6 +50,7 @@ export function initialize(node: FakeNode, config: SealConfig): Initialized {
     },
   ];
   group.state.term = 2;
+  group.state.rootToken = entry.id;
   if (world.storageType === 'raft')
     group.state.raftTlsKey = newRaftTlsKey(group, {
       term: 0,

@@ -46,6 +46,8 @@ const defaultAutopilot: AutopilotConfig = {
 /** The state of raft, without the storage. Plain data. */
 export interface GroupState {
   peers: Peer[];
+  /** The initial root token, for `clientOptions`. */
+  rootToken?: string;
   /** The index at which a member was last removed. It shows a restore that the members have changed since a snapshot. */
   configurationIndex?: number;
   term: number;
