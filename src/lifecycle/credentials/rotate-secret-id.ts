@@ -10,8 +10,10 @@ import { formOf } from '../../core/options/form.ts';
 import { readPlan } from '../../core/options/read-plan.ts';
 import { cannot, type OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
+import { warn } from '../../core/warn.ts';
 import { secretIdLimits, withRoleLimits } from '../../http/request/check-limits.ts';
 import type { CallOptions } from '../../routes.ts';
+import { TrackedSecret } from './tracked-secret.ts';
 import { untilSecretIdReplicated, verifySecretId } from './verify-secret-id.ts';
 
 export interface RotateSecretIdOptions extends CallOptions {
@@ -23,8 +25,8 @@ export interface RotateSecretIdOptions extends CallOptions {
   /** The parameters of the new secret_id: TTL, number of uses and metadata. */
   readonly request?: SecretIdRequest | undefined;
   /**
-   * Stores the new secret_id where its consumers read it. It is awaited. If it throws, the old secret_id is
-   * kept and the new one is destroyed.
+   * Stores `secretId.reveal()` where its consumers read it. It is awaited. If it throws, the old secret_id is
+   * kept and the new one is destroyed. If it only turns the `Secret` into text, which is `[secret]`, both are kept.
    */
   readonly store: (secretId: Secret, accessor: string) => void | Promise<void>;
 }
@@ -49,12 +51,12 @@ export interface RotatedSecretId {
    */
   readonly provedBy: 'login' | 'lookup';
   /**
-   * False if there was no old secret_id, or if it could not be destroyed, in which case `problem` says why.
+   * False if there was no old secret_id, or if it was not destroyed, in which case `problem` says why.
    */
   readonly oldDestroyed: boolean;
   /** The accessor of the old secret_id, if that is still valid. Destroy it with `destroySecretIdAccessor`. */
   readonly oldAccessor?: string | undefined;
-  /** Why the old secret_id could not be destroyed. */
+  /** Why the rotation is incomplete. */
   readonly problem?: string | undefined;
 }
 
@@ -110,6 +112,7 @@ export async function rotateSecretId(
   const created = await create(api, role, request, call);
   const accessor = created.secret_id_accessor;
   const secretId = new Secret(created.secret_id);
+  const delivered = new TrackedSecret(created.secret_id);
   let provedBy: RotatedSecretId['provedBy'];
   try {
     provedBy = await verifySecretId(
@@ -118,9 +121,18 @@ export async function rotateSecretId(
       { role, secretId, uses: created.secret_id_num_uses, request },
       call,
     );
-    await store(secretId, accessor);
+    await store(delivered, accessor);
   } catch (error) {
     throw await rollBack(leader, api, { role, secretId, accessor }, error);
+  }
+  // The new one stays valid too, because `store` may have logged the object and kept it.
+  if (delivered.gaveOnlyPlaceholder) {
+    const problem =
+      `rotateSecretId: "store" may have saved the text "[secret]" in place of the new secret_id of role "${role}", ` +
+      'so no secret_id was destroyed. Make it save secretId.reveal(), and repeat the rotation. ' +
+      `Then destroy this run's secret_id with destroySecretIdAccessor('${role}', '${accessor}')`;
+    warn(problem, 'CREDENTIALS');
+    return { accessor, provedBy, oldDestroyed: false, oldAccessor, problem };
   }
   if (old === undefined) return { accessor, provedBy, oldDestroyed: false };
   try {
