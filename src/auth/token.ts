@@ -20,10 +20,12 @@ import { renewOptions } from '../http/request/renew-options.ts';
 import type { RequestOptions } from '../http/request/route.ts';
 import { uncached } from '../http/request/uncached.ts';
 import { wrapping, wrappingOptions } from '../http/request/wrapping-options.ts';
+import { warnOfIdentityPolicies } from '../http/response/inherited-policies.ts';
 import { listKeys } from '../http/response/list-keys.ts';
 import { warnOfNoEffect } from '../http/response/unsupported-fields.ts';
 import { wrapInfo } from '../http/response/wrap-info.ts';
 import type { CallOptions, Requester } from '../routes.ts';
+import { inheritedIdentityPolicies } from './inherited-identity.ts';
 import type { TokenCreateRequest, TokenInfo, TokenRole, TokenRoleRequest } from './routes.ts';
 
 type CreateRequest = WithSecrets<TokenCreateRequest, 'id'>;
@@ -78,6 +80,8 @@ export class TokenApi {
    * Creates a token and returns it. It is a child of this client's own token and is revoked with it, unless
    * `orphan` is true. With `role`, the rules of that token role apply.
    *
+   * A child also has the policies of your entity and its groups, whatever `policies` says. See `docs/tokens.md`.
+   *
    * Request: `POST /auth/token/create`, `create-orphan` or `create/{role}`. Permissions: update. Retries: only when
    * nothing was sent. If the response is lost, the token stays valid until it expires.
    *
@@ -107,7 +111,15 @@ export class TokenApi {
     const body = checkedRequest(request, Object.assign({}, options, { role: options?.role, ttl: undefined }));
     const own = readCall('token.createWrapped', options, createWrappedOptions, this.#requester);
     checkRequest('token.createWrapped', body ?? {}, '{ policies, ttl }');
-    return wrapInfo(await this.#create(body, wrapping(own)));
+    const call = wrapping(own);
+    const identity_policies = await inheritedIdentityPolicies(this.#requester, body, own);
+    const wrapped = wrapInfo(await this.#create(body, call));
+    warnOfIdentityPolicies(
+      'token.createWrapped',
+      { identity_policies, token_policies: body?.policies },
+      'may have',
+    );
+    return wrapped;
   }
 
   /**

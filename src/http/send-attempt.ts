@@ -14,7 +14,7 @@ import { hasHeader, mergeHeaders } from './request/headers.ts';
 import { alwaysRedirects } from './request/node-routes.ts';
 import { exchangeOf, headersOf, type PreparedRequest, transportRequest } from './request/prepare.ts';
 import { warnOfIgnoredParameters } from './response/ignored-parameters.ts';
-import { warnOfInheritedRoot } from './response/inherited-root.ts';
+import { warnOfInheritedPolicies } from './response/inherited-policies.ts';
 import { readResponse } from './response/read-response.ts';
 import { receive } from './response/receive.ts';
 import { emitServerWarnings } from './response/server-warnings.ts';
@@ -139,7 +139,7 @@ export async function sendAttempt(context: Context, next: NextAttempt): Promise<
         warnOfIgnoredParameters(call, body);
         if (!(result instanceof Error)) emitServerWarnings(call, warnings);
       }
-      warnOfInheritedRoot(call, body);
+      warnOfInheritedPolicies(request, body);
       warnOfShadowedFields(request);
     }
     if (isObserved) {

@@ -1,0 +1,33 @@
+import { propertiesOf } from '../core/properties-of.ts';
+import { addedCheck } from '../http/request/added-check.ts';
+import type { Call } from '../http/request/call.ts';
+import { isMeantToBeLimited } from '../http/response/inherited-policies.ts';
+import type { CallOptions, Requester } from '../routes.ts';
+import type { TokenCreateRequest } from './routes.ts';
+
+const maxLookupMs = 2000;
+
+/**
+ * Returns the `identity_policies` that a token would inherit although it is meant to be limited, because a wrapped
+ * response does not show them. A failed lookup is ignored, because it only serves a warning.
+ */
+export async function inheritedIdentityPolicies(
+  vault: Requester,
+  request: Pick<TokenCreateRequest, 'policies' | 'no_parent'> | undefined,
+  options: CallOptions & { readonly role?: string | undefined; readonly orphan?: boolean | undefined },
+): Promise<unknown> {
+  const { role, orphan, signal } = options;
+  const isOrphan = role === undefined && (orphan || request?.no_parent);
+  if (isOrphan || !isMeantToBeLimited(request, role !== undefined)) return undefined;
+  const timeoutMs = Math.min(options.timeoutMs ?? maxLookupMs, maxLookupMs);
+  const read = async (call: Call): Promise<Readonly<Record<string, unknown>>> => {
+    const reply = await vault
+      .send(addedCheck({ ...call, signal, timeoutMs, repeat: 'never' }))
+      .catch(() => undefined);
+    return propertiesOf(propertiesOf(reply?.body).data);
+  };
+  const { identity_policies } = await read({ route: 'GET /auth/token/lookup-self' });
+  if (!identity_policies || role === undefined) return identity_policies;
+  const settings = await read({ route: 'GET /auth/token/roles/{role}', params: { role } });
+  return settings['orphan'] ? undefined : identity_policies;
+}
