@@ -66,6 +66,7 @@ export function createPgPool<Config extends object | undefined, Pool extends obj
   const instance =
     typeof Pool === 'function' &&
     new Pool({ maxLifetimeSeconds: defaultLifetimeSeconds, ...config } as Config);
+  if (instance && isTestDouble(instance)) return instance;
   if (!instance || !('Client' in instance))
     throw new InvalidInputError('Pool', 'must be the class Pool of "pg"');
   const pool = instance as unknown as PgPool;
@@ -78,6 +79,15 @@ export function createPgPool<Config extends object | undefined, Pool extends obj
   routeThrough(checkout, pool);
   takeOverLimits(checkout, pool);
   return instance;
+}
+
+/**
+ * A mock and pg-mem's pool have no client class, and so no login to manage. Neither have `pg.Client` and the pools for
+ * MySQL, but those would connect without the credentials.
+ */
+function isTestDouble(pool: object): boolean {
+  const has = (name: string): boolean => name in pool;
+  return ['query', 'connect'].some(has) && !['Client', 'connectionParameters', 'getConnection'].some(has);
 }
 
 function routeThrough(checkout: PoolCheckout, pool: PgPool): void {

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import pg from 'pg';
 import { expect, it, vi } from 'vitest';
 import { addCleanup } from '../../../../src/core/session-cleanup.ts';
 import { pgPool } from '../../../../src/engines/database/index.ts';
@@ -43,6 +44,29 @@ it('pgPool preserves the `query` spy of a mocked Pool', async () => {
   const pool = pgPool(Pool, lease, {});
   await pool.query('SELECT 1');
   expect(pool.query).toHaveBeenCalledWith('SELECT 1');
+});
+
+it.each(['query', 'connect'])("pgPool leaves alone a factory's mock that has only `%s`", method => {
+  const mock = Object.freeze({ [method]: vi.fn() });
+  // biome-ignore lint/complexity/useArrowFunction: a constructor cannot be an arrow function
+  const Pool = vi.fn(function () {
+    return mock;
+  });
+  expect(pgPool(Pool, lease, {})).toBe(mock);
+});
+
+it.each([
+  ['pg.Client', pg.Client],
+  [
+    "MySQL's pool",
+    class {
+      query() {}
+      getConnection() {}
+    },
+  ],
+  ['an unrelated class', class {}],
+])('pgPool rejects %s, which would get no credentials', (_, Pool) => {
+  expect(() => pgPool(Pool as never, lease)).toThrow('Pool: must be the class Pool');
 });
 
 it('pgPool rejects the pg module in place of its Pool class', () => {
