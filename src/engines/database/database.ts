@@ -29,7 +29,7 @@ import type {
   DatabaseStaticRole,
   DatabaseStaticRoleInput,
 } from './database-types.ts';
-import { roleWithSameUser } from './role-with-same-user.ts';
+import { StaticRoleUsers } from './static-role-users.ts';
 
 const setOnRole = { ignored: 'set "default_ttl" and "max_ttl" on the role' };
 const credentialsOptions: OptionTable<CallOptions> = {
@@ -59,11 +59,13 @@ export class Database {
   readonly #endpoints: Endpoints;
   readonly #mount: string;
   readonly #session: object | undefined;
+  readonly #staticUsers: StaticRoleUsers;
 
   constructor(vault: ClientOrSession<Requester>, mount: string) {
     this.#endpoints = new Endpoints(vault, { database: mount });
     this.#mount = mount;
     this.#session = sessionOf(vault);
+    this.#staticUsers = new StaticRoleUsers(this.#endpoints);
   }
 
   /**
@@ -257,7 +259,7 @@ export class Database {
     const readOnly = ['last_vault_rotation'];
     const body = withoutFields(checked('role', role), readOnly);
     checkRole(method, body, '{ db_name, username, rotation_period }');
-    const other = wasRead(role, readOnly) && (await roleWithSameUser(this.#endpoints, name, role, own));
+    const other = wasRead(role, readOnly) && (await this.#staticUsers.originalOf(name, role, own));
     await this.#endpoints.send('POST /{+database}/static-roles/{name}', {
       ...own,
       params: { name },
@@ -280,7 +282,12 @@ export class Database {
    */
   async readStaticRole(name: string, options?: CallOptions): Promise<DatabaseStaticRole> {
     const own = this.#endpoints.readCall('database.readStaticRole', options, readingUnwrapped);
-    return await this.#endpoints.data('GET /{+database}/static-roles/{name}', { ...own, params: { name } });
+    const role = await this.#endpoints.data<DatabaseStaticRole>('GET /{+database}/static-roles/{name}', {
+      ...own,
+      params: { name },
+    });
+    this.#staticUsers.remember(name, role);
+    return role;
   }
 
   /**

@@ -1,0 +1,37 @@
+import type { CallOptions } from '../../routes.ts';
+import type { Endpoints } from '../endpoints.ts';
+import type { DatabaseStaticRole, DatabaseStaticRoleInput } from './database-types.ts';
+
+/**
+ * The database users of the static roles that a program has read from one mount. Servers let a copy of a role take
+ * over its user, and the original then returns a password that no longer works.
+ */
+export class StaticRoleUsers {
+  readonly #endpoints: Endpoints;
+  readonly #roleNames = new Map<string, string>();
+
+  constructor(endpoints: Endpoints) {
+    this.#endpoints = endpoints;
+  }
+
+  remember(name: string, role: DatabaseStaticRole): void {
+    this.#roleNames.set(userOf(role), name);
+  }
+
+  /** Returns the role that `role` was copied from, if that still has the same user. */
+  async originalOf(
+    name: string,
+    role: DatabaseStaticRoleInput,
+    options: CallOptions,
+  ): Promise<string | undefined> {
+    const original = this.#roleNames.get(userOf(role));
+    if (original === undefined || original.toLowerCase() === String(name).toLowerCase()) return undefined;
+    const route = 'GET /{+database}/static-roles/{name}';
+    const found = await this.#endpoints.check<DatabaseStaticRole>(route, { name: original }, options);
+    return typeof found === 'object' && userOf(found) === userOf(role) ? original : undefined;
+  }
+}
+
+function userOf({ db_name, username }: Pick<DatabaseStaticRoleInput, 'db_name' | 'username'>): string {
+  return `${db_name}/${username}`;
+}
