@@ -105,7 +105,11 @@ function adviceOnTls(reason: string): string {
   if (/ALTNAME|HOSTNAME/.test(reason)) {
     return 'the server\'s certificate is for another name; use that name in the address, or pass it as "tls.servername"';
   }
-  return 'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
+  const advice = 'the server\'s certificate is not trusted; pass its CA as "tls.ca" (VAULT_CACERT)';
+  // OpenSSL takes a certificate for self-signed if it has its issuer's subject and no key identifiers.
+  return reason === 'DEPTH_ZERO_SELF_SIGNED_CERT'
+    ? `${advice}. If it is self-signed or has the same subject as its CA, pass each server's own certificate there`
+    : advice;
 }
 
 /** Returns the error for a request that was aborted before this attempt, or while it was connecting to `node`. */

@@ -1,9 +1,8 @@
 import type { ConnectionOptions } from 'node:tls';
 
 /**
- * Node rejects a wildcard before a single label, so that no public CA can cover `*.com`. The CLIs accept it, and the
- * Helm charts depend on that for `*.vault-internal`. Returns the settings that do so too, for a CA that the user has
- * named.
+ * Node rejects a wildcard before a single label. The CLIs accept it, and the Helm charts depend on that for
+ * `*.vault-internal`. Returns the settings that do so too. A CA that could abuse `*.com` could also sign the exact name.
  */
 export function withShortWildcard(settings: ConnectionOptions, host: string): ConnectionOptions {
   const name = (settings.servername || host).toLowerCase();

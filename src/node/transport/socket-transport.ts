@@ -30,12 +30,11 @@ export function socketTransport(options: SocketOptions): Transport {
 
 function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOptions): Transport {
   const shared = tlsSettings(tls);
-  const hasNamedCa = tls?.ca !== undefined;
   const pools = new Map<string, Transport>();
   const watched = new WeakMap<ConnectionWatch, Transport>();
   const transportTo = (origin: string, observer?: ConnectionObserver): Transport => {
     const address = parseNodeAddress(origin);
-    const settings = hasNamedCa ? withShortWildcard(shared, address.servername) : shared;
+    const settings = withShortWildcard(shared, address.servername);
     const proxy = proxyOf?.(origin);
     const expiry = new ConnectionExpiry();
     const destination = { origin, address, settings, hasTls: tls !== undefined, maxSockets, proxy, expiry };

@@ -30,6 +30,22 @@ describe.each(transports)('with %s', (_, options) => {
     expect(await outcome(origin, { ca: authority.caPem, servername })).toContain(expected);
   });
 
+  test("a certificate with its CA's subject gets advice that works, and an unknown CA does not get it", async () => {
+    const ca = createCertificateAuthority('vault');
+    const serve = async (commonName: string) => {
+      const { certificatePem: cert, keyPem: key } = ca.issue({ commonName });
+      return {
+        cert,
+        ...(await loopback((_, response) => response.end('{"data":{}}'), { tls: { cert, key } })),
+      };
+    };
+    const [same, other] = [await serve('vault'), await serve('server')];
+    expect(await outcome(same.origin, { ca: ca.caPem })).toMatch(/subject.*own certificate/);
+    expect(await outcome(same.origin, { ca: same.cert })).toBe('works');
+    expect(await outcome(other.origin, { ca: ca.caPem })).toBe('works');
+    expect(await outcome(other.origin)).toMatch(/^(?!.*subject).*pass its CA/);
+  });
+
   test.each([
     [64, /works/],
     [66, /^(?!.*useNodeHttp).*more than 64 kB of headers/],

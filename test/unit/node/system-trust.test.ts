@@ -100,10 +100,14 @@ test("an https address from an option gets the system's CAs, although VAULT_ADDR
   expect((await new VaultClient(options).read('a')).data).toEqual({});
 });
 
-test('a CA of the system cannot cover a whole top-level domain', async () => {
-  const { environment } = await serve(company.issue({ dnsNames: ['*.test'] }));
-  const vault = new VaultClient(fromEnv({ ...environment, VAULT_TLS_SERVER_NAME: 'vault.test' }));
-  await expect(vault.read('a')).rejects.toThrow('for another name');
+test.each([
+  ['vault-0.vault-internal', 'works'],
+  ['a.vault-0.vault-internal', 'another name'],
+  ['vault-0.other', 'another name'],
+])('with a CA of the system, *.vault-internal at %s: %s', async (VAULT_TLS_SERVER_NAME, expected) => {
+  const { environment } = await serve(company.issue({ dnsNames: ['*.vault-internal'] }));
+  const vault = new VaultClient(fromEnv({ ...environment, VAULT_TLS_SERVER_NAME }));
+  expect(await vault.read('a').then(() => 'works', String)).toContain(expected);
 });
 
 test('the options of fromEnv can be combined with fetch', async () => {
