@@ -24,6 +24,7 @@ import { warnOnce } from './core/warn-once.ts';
 import { parseAddress } from './http/request/build-url.ts';
 import type { Call, Reads, Reply, TokenAuthority } from './http/request/call.ts';
 import { afterLastArgument, readRawCall } from './http/request/call-options.ts';
+import type { HeadersFunction } from './http/request/dynamic-headers.ts';
 import { checkNamespace } from './http/request/headers.ts';
 import type { PathOptions, PathResponse } from './http/request/path-options.ts';
 import { isWriteMethod, parseRoute } from './http/request/route.ts';
@@ -265,9 +266,19 @@ export class VaultClient implements Requester {
 
   /** @internal Whether the token, or a gateway's credential, may depend on the caller's async context. */
   get hasCallerTokens(): boolean {
-    const { authority, pipeline } = this.#scope;
-    if (typeof pipeline.options.headers === 'function') return true;
-    return authority !== undefined && !authority.isFixed && linkedSession(this) === undefined;
+    return this.headersFunction !== undefined || this.tokenSource === 'caller';
+  }
+
+  /** @internal Whether all callers share the client's token. Without one, `headers` may supply it. */
+  get tokenSource(): 'client' | 'caller' | undefined {
+    const { authority } = this.#scope;
+    return authority && (authority.isFixed || linkedSession(this) !== undefined ? 'client' : 'caller');
+  }
+
+  /** @internal */
+  get headersFunction(): HeadersFunction | undefined {
+    const { headers } = this.#scope.pipeline.options;
+    return typeof headers === 'function' ? headers : undefined;
   }
 
   /**

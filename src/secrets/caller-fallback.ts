@@ -3,11 +3,13 @@ import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
 import { isUnauthorizedAtGateway } from '../http/errors/intermediary.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
+import { CallerBackoff, type CallersClient } from './caller-backoff.ts';
 
 export type InContext = <Result>(work: () => Result) => Result;
 
 interface Caller {
   readonly inContext: InContext;
+  readonly skipsBackoff: boolean;
 }
 
 /** Runs a request as the creator of a handle, or else as one of its callers, whose context it then receives. */
@@ -20,10 +22,6 @@ export const fallbackPatienceMs = 2000;
 const reissueOfferMs = 30_000;
 const maxReissueOffers = 16;
 
-/** Callers may all have the same invalid token. After some denials in a row, they cause one attempt a second. */
-const freeDenials = 3;
-const deniedGapMs = 1000;
-
 /**
  * A handle sends its requests in the async context of its creator, whose token may end with a job. A request that
  * calls on the handle are waiting for is then sent again in the context of those calls.
@@ -33,25 +31,25 @@ export class CallerFallback {
   readonly #callers = new Set<Caller>();
   readonly #clock: Clock;
   readonly #reissues: (() => void)[] = [];
-  #lacksToken = false;
-  #denials = 0;
-  #deniedMs = 0;
+  readonly #backoff: CallerBackoff;
 
-  constructor(client: { readonly clock: Clock; readonly hasCallerTokens?: boolean }) {
+  /** @param leftMs - Returns for how long the handle's last credentials are expected to work. */
+  constructor(client: CallersClient, leftMs: () => number = () => 0) {
     this.#clock = client.clock;
     this.#isEnabled = client.hasCallerTokens === true;
+    this.#backoff = new CallerBackoff(client, leftMs);
   }
 
   /** Whether the last request found no valid token, and a caller's should be tried now. */
   get mayHelp(): boolean {
-    if (!this.#lacksToken || this.#callers.size === 0) return false;
-    return this.#denials <= freeDenials || this.#clock.monotonicMs() >= this.#deniedMs + deniedGapMs;
+    if (this.#backoff.denial === undefined || this.#callers.size === 0) return false;
+    return this.#backoff.isDue || [...this.#callers].some(caller => caller.skipsBackoff);
   }
 
   /** Offers the token of the current async context, until it is denied or the returned function is called. */
-  offer(): () => void {
+  offer(skipsBackoff = false): () => void {
     if (!this.#isEnabled) return () => {};
-    const caller = { inContext: captureContext() };
+    const caller = { inContext: captureContext(), skipsBackoff };
     this.#callers.add(caller);
     return () => this.#callers.delete(caller);
   }
@@ -59,8 +57,11 @@ export class CallerFallback {
   /** Offers that token while `call` runs. */
   during<Result>(call: () => Promise<Result>): Promise<Result> {
     if (!this.#isEnabled) return call();
-    const withdraw = this.offer();
-    return call().finally(withdraw);
+    const run = (skipsBackoff: boolean): Promise<Result> => {
+      const withdraw = this.offer(skipsBackoff);
+      return call().finally(withdraw);
+    };
+    return this.#backoff.mayCompare ? this.#backoff.hasNewHeaders().then(run) : run(false);
   }
 
   /** Offers that token until `endReissues`, because `reissue` returns before its requests are sent. */
@@ -83,7 +84,7 @@ export class CallerFallback {
   readonly send: Send = request => (this.#isEnabled ? this.#send(request) : request());
 
   async #send<Result>(request: (asCaller?: InContext) => Promise<Result>): Promise<Result> {
-    let lacksToken = false;
+    let creatorsDenial: unknown;
     try {
       return await request();
     } catch (error) {
@@ -96,17 +97,16 @@ export class CallerFallback {
         } catch (cause) {
           if (!isCallersFailure(cause)) throw cause;
           this.#callers.delete(caller);
-          this.#denials++;
-          this.#deniedMs = this.#clock.monotonicMs();
+          this.#backoff.callerDenied();
           // A valid token that lacks a permission is the more useful error.
           if (isVaultError(cause, 'PERMISSION_DENIED') && !isInvalidTokenError(cause)) denial = cause;
         }
       }
-      lacksToken = true;
+      creatorsDenial = error;
       throw denial;
     } finally {
-      this.#lacksToken = lacksToken;
-      if (!lacksToken) this.#denials = 0;
+      if (creatorsDenial === undefined) this.#backoff.reset();
+      else this.#backoff.denial = creatorsDenial;
     }
   }
 }

@@ -96,7 +96,9 @@ export class LiveCertificate implements CertificateHandle {
     } = options;
     this.#vault = vault;
     this.#clock = vault.clock;
-    this.#callers = new CallerFallback(vault);
+    this.#callers = new CallerFallback(vault, () =>
+      this.#held.newestWorks ? (this.#state.token?.expiresMs ?? 0) - this.#time.nowMs() : 0,
+    );
     this.#config = renewalConfig(
       { operationMs, backoff, identity, renewalFraction, deniedBackoff },
       vault.random,

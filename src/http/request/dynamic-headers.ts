@@ -31,7 +31,11 @@ export async function dynamicHeaders(
     const message = `the "headers" function did not return within ${timeoutMs} ms`;
     throw failureFromTransport(annotateError(new TransportTimeout(timeoutMs, true), { message }), exchange);
   }
-  const { value } = done;
+  return readHeaders(done.value);
+}
+
+/** Validates the result of a `headers` function, and returns it as plain text. */
+export function readHeaders(value: Values): Readonly<Record<string, string>> {
   const isIterable = typeof value === 'object' && value !== null && Symbol.iterator in value;
   return clientHeaders(isIterable ? Object.fromEntries(value) : value);
 }

@@ -72,7 +72,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#host = host;
     this.#name = name;
     this.#issue = issue;
-    this.#callers = new CallerFallback(host.vault);
+    this.#callers = new CallerFallback(host.vault, () => this.#leftMs);
     this.#waiting = new ReadyWaiters(name, host.vault.clock, () => this.#lastFailure);
     this.#step({ type: 'open' });
     const { version, grant } = this.#accept(first);
@@ -228,6 +228,12 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
     return this.#state.token === undefined
       ? never
       : this.#host.nowMs() + Math.ceil(this.#versions.newest.binding.leftMs());
+  }
+
+  /** For how long the newest credentials will work. A lease ends with its token, which may be the one that is denied. */
+  get #leftMs(): number {
+    if (!this.#works(this.#versions.newest) || isVaultError(this.#problem, 'PERMISSION_DENIED')) return 0;
+    return Math.min(this.#expiresMs, this.#tokenExpiresMs) - this.#host.nowMs();
   }
 
   #works(version: LeaseVersion<Data>): boolean {

@@ -77,7 +77,9 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
     this.#host = host;
     this.#name = name;
     this.#issue = issue;
-    this.#callers = new CallerFallback(host.vault);
+    this.#callers = new CallerFallback(host.vault, () =>
+      this.#isRejected || this.#isVerifying ? 0 : this.#schedule.dueMs - host.nowMs(),
+    );
     this.#schedule = new StaticSchedule(host.staticRoleIntervalMs);
     this.#versions = new LeaseVersions(versionOf(data), { name, clock, revokeAfterMs: 0, onUnused() {} });
     this.#waiting = new ReadyWaiters(

@@ -159,6 +159,16 @@ describe.each(Object.entries({ ...refreshes, ...waits }))(
   },
 );
 
+it("a caller's token is no longer used once its call has failed", async () => {
+  const { fake, clock, endToken, callAs, senders } = await opened(refreshes['check() of a watch']!);
+  fake.faults.on({ path: 'secret/*' }).respond(400, { errors: ['rejected'] });
+  const [{ status }] = await callAs('bob');
+  fake.faults.clear();
+  await endToken('ada');
+  await clock.advance(300_000);
+  expect([status, [...senders]]).toEqual(['rejected', ['ada']]);
+});
+
 describe("a lease whose creator's token has ended", () => {
   async function issued(path = 'database/creds/app') {
     const world = await tenants();

@@ -14,6 +14,7 @@ export interface Costs {
   /** Logins and renewals that the directory rejected, and may count towards its own lockout. */
   failedBinds: number;
   tokenUses: number;
+  gatewayDenials: number;
   /** Database users and certificates. */
   issued: number;
   rotations: number;
@@ -31,13 +32,14 @@ export function noCosts({ tokenTtl, handleTtl }: History): Costs {
     failedLogins: 0,
     failedBinds: 0,
     tokenUses: 0,
+    gatewayDenials: 0,
     issued: 0,
     rotations: 0,
   };
 }
 
 /** The room for jitter is a tenth of each cost. A schedule that has shifted may also fit one more cycle into a history. */
-const extraRoom: Partial<Costs> = { logins: 1, issued: 1, rotations: 1, tokenUses: 3 };
+const extraRoom: Partial<Costs> = { logins: 1, issued: 1, rotations: 1, tokenUses: 3, gatewayDenials: 3 };
 
 /** Returns the costs that have risen by more than jitter explains. A margin may shrink by a third. */
 export function risenCosts(before: Costs, after: Costs): Cost[] {

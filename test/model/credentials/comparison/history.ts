@@ -2,6 +2,7 @@ import { Chance } from '../../fake/chance.ts';
 
 const logins = ['reusable', 'single-use', 'ldap', 'supplied', 'per-job'] as const;
 const handles = ['none', 'lease', 'static', 'rotate-on-read', 'certificate', 'watch', 'cache'] as const;
+const gateways = ['shared', 'shared, with request IDs', 'per-job'] as const;
 const ttls = [60, 300, 900, 3600, 3600, 4 * 3600, 86_400];
 
 const incidentWeights = {
@@ -20,7 +21,7 @@ const incidentWeights = {
 const withoutDirectory = { ...incidentWeights, 'directory outage': 0, 'password change': 0 };
 
 export interface Incident {
-  readonly type: keyof typeof incidentWeights;
+  readonly type: keyof typeof incidentWeights | 'gateway outage';
   /** The running time of the process since the previous incident began. */
   readonly afterMs: number;
   /** The length of an outage or a pause, or the size of a clock step. */
@@ -42,6 +43,8 @@ export interface History {
   readonly reportsRejections: boolean;
   /** Whether a gateway drops the server's warnings, including the one about the maximum TTL. */
   readonly dropsWarnings: boolean;
+  /** The credential that a `headers` function sends to a gateway. In its outage, the gateway rejects all with 401. */
+  readonly gateway?: (typeof gateways)[number];
   /** Decides the client's random numbers, so that a build that draws one more still gets the same. */
   readonly jitter: number;
   readonly incidents: readonly Incident[];
@@ -79,6 +82,22 @@ export function historyOf(seed: number): History {
       // Retries during an outage of Vault take most of the CPU time, so its length is limited.
       return { type, afterMs, lengthMs: type === 'Vault outage' ? Math.min(lengthMs, 1_800_000) : lengthMs };
     }),
+  };
+}
+
+/** Returns the history of a seed behind a gateway, which has an outage before the other incidents. */
+export function gatewayHistoryOf(seed: number): History {
+  const history = historyOf(seed);
+  const chance = new Chance(seed + 1_000_000);
+  const share = () => Math.round(history.tokenTtl * chance.next() * 1.5) * 1000;
+  return {
+    ...history,
+    // A session works outside of jobs, so it needs a shared credential.
+    gateway: chance.pick(history.login === 'per-job' ? gateways : gateways.slice(0, 2)),
+    incidents: [
+      { type: 'gateway outage', afterMs: share(), lengthMs: Math.min(share(), 1_800_000) },
+      ...history.incidents.slice(0, 1),
+    ],
   };
 }
 

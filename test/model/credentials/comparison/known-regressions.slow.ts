@@ -47,6 +47,19 @@ describe('the comparison of 0.8.0 with 0.7.0 finds', () => {
   });
 });
 
+it("the comparison of 0.9.0 with 0.8.0 finds the calls that skip the backoff under a gateway's 401", async () => {
+  const history: History = {
+    ...histories.find(
+      ({ login, handle, tokenTtl }) => login === 'reusable' && handle === 'static' && tokenTtl === 60,
+    )!,
+    gateway: 'shared',
+    incidents: [{ type: 'gateway outage', afterMs: 0, lengthMs: 180_000 }],
+    handleTtl: 10,
+  };
+  const regression = await findRegression(bad, buildClient('0.9.0', commitOf('0.9.0')), history);
+  expect(regression?.costs).toContain('gatewayDenials');
+});
+
 it('a history has the same outcome each time', async () => {
   for (const history of histories.filter(({ tokenTtl }) => tokenTtl === 300).slice(0, 10))
     expect(await play(bad, history)).toEqual(await play(bad, history));

@@ -1,6 +1,7 @@
 import type { TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
 import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { type Costs, noCosts } from './costs.ts';
+import { Gateway } from './gateway.ts';
 import type { History } from './history.ts';
 
 type Margin = 'tokenMarginMs' | 'handleMarginMs';
@@ -10,6 +11,7 @@ const refused = Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
 /** The network between a service and the server. It counts there, so that no build reports on itself. */
 export class Meter {
   readonly costs: Costs;
+  readonly gateway: Gateway;
   /** The number of outages of Vault that are under way. */
   outages = 0;
   readonly #fake: FakeVault<FakeFlavor>;
@@ -20,6 +22,7 @@ export class Meter {
 
   constructor(fake: FakeVault<FakeFlavor>, history: History) {
     this.costs = noCosts(history);
+    this.gateway = new Gateway(history);
     this.#fake = fake;
     this.#history = history;
     this.#startMs = fake.clock.now();
@@ -48,6 +51,11 @@ export class Meter {
 
   async send(request: TransportRequest): Promise<TransportResponse> {
     if (this.outages > 0) throw refused;
+    if (this.gateway.rejects(request)) {
+      this.costs.gatewayDenials++;
+      this.note('the gateway responds with 401');
+      return { status: 401, header: () => undefined, text: async () => 'Unauthorized', async *stream() {} };
+    }
     const response = await this.#fake.transport(request);
     const text = await response.text();
     const { warnings: _, ...body } = JSON.parse(text || '{}');

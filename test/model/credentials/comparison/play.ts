@@ -32,15 +32,16 @@ export async function play(build: Build, history: History): Promise<Outcome> {
   await server.setUp();
   const clock = new ProcessClock(server.fake);
   const meter = new Meter(server.fake, history);
-  const { costs } = meter;
+  const { costs, gateway } = meter;
   const vault = new build.core.VaultClient({
     address: server.fake.url,
     transport: request => meter.send(request),
+    headers: gateway.headers,
     clock,
     // The first numbers stagger renewals. Later ones scale backoff, which a constant near 0 would turn off.
     random: () => (clock.monotonicMs() === 0 ? history.jitter : 1 - (1 - history.jitter) / 3),
   });
-  const service = await startService(build, history, server, vault);
+  const service = await gateway.inJob(() => startService(build, history, server, vault));
 
   const ttlMs = history.tokenTtl * 1000;
   const begin = incidentsOf(server, clock, meter);
@@ -53,7 +54,7 @@ export async function play(build: Build, history: History): Promise<Outcome> {
       if (++step % 10 > 0) continue;
       // A call that never ends has failed too.
       costs.failedCalls++;
-      service.call().then(
+      gateway.inJob(service.call).then(
         () => costs.failedCalls--,
         error => meter.note(`a call fails: ${error.code ?? error.message}`),
       );
@@ -71,6 +72,7 @@ export async function play(build: Build, history: History): Promise<Outcome> {
   const outcome = { costs: { ...costs, rotations: server.rotations }, timeline: meter.timeline };
   await Promise.all([service.close(), clock.advance(60_000)]);
   await server.fake[Symbol.asyncDispose]();
+  gateway.close();
   return outcome;
 }
 
@@ -95,6 +97,7 @@ function incidentsOf(
   };
   return {
     'Vault outage': outageOf(meter),
+    'gateway outage': outageOf(meter.gateway),
     'directory outage': outageOf(directory),
     'password change'() {
       directory.password = 'second';

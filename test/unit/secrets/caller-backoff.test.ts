@@ -1,0 +1,100 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { certificate } from '../../../src/engines/index.ts';
+import { VaultClient } from '../../../src/index.ts';
+import { LeaseSet } from '../../../src/secrets/index.ts';
+import { createFakeVault } from '../../../src/testing/index.ts';
+import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+
+const minute = 60_000;
+const paths = { lease: 'database/creds/app', 'static role': 'database/static-creds/app' };
+type Kind = keyof typeof paths | 'certificate';
+
+/** The job "first" creates a handle for an hour, behind a gateway that takes a job's name as its credential. */
+async function behindGateway(kind: Kind, moreHeaders = (): object | Promise<object> => ({})) {
+  const job = new AsyncLocalStorage<string>();
+  onTestFinished(() => job.disable());
+  const fake = createFakeVault({ seed: 1, now: () => Date.UTC(2030, 0, 1) });
+  const clock = new PausingClock(fake);
+  let [version, requests] = [0, 0];
+  fake.stubEngine('database', ({ path }) => ({
+    data: { username: 'app', password: String(version++), ttl: 3600 },
+    ...(!path.includes('static') && { lease: { ttl: '1h', renewable: false } }),
+  }));
+  await fake.seed({
+    mounts: { pki: 'pki' },
+    writes: [
+      { path: 'pki/root/generate/internal', data: { common_name: 'CA', key_type: 'ec' } },
+      { path: 'pki/roles/app', data: { allow_any_name: true, key_type: 'ec', ttl: '1h' } },
+    ],
+  });
+  const rejected = new Set<unknown>();
+  const vault = new VaultClient({
+    address: fake.url,
+    token: fake.keys.root,
+    clock,
+    random: () => 0.9,
+    headers: async () => ({ 'X-Gateway': job.getStore()!, ...(await moreHeaders()) }),
+    async fetch(url, init) {
+      requests++;
+      const isRejected = rejected.has(new Headers(init?.headers).get('X-Gateway'));
+      return isRejected ? new Response('Unauthorized', { status: 401 }) : await fake.fetch(url, init);
+    },
+  });
+  const handle = await job.run('first', () =>
+    kind === 'certificate'
+      ? certificate(vault, { role: 'app', request: { common_name: 'app' } })
+      : new LeaseSet(vault).issue(paths[kind]),
+  );
+  const original = await handle.ready();
+
+  /** Calls `ready`, and lets a second pass. */
+  async function getsNewCredentials(name: string) {
+    const result = job.run(name, () => handle.ready({ timeoutMs: 500 })).catch(() => original);
+    await clock.advance(1000);
+    return (await result) !== original;
+  }
+  async function requestsOfCalls(seconds: number) {
+    const before = requests;
+    for (let second = 0; second < seconds; second++) await getsNewCredentials('first');
+    return requests - before;
+  }
+  return { fake, clock, rejected, getsNewCredentials, requestsOfCalls };
+}
+
+describe.each<Kind>(['lease', 'static role', 'certificate'])('ready() of a %s behind a gateway', kind => {
+  async function denied(minutes: number, moreHeaders?: () => object) {
+    const world = await behindGateway(kind, moreHeaders);
+    world.rejected.add('first');
+    await world.clock.advance(minutes * minute);
+    await world.requestsOfCalls(20);
+    return world;
+  }
+
+  it.each([
+    ['the same headers', () => ({})],
+    ['a new request ID each time', () => ({ 'X-Request-Id': crypto.randomUUID() })],
+  ])('backs off under a 401, with %s', async (_, moreHeaders) => {
+    const { requestsOfCalls } = await denied(52, moreHeaders);
+    expect(await requestsOfCalls(120)).toBeLessThanOrEqual(16);
+  });
+
+  it('serves a job with other headers during that backoff', async () => {
+    const { getsNewCredentials } = await denied(52);
+    expect([await getsNewCredentials('first'), await getsNewCredentials('second')]).toEqual([false, true]);
+  });
+
+  it('serves a caller without working credentials as soon as the gateway recovers', async () => {
+    const { rejected, getsNewCredentials } = await denied(61);
+    rejected.clear();
+    expect(await getsNewCredentials('first')).toBe(true);
+  });
+
+  it("backs off if the client's own token has ended, which no headers can replace", async () => {
+    const { fake, clock, requestsOfCalls } = await behindGateway(kind);
+    await new VaultClient(fake.clientOptions).auth.token.revokeSelf();
+    await clock.advance(61 * minute);
+    await requestsOfCalls(20);
+    expect(await requestsOfCalls(120)).toBeLessThanOrEqual(20);
+  });
+});
