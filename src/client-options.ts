@@ -85,9 +85,9 @@ export interface VaultClientOptions<HeaderSource = Readonly<Record<string, strin
    * includes the writes of others. With `any`, the node responds from the data that it has.
    *
    * After a write, OpenBao 2.7 and Vault Enterprise are sent the index of that write (Enterprise for one
-   * minute). With OpenBao 2.5 and 2.6, the client finds the active node with `sys/health` and `sys/leader`,
-   * which is not possible behind a load balancer. `any` avoids these requests. Standbys also check writes, such
-   * as check-and-set, against their own data.
+   * minute). OpenBao 2.5 and 2.6 need every node in `nodes`, so that the client can find the active one. With
+   * only a standby's address or a load balancer, their reads can be stale, even with `leader`. Standbys also
+   * check writes, such as check-and-set, against their own data.
    *
    * On PostgreSQL storage, a standby cannot tell whether it has a write, so the client makes it forward every
    * request after the first write. With storage other than raft and PostgreSQL, standbys that serve reads can

@@ -320,7 +320,7 @@ export class VaultClient implements Requester {
 
   /**
    * Returns a client with another setting of `reads` (see {@link VaultClientOptions}). Use
-   * `withReads('leader')` to read what another process just wrote.
+   * `withReads('leader')` to read what another process just wrote. OpenBao 2.5 and 2.6 need `nodes` for that.
    */
   withReads(reads: Reads): VaultClient {
     return this.#derive({ reads: checkReads(reads) });

@@ -13,7 +13,7 @@ beforeEach(async () => {
     approle: { app: { role_id: 'app', secret_id: 'app-secret', token_policies: ['app'], token_ttl: '1h' } },
     kv: { 'secret/customers/ada': { key: 'known' } },
   });
-  const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+  const vault = new VaultClient(fake.clientOptions);
   session = await openSession(vault, appRole({ roleId: 'app', secretId: 'app-secret' }));
 });
 afterEach(() => session.close());

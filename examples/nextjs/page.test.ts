@@ -53,7 +53,7 @@ test('ten visitors cost one login and one read, and none gets the password', asy
 
 test('the route handler stores a generated password once, with the session of the page', async context => {
   await using fake = createFakeVault();
-  const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+  const root = new VaultClient(fake.clientOptions);
   await passwordPolicies(root).write('app', { length: 20, rules: [{ charset: 'abcdef' }] });
   const url = await start(context, fake);
   await (await fetch(url)).text();

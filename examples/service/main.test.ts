@@ -21,7 +21,7 @@ async function start(fake: FakeVault, context: TestContext, orders: Record<strin
     policies: { app: policy },
     approle: { app: { role_id: 'app', secret_id: 'app-secret', token_policies: ['app'] } },
   });
-  const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
+  const root = new VaultClient(fake.clientOptions);
   await root.sys.mounts.enable('database', { type: 'database' });
   await database(root).writeConnection('shop', {
     plugin_name: 'postgresql-database-plugin',

@@ -14,10 +14,11 @@ const startingWith = (prefix: string): string[] => pages.filter(page => page.sta
 const groups: Readonly<Record<string, readonly string[]>> = {
   Start: ['index', 'getting-started', 'core', 'install', 'troubleshooting'],
   Services: [
+    'service',
     'calls',
     'secrets',
     'load-config',
-    'service',
+    'sessions',
     'logins',
     'tokens',
     'database',

@@ -19,7 +19,7 @@ import { type SessionOptions, sessionOptions } from './session-options.ts';
  *
  * A new login revokes the old token with its child tokens, so call `session.hold()` before you create one.
  *
- * See `docs/service.md`.
+ * See `docs/sessions.md`.
  *
  * @example
  * ```ts

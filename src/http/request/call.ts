@@ -8,7 +8,8 @@ export type RawBody = Uint8Array | (() => AsyncIterable<Uint8Array>);
 
 /**
  * The read consistency: how recent a response must be. Standbys of OpenBao 2.5 and later respond from their
- * own copy of the data, which can be stale. See `docs/failover.md#read-consistency`.
+ * own copy of the data, which can be stale. Before 2.7, the client needs every node in `nodes` to prevent
+ * that. See `docs/failover.md#read-consistency`.
  *
  * - `own-writes`: it includes all earlier writes of this client and of the clients derived from it
  *   (read-your-writes).

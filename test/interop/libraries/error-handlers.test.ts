@@ -1,4 +1,4 @@
-/** Runs the error handlers of docs/service.md in Express and Fastify. */
+/** Runs the error handlers of docs/sessions.md in Express and Fastify. */
 import { once } from 'node:events';
 import express from 'express';
 import fastify from 'fastify';
@@ -34,7 +34,7 @@ async function readWithoutPermission(): Promise<unknown> {
 }
 
 describe.each(Object.entries(frameworks))('%s', (name, start) => {
-  const handler = new Function('app', 'isVaultError', 'console', blockOf('docs/service.md', `// ${name}`));
+  const handler = new Function('app', 'isVaultError', 'console', blockOf('docs/sessions.md', `// ${name}`));
   const withHandler = (app: unknown) => handler(app, isVaultError, { error() {} });
 
   it("sends Vault's status and the secret's path to the caller by default", async () => {

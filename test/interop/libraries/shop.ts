@@ -21,14 +21,8 @@ export function blockOf(page: string, words: string): string {
   return block;
 }
 
-/** A server and a PostgreSQL with the SQL of docs/database.md, for the roles `app` and `orders`. Vault is no superuser. */
-export async function startShop(flavor: FlavorId): Promise<Shop> {
-  const [cluster, postgres] = await Promise.all([
-    startCluster({ flavor, storage: 'inmem' }),
-    startPostgres(),
-  ]);
-  const { address } = cluster.first;
-  const root = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken });
+/** Applies the SQL of docs/database.md, for the roles `app` and `orders`. Vault is no superuser. */
+export async function setUpDatabase(root: VaultClient, postgres: Postgres): Promise<void> {
   await postgres.sql('ALTER ROLE vault NOSUPERUSER CREATEROLE');
   await postgres.sql(blockOf('docs/database.md', 'NOLOGIN').replace('DATABASE shop', 'DATABASE postgres'));
   const list = /creation_statements: (\[.*?\]),\n/s.exec(blockOf('docs/database.md', 'rotateRoot'))?.[1];
@@ -36,6 +30,17 @@ export async function startShop(flavor: FlavorId): Promise<Shop> {
   await root.sys.mounts.enable('database', { type: 'database' });
   await database(root).writeConnection('shop', { ...postgres.connection, allowed_roles: ['app', 'orders'] });
   for (const name of ['app', 'orders']) await database(root).writeRole(name, role);
+}
+
+/** Starts a server and a PostgreSQL with that set-up. */
+export async function startShop(flavor: FlavorId): Promise<Shop> {
+  const [cluster, postgres] = await Promise.all([
+    startCluster({ flavor, storage: 'inmem' }),
+    startPostgres(),
+  ]);
+  const { address } = cluster.first;
+  const root = new VaultClient({ address, token: (await initAndUnseal(cluster)).rootToken });
+  await setUpDatabase(root, postgres);
   return {
     address,
     root,

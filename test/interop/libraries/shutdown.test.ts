@@ -6,8 +6,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { Agent, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { buildSync } from 'esbuild';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { bundleServicePage } from '../../package/examples/service-page.ts';
 import { signalHandlers } from '../../package/examples/signal-handlers.ts';
 import { freePort } from '../../servers/free-port.ts';
 import { waitUntil } from '../../servers/wait-until.ts';
@@ -29,6 +31,8 @@ beforeAll(() => {
   for (const [name, place] of Object.entries({
     fastify: 'test/interop/libraries',
     pg: 'test/interop/libraries',
+    pino: '.',
+    'prom-client': '.',
     zod: '.',
   }))
     symlinkSync(resolve(place, 'node_modules', name), join(folder, 'node_modules', name));
@@ -50,6 +54,10 @@ async function prepare(flavor: Parameters<typeof startShop>[0]): Promise<() => P
   const data = { greeting: 'hello', key: 'key', postgres: { host, port, database: 'postgres' } };
   for (const name of ['app', 'common', 'orders', 'deploy'])
     await waitUntil('the KV engine is ready', () => root.kv('secret').write(name, data));
+  await root
+    .kv('secret')
+    .write('shop', { greeting: 'hello', databaseUrl: `postgres://${postgres.address}/postgres` });
+  await postgres.sql('CREATE VIEW orders AS SELECT 1 FROM pg_sleep(1); GRANT SELECT ON orders TO shop_users');
   return shop.stop;
 }
 
@@ -69,7 +77,7 @@ function start([file, ...args]: readonly [string, ...string[]], env: Record<stri
     platform: 'node',
     target: 'node20',
     tsconfig: 'tsconfig.json',
-    external: ['fastify', 'pg', 'zod'],
+    external: ['fastify', 'pg', 'pino', 'prom-client', 'zod'],
   });
   const child = spawn(process.execPath, [outfile, ...args], {
     env: { VAULT_ADDR: shop.address, HOST: '127.0.0.1', ...env },
@@ -106,73 +114,33 @@ async function expectCleanExit(file: string, env: Record<string, string>, path: 
   await expect.poll(shop.users, patience).toBe('');
 }
 
-/** The request needs the token and the pool only after the server has stopped listening. */
+/** Its query takes a second, and the requests are queued on one connection, which is therefore never idle. */
 async function runManualsService(): Promise<void> {
-  const [host, port] = shop.postgres.address.split(':');
-  const file = saved(
-    'manual.ts',
-    `import { once } from 'node:events';
-    import { createServer } from 'node:http';
-    import { openSession, tokenMethod, VaultClient } from '@org/vault-lifecycle';
-    import { appRoleFromEnv, fromEnv } from '@org/vault-lifecycle/node';
-    const { AGENT_TOKEN, PORT } = process.env;
-    const login = AGENT_TOKEN ? tokenMethod(AGENT_TOKEN) : appRoleFromEnv();
-    const session = await openSession(new VaultClient(fromEnv()), login);
-    ${blockOf('docs/database.md', "from 'pg'").replace(/host: '.*'shop'/, `host: '${host}', port: ${port}, database: 'postgres'`)}
-    const server = createServer(async (_, response) => {
-      const stopping = once(process, 'SIGTERM');
-      console.log('running');
-      await stopping;
-      const { data } = await session.vault.kv('secret').get('app');
-      const { rows } = await pool.query('SELECT current_user AS name');
-      response.setHeader('connection', 'close').end(data.greeting + ' ' + rows[0].name);
-    });
-    ${blockOf('docs/service.md', 'SIGTERM')}
-    server.listen(Number(PORT), '127.0.0.1', () => console.log('listening'));`,
-  );
-  for (const env of [appRoleEnv('service'), appRoleEnv('batch'), { AGENT_TOKEN: await agentToken() }]) {
-    const [before, PORT] = [await tokens(), String(await freePort())];
-    const service = start([file], { ...env, PORT });
-    await service.printed('listening');
-    const response = fetch(`http://127.0.0.1:${PORT}`).then(got => got.text());
-    await service.printed('running');
-    expect(await shop.users()).not.toBe('');
-    expect(await Promise.all([service.terminate(), response])).toEqual([0, 'hello shop_users']);
+  const file = bundleServicePage('run');
+  const queries = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+  for (const role of ['service', 'batch']) {
+    const [before, port] = [await tokens(), await freePort()];
+    const service = start([file], { ...appRoleEnv(role), PORT: String(port) });
+    await expect
+      .poll(async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).status, patience)
+      .toBe(200);
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    const outcomes = Array.from({ length: 100 }, () =>
+      once(get({ host: '127.0.0.1', port, agent }), 'response').then(
+        ([response]) => text(response),
+        ({ code }) => code,
+      ),
+    );
+    await expect.poll(() => shop.postgres.sql(queries), patience).toBe('1');
+    expect(await service.terminate()).toBe(0);
+    expect([...new Set(await Promise.all(outcomes))]).toEqual(['hello: 1 orders', 'ECONNREFUSED']);
     expect(await tokens()).toBe(before);
     await expect.poll(shop.users, patience).toBe('');
   }
 }
 
-/** Returns the error that ends a client which sends one request after the other on one connection. */
-async function stopBusyServer(): Promise<unknown> {
-  const program = `import { createServer } from 'node:http';
-    const [pool, session] = [{ end() {} }, { close() {} }];
-    const server = createServer((_, response) => {
-      console.log('running');
-      setTimeout(() => response.end(), 200);
-    });
-    ${blockOf('docs/service.md', 'SIGTERM')}
-    server.listen(Number(process.env.PORT), '127.0.0.1', () => console.log('listening'));`;
-  const port = await freePort();
-  const service = start([saved('busy.ts', program)], { PORT: String(port) });
-  await service.printed('listening');
-  // The requests are queued, so the connection is never idle.
-  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  const sent = Array.from({ length: 200 }, async () => {
-    const [response] = await once(get({ host: '127.0.0.1', port, agent }), 'response');
-    response.resume();
-  });
-  const failure = Promise.all(sent).catch(({ code }) => code);
-  await service.printed('running');
-  expect(await service.terminate()).toBe(0);
-  return await failure;
-}
-
 const cases: Record<(typeof signalHandlers)[number], (file: string) => Promise<void>> = {
-  async 'docs/service.md'() {
-    await runManualsService();
-    expect(await stopBusyServer()).toBe('ECONNREFUSED');
-  },
+  'docs/service.md': runManualsService,
 
   async 'docs/backup.md'(page) {
     const program = `import { VaultClient } from '@org/vault-lifecycle';

@@ -22,3 +22,15 @@ it("the recipe for a form in docs/connections.md uses the shell's proxy, and non
   await outputOf({ language: 'ts', code }, { folder: testFolder(), env });
   expect(seen).toEqual([expect.stringMatching(/^(?!.*SHELL).*http:\/\/vault.test\/v1\/kv\/a/)]);
 });
+
+it('the recipe for flags in docs/connections.md takes an empty flag as absent', async () => {
+  const { origin } = await loopback((_, response) => response.end('{"data":{"from":"the shell"}}'));
+  const code = `process.argv.push('--address=', '--ca-cert=');
+    ${blockOf('connections.md', '## Combine flags').code}
+    console.log((await vault.read('kv/a')).data.from);`;
+  const output = await outputOf(
+    { language: 'ts', code },
+    { folder: testFolder(), env: { VAULT_ADDR: origin } },
+  );
+  expect(output).toContain('the shell');
+});

@@ -44,4 +44,9 @@ it("the flags of example 07-operator win over the shell's variables", async cont
   const both = await operator.run(`peers --address ${named.origin} --node ${usual.origin}`);
   expect(both.err).toContain('--address cannot be combined');
   expect(usual.sockets).toEqual([]);
+
+  await operator.run('peers --address= --ca-cert= --client-cert= --client-key= --tls-server-name=', {
+    env: { BAO_ADDR: usual.origin, BAO_TOKEN: 'any' },
+  });
+  expect(usual.sockets).not.toEqual([]);
 });

@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { blockOf, outputOf } from './migration-pages.ts';
+import { bundleServicePage } from './service-page.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const vitest = 'node_modules/vitest/vitest.mjs';
@@ -36,6 +37,11 @@ test('03-test-with-the-fake passes under node:test', { timeout: 240_000 }, () =>
   );
   expect(output).toMatch(/^# pass 4$/m);
   expect(output).toMatch(/^# fail 0$/m);
+});
+
+test('the test of service.md passes without Vault or PostgreSQL', { timeout: 240_000 }, () => {
+  const folder = dirname(bundleServicePage('service.test'));
+  expect(node(vitest, 'run', '--root', folder, '--testTimeout=60000')).toMatch(/Tests {2}1 passed \(1\)/);
 });
 
 test.for([

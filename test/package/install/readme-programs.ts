@@ -30,6 +30,14 @@ const watchdog = `
 type Run = (source: string, outcome: string, variables?: string) => Promise<void>;
 
 const checks: Readonly<Record<string, (source: string, run: Run, project: Project) => Promise<void>>> = {
+  async 'Read a secret'(source, run, project) {
+    const { address, credentials } = JSON.parse(project.env['SERVER']!);
+    await using session = await openSession(new VaultClient({ address }), appRole(credentials));
+    await session.vault.kv('secret').write('app/db', { user: 'shop' });
+    project.write({ 'role-id': credentials.role_id, 'secret-id': credentials.secret_id });
+    await run(replace(source, /\/run\/secrets\//g, './'), "data.user === 'shop'", `VAULT_ADDR=${address}`);
+  },
+
   async 'Bootstrap a cluster'(source, run, project) {
     await using cluster = await startCluster({ nodes: 3, tls: true });
     project.write({ 'ca.pem': cluster.caPem! });
@@ -41,14 +49,6 @@ const checks: Readonly<Record<string, (source: string, run: Run, project: Projec
   },
 
   'Split a key into Shamir shares': (source, run) => run(source, 'String(restored) === String(key)'),
-
-  async 'Read a secret'(source, run, project) {
-    const { address, credentials } = JSON.parse(project.env['SERVER']!);
-    await using session = await openSession(new VaultClient({ address }), appRole(credentials));
-    await session.vault.kv('secret').write('app/db', { user: 'shop' });
-    project.write({ 'role-id': credentials.role_id, 'secret-id': credentials.secret_id });
-    await run(replace(source, /\/run\/secrets\//g, './'), "data.user === 'shop'", `VAULT_ADDR=${address}`);
-  },
 
   'Test without a server': (source, run) =>
     run(source, "(await vault.kv('secret').get('app')).data.colour === 'blue'"),

@@ -10,6 +10,17 @@ type Check = (source: string, project: WineProject, server: Server) => Promise<v
 
 /** For each heading of the README: what its program needs, and the effect that it must have. */
 const checks: Readonly<Record<string, Check>> = {
+  async 'Read a secret'(source, project, { vault, env }) {
+    await vault.sys.auth.enable('approle', { type: 'approle' });
+    await vault.write('auth/approle/role/app', { role_id: 'role-id', token_policies: ['app'] });
+    await vault.write('auth/approle/role/app/custom-secret-id', { secret_id: 'secret-id' });
+    // Windows finds /run/secrets on the current drive.
+    const folder = join(project.wine.driveC, 'run', 'secrets');
+    mkdirSync(folder, { recursive: true });
+    for (const name of ['role-id', 'secret-id']) writeFileSync(join(folder, name), `${name}\r\n`);
+    equal(await project.runSource(`${source}console.log(data.user);`, { env }), 'shop\n');
+  },
+
   async 'Bootstrap a cluster'(source, project) {
     const address = /`https:\/\/10\.0\.0\..*?`/;
     // The program must never run with the README's own addresses.
@@ -31,17 +42,6 @@ const checks: Readonly<Record<string, Check>> = {
 
   async 'Split a key into Shamir shares'(source, project) {
     equal(await project.runSource(`${source}console.log(Buffer.from(key).equals(restored));`), 'true\n');
-  },
-
-  async 'Read a secret'(source, project, { vault, env }) {
-    await vault.sys.auth.enable('approle', { type: 'approle' });
-    await vault.write('auth/approle/role/app', { role_id: 'role-id', token_policies: ['app'] });
-    await vault.write('auth/approle/role/app/custom-secret-id', { secret_id: 'secret-id' });
-    // Windows finds /run/secrets on the current drive.
-    const folder = join(project.wine.driveC, 'run', 'secrets');
-    mkdirSync(folder, { recursive: true });
-    for (const name of ['role-id', 'secret-id']) writeFileSync(join(folder, name), `${name}\r\n`);
-    equal(await project.runSource(`${source}console.log(data.user);`, { env }), 'shop\n');
   },
 
   async 'Test without a server'(source, project) {

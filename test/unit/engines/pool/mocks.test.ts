@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import pg from 'pg';
+import { newDb } from 'pg-mem';
 import { expect, it, vi } from 'vitest';
 import { addCleanup } from '../../../../src/core/session-cleanup.ts';
 import { pgPool } from '../../../../src/engines/database/index.ts';
@@ -53,6 +54,15 @@ it.each(['query', 'connect'])("pgPool leaves alone a factory's mock that has onl
     return mock;
   });
   expect(pgPool(Pool, lease, {})).toBe(mock);
+});
+
+it("pgPool runs queries on pg-mem's pool", async () => {
+  const pool = pgPool(newDb().adapters.createPg().Pool as typeof pg.Pool, lease, {});
+  await pool.query('CREATE TABLE orders (id int); INSERT INTO orders VALUES (7)');
+  const client = await pool.connect();
+  expect((await client.query('SELECT id FROM orders')).rows).toEqual([{ id: 7 }]);
+  client.release();
+  await pool.end();
 });
 
 it.each([
