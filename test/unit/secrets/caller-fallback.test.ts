@@ -160,12 +160,12 @@ describe.each(Object.entries({ ...refreshes, ...waits }))(
 );
 
 it("a caller's token is no longer used once its call has failed", async () => {
-  const { fake, clock, endToken, callAs, senders } = await opened(refreshes['check() of a watch']!);
-  fake.faults.on({ path: 'secret/*' }).respond(400, { errors: ['rejected'] });
+  const { clock, endToken, callAs, senders } = await opened(
+    lease('database/static-creds/app', user => user.ready({ verify: true, signal: AbortSignal.abort() })),
+  );
   const [{ status }] = await callAs('bob');
-  fake.faults.clear();
   await endToken('ada');
-  await clock.advance(300_000);
+  await clock.advance(600_000);
   expect([status, [...senders]]).toEqual(['rejected', ['ada']]);
 });
 
