@@ -14,8 +14,9 @@ const freeDenials = 3;
 const minDelayMs = 1000;
 const maxDelayMs = 60_000;
 
-/** Headers with a request ID always look new, so only this many sets of headers skip the backoff. */
-const maxHeaderSets = 8;
+/** These differ between callers that have the same credential. Any other header may be a credential. */
+const tracingHeader = /trace|baggage|span|^(?:x-)?b3|^x-datadog|(?:request|correlation)-?id/i;
+const maxHeaderSets = 100;
 const headersTimeoutMs = 100;
 
 /**
@@ -44,22 +45,24 @@ export class CallerBackoff {
     );
   }
 
-  /** Whether {@link hasNewHeaders} may be called. It runs the user's function, so that is once a second at most. */
+  /** Whether {@link hasNewHeaders} may be called. It runs the user's function, so it pauses after each miss. */
   get mayCompare(): boolean {
     const { clock, headersFunction } = this.#client;
-    if (this.isDue || headersFunction === undefined || this.#seenHeaders.size >= maxHeaderSets) return false;
+    if (this.isDue || headersFunction === undefined) return false;
     return clock.monotonicMs() >= Math.max(this.#deniedMs, this.#comparedMs) + minDelayMs;
   }
 
-  /** Returns whether the current async context has other headers than the callers before it. */
+  /** Returns whether the current async context may have a credential that no caller before it had. */
   async hasNewHeaders(): Promise<boolean> {
     const { clock, headersFunction } = this.#client;
-    this.#comparedMs = clock.monotonicMs();
-    const read = async (): Promise<string> => JSON.stringify(readHeaders((await headersFunction?.()) ?? {}));
-    // Outside of a job, the function may throw.
-    const headers = await waitAtMost(headersTimeoutMs, read(), { clock }).catch(() => undefined);
-    if (headers === undefined || this.#seenHeaders.has(headers.value)) return false;
-    this.#seenHeaders.add(headers.value);
+    const found = await waitAtMost(headersTimeoutMs, credentialOf(headersFunction), { clock });
+    if (found === undefined) return true;
+    if (found.value === undefined || this.#seenHeaders.has(found.value)) {
+      this.#comparedMs = clock.monotonicMs();
+      return false;
+    }
+    if (this.#seenHeaders.size >= maxHeaderSets) this.#seenHeaders.clear();
+    this.#seenHeaders.add(found.value);
     return true;
   }
 
@@ -80,5 +83,15 @@ export class CallerBackoff {
       return tokenSource === 'caller' ? minDelayMs : maxDelayMs;
     // A gateway may recover at any time, which matters more as the credentials near their end.
     return Math.min(Math.max(this.#leftMs() / 4, minDelayMs), maxDelayMs);
+  }
+}
+
+/** Returns the headers that may identify a caller, or `undefined` if the function throws, as it may outside of a job. */
+async function credentialOf(headersFunction: HeadersFunction | undefined): Promise<string | undefined> {
+  try {
+    const headers = readHeaders((await headersFunction?.()) ?? {});
+    return JSON.stringify(Object.entries(headers).filter(([name]) => !tracingHeader.test(name)));
+  } catch {
+    return undefined;
   }
 }

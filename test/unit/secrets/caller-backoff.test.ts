@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { certificate } from '../../../src/engines/index.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
@@ -9,9 +9,10 @@ import { PausingClock } from '../../model/credentials/pausing-clock.ts';
 const minute = 60_000;
 const paths = { lease: 'database/creds/app', 'static role': 'database/static-creds/app' };
 type Kind = keyof typeof paths | 'certificate';
+type MoreHeaders = (clock: PausingClock) => object | Promise<object>;
 
 /** The job "first" creates a handle for an hour, behind a gateway that takes a job's name as its credential. */
-async function behindGateway(kind: Kind, moreHeaders = (): object | Promise<object> => ({})) {
+async function behindGateway(kind: Kind, moreHeaders: MoreHeaders = () => ({})) {
   const job = new AsyncLocalStorage<string>();
   onTestFinished(() => job.disable());
   const fake = createFakeVault({ seed: 1, now: () => Date.UTC(2030, 0, 1) });
@@ -34,7 +35,7 @@ async function behindGateway(kind: Kind, moreHeaders = (): object | Promise<obje
     token: fake.keys.root,
     clock,
     random: () => 0.9,
-    headers: async () => ({ 'X-Gateway': job.getStore()!, ...(await moreHeaders()) }),
+    headers: async () => ({ 'X-Gateway': job.getStore()!, ...(await moreHeaders(clock)) }),
     async fetch(url, init) {
       requests++;
       const isRejected = rejected.has(new Headers(init?.headers).get('X-Gateway'));
@@ -59,11 +60,11 @@ async function behindGateway(kind: Kind, moreHeaders = (): object | Promise<obje
     for (let second = 0; second < seconds; second++) await getsNewCredentials('first');
     return requests - before;
   }
-  return { fake, clock, rejected, getsNewCredentials, requestsOfCalls };
+  return { fake, clock, handle, original, rejected, getsNewCredentials, requestsOfCalls };
 }
 
 describe.each<Kind>(['lease', 'static role', 'certificate'])('ready() of a %s behind a gateway', kind => {
-  async function denied(minutes: number, moreHeaders?: () => object) {
+  async function denied(minutes: number, moreHeaders?: MoreHeaders) {
     const world = await behindGateway(kind, moreHeaders);
     world.rejected.add('first');
     await world.clock.advance(minutes * minute);
@@ -79,9 +80,30 @@ describe.each<Kind>(['lease', 'static role', 'certificate'])('ready() of a %s be
     expect(await requestsOfCalls(120)).toBeLessThanOrEqual(16);
   });
 
-  it('serves a job with other headers during that backoff', async () => {
-    const { getsNewCredentials } = await denied(52);
+  it.each<[string, MoreHeaders]>([
+    ['no other header', () => ({})],
+    ['request IDs', () => ({ 'X-Request-Id': crypto.randomUUID() })],
+    ['a new signature each time', () => ({ 'X-Signature': crypto.randomUUID() })],
+  ])('serves a job with another credential among denied calls, with %s', async (_, moreHeaders) => {
+    const { getsNewCredentials } = await denied(52, moreHeaders);
     expect([await getsNewCredentials('first'), await getsNewCredentials('second')]).toEqual([false, true]);
+  });
+
+  it('serves a job whose headers are too slow to compare', async () => {
+    let isSlow = false;
+    const { getsNewCredentials } = await denied(52, clock =>
+      isSlow ? new Promise(resolve => clock.schedule(150, () => resolve({}))) : {},
+    );
+    isSlow = true;
+    expect(await getsNewCredentials('second')).toBe(true);
+  });
+
+  it('returns the last credentials if the headers function throws, and calls that once a second', async () => {
+    const moreHeaders = vi.fn(() => ({}));
+    const { handle, original } = await denied(52, moreHeaders);
+    moreHeaders.mockClear().mockRejectedValue(new Error('outside of a job'));
+    for (let call = 0; call < 5; call++) expect(await handle.ready()).toBe(original);
+    expect(moreHeaders).toHaveBeenCalledOnce();
   });
 
   it('serves a caller without working credentials as soon as the gateway recovers', async () => {

@@ -19,8 +19,8 @@ export class Gateway {
     const kind = this.#kind;
     if (kind === undefined) return undefined;
     return () => ({
-      'X-Gateway': kind === 'per-job' ? (this.#job.getStore() ?? 'none') : 'shared',
-      ...(kind === 'shared, with request IDs' && { 'X-Request-Id': String(this.#count++) }),
+      'X-Gateway': kind.startsWith('per-job') ? (this.#job.getStore() ?? 'none') : 'shared',
+      ...(kind.endsWith('request IDs') && { 'X-Request-Id': String(this.#count++) }),
     });
   }
 
@@ -29,7 +29,7 @@ export class Gateway {
   }
 
   inJob<Result>(work: () => Promise<Result>): Promise<Result> {
-    if (this.#kind !== 'per-job') return work();
+    if (!this.#kind?.startsWith('per-job')) return work();
     const credential = String(this.#count++);
     this.#valid.add(credential);
     return this.#job.run(credential, work).finally(() => this.#valid.delete(credential));

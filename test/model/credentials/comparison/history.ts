@@ -2,7 +2,7 @@ import { Chance } from '../../fake/chance.ts';
 
 const logins = ['reusable', 'single-use', 'ldap', 'supplied', 'per-job'] as const;
 const handles = ['none', 'lease', 'static', 'rotate-on-read', 'certificate', 'watch', 'cache'] as const;
-const gateways = ['shared', 'shared, with request IDs', 'per-job'] as const;
+const gateways = ['shared', 'shared, with request IDs', 'per-job', 'per-job, with request IDs'] as const;
 const ttls = [60, 300, 900, 3600, 3600, 4 * 3600, 86_400];
 
 const incidentWeights = {
