@@ -7,6 +7,9 @@ import type { TokenCreateRequest } from './routes.ts';
 
 const maxLookupMs = 2000;
 
+/** Each client checks a role once, because a service may create many tokens, and a denied lookup is audited. */
+const checkedRoles = new WeakMap<Requester, Set<string | undefined>>();
+
 /**
  * Returns the `identity_policies` that a token would inherit although it is meant to be limited, because a wrapped
  * response does not show them. A failed lookup is ignored, because it only serves a warning.
@@ -19,6 +22,9 @@ export async function inheritedIdentityPolicies(
   const { role, orphan, signal } = options;
   const isOrphan = role === undefined && (orphan || request?.no_parent);
   if (isOrphan || !isMeantToBeLimited(request, role !== undefined)) return undefined;
+  const checked = checkedRoles.get(vault) ?? new Set();
+  if (checked.has(role)) return undefined;
+  checkedRoles.set(vault, checked.add(role));
   const timeoutMs = Math.min(options.timeoutMs ?? maxLookupMs, maxLookupMs);
   const read = async (call: Call): Promise<Readonly<Record<string, unknown>>> => {
     const reply = await vault
@@ -29,5 +35,5 @@ export async function inheritedIdentityPolicies(
   const { identity_policies } = await read({ route: 'GET /auth/token/lookup-self' });
   if (!identity_policies || role === undefined) return identity_policies;
   const settings = await read({ route: 'GET /auth/token/roles/{role}', params: { role } });
-  return settings['orphan'] ? undefined : identity_policies;
+  return settings['orphan'] === false ? identity_policies : undefined;
 }

@@ -101,6 +101,7 @@ export class TokenApi {
 
   /**
    * Creates a token and returns it in a wrapping token, so that only the first party to unwrap it sees it.
+   * The first call looks up your own token, to warn if a child would inherit its identity policies.
    *
    * Request: `POST /auth/token/create`. Permissions: update. Retries: only when nothing was sent.
    */
@@ -113,13 +114,8 @@ export class TokenApi {
     checkRequest('token.createWrapped', body ?? {}, '{ policies, ttl }');
     const call = wrapping(own);
     const identity_policies = await inheritedIdentityPolicies(this.#requester, body, own);
-    const wrapped = wrapInfo(await this.#create(body, call));
-    warnOfIdentityPolicies(
-      'token.createWrapped',
-      { identity_policies, token_policies: body?.policies },
-      'may have',
-    );
-    return wrapped;
+    warnOfIdentityPolicies('token.createWrapped', { identity_policies, token_policies: body?.policies });
+    return wrapInfo(await this.#create(body, call));
   }
 
   /**

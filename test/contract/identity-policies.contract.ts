@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
 import { sharedNode, unique } from './shared.ts';
@@ -16,17 +16,24 @@ const logIn = async () => (await root.write(`auth/${mount}/login/ada`, { passwor
 
 beforeAll(async () => {
   ({ root } = await sharedNode());
-  await root.sys.policies.write(admin, 'path "auth/token/*" { capabilities = ["read", "update"] }');
+  await root.sys.policies.write(
+    admin,
+    `path "auth/token/*" { capabilities = ["read", "update"] }
+     path "auth/token/roles/hidden*" { capabilities = ["deny"] }`,
+  );
   await root.sys.auth.enable(mount, { type: 'userpass' });
   await root.write(`auth/${mount}/users/ada`, { password: 'example' });
-  const { entity_id, client_token } = await logIn();
+  const { entity_id } = await logIn();
   await root.write('identity/group', { name: admin, policies: [admin], member_entity_ids: [entity_id] });
   const role = { allowed_policies: ['default'], allowed_entity_aliases: [limited] };
   await root.auth.token.roles.write(limited, role);
   await root.auth.token.roles.write(orphans, { ...role, orphan: true });
   const aliased = await root.auth.token.create({ entity_alias: limited }, { role: limited });
   await root.write(`identity/entity/id/${aliased.entity_id}`, { policies: [admin] });
-  ada = root.withToken(client_token);
+});
+
+beforeEach(async () => {
+  ada = root.withToken((await logIn()).client_token);
 });
 
 describe.each<[string, (request: object, options: object) => Promise<string>]>([
@@ -52,6 +59,18 @@ describe.each<[string, (request: object, options: object) => Promise<string>]>([
     const { identity_policies = [] } = await root.auth.token.lookup(await create(request, options));
     expect([identity_policies.includes(admin), warnings]).toEqual([isAdmin, warns ? [warning] : []]);
   });
+});
+
+it('token.createWrapped stays quiet about a role that it may not read, and tries that only once', async () => {
+  const role = unique('hidden');
+  await root.auth.token.roles.write(role, { allowed_policies: ['default'], orphan: true });
+  const [warnings, send] = [captureWarnings(), vi.spyOn(ada, 'send')];
+  onTestFinished(() => send.mockRestore());
+  for (const ttl of ['1m', '2m']) await ada.auth.token.createWrapped({}, { role, ttl });
+  expect([warnings, send.mock.calls.filter(([{ route }]) => route.startsWith('GET')).length]).toEqual([
+    [],
+    2,
+  ]);
 });
 
 it('a raw write that creates a child token warns of its identity policies', async () => {

@@ -22,17 +22,13 @@ export function isMeantToBeLimited(request: unknown, hasRole: boolean): boolean 
 }
 
 /** Warns of the `identity_policies` of a token, unless it has them as `token_policies` anyway. */
-export function warnOfIdentityPolicies(
-  where: string,
-  token: unknown,
-  verb: 'has' | 'may have' = 'has',
-): void {
+export function warnOfIdentityPolicies(where: string, token: unknown): void {
   const { identity_policies, token_policies } = propertiesOf(token);
   if (!Array.isArray(identity_policies)) return;
   const inherited = identity_policies.filter(name => ![token_policies].flat().includes(name));
   if (inherited.length === 0) return;
   const message =
-    `${where}: the new token ${verb} the policies of your entity and its groups too (${inherited.join(', ')}), ` +
+    `${where}: the new token gets the policies of your entity and its groups too (${inherited.join(', ')}), ` +
     'because a child token inherits that entity. To limit it, create an orphan: pass { orphan: true } as the ' +
     'options of token.create, or set "orphan" in the token role';
   warnOnce(message, message, 'CREDENTIALS');

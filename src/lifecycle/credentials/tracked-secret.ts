@@ -2,6 +2,8 @@ import { placeholder, Secret } from '../../core/secret.ts';
 
 /** A `Secret` that records how a callback has read it. */
 export class TrackedSecret extends Secret {
+  /** @internal */
+  static override readonly vaultBrand: string = 'TrackedSecret';
   #isRevealed = false;
   #isRedacted = false;
 

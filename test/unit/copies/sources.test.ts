@@ -9,6 +9,7 @@ const checked = [...sources].filter(([file]) => !file.startsWith('testing/'));
 /** Module state that is correct without `globalState`, and why. */
 const localState: Readonly<Record<string, string>> = {
   'http/response/unsupported-fields.ts: products': 'another copy only repeats the lookup',
+  'auth/inherited-identity.ts: checkedRoles': 'another copy only repeats the lookup',
   'api/server-info.ts: cache': "only the client's own method reads it",
   'core/on-abort.ts: listening': 'each copy adds its own listener',
   'engines/database/pg-client.ts: loginOf': 'stays inside one pool',
