@@ -47,6 +47,19 @@ type Reject = (problem: string, near?: string) => InvalidInputError;
  */
 export function parseClusterKeys(text: string, where: string): ClusterKeys {
   const name = shownName(where);
+  try {
+    return parseText(text, name);
+  } catch (error) {
+    // Regular expressions overflow the stack on a word of several megabytes, as `JSON.stringify` does on deep nesting.
+    if (!(error instanceof RangeError)) throw error;
+    throw new InvalidInputError(
+      name,
+      'has a value that is too long or nested too deeply. Copy the output of "operator init" into its own file',
+    );
+  }
+}
+
+function parseText(text: string, name: string): ClusterKeys {
   const file = new KeyLines(text, name);
   const reject: Reject = (problem, near) => {
     const index = near ? file.find(near) : -1;
@@ -178,13 +191,14 @@ function checkTogether(
   reject: (problem: string, at: number) => Error,
 ): void {
   const isPlaintext = shares.some(share => share.length <= shareBytes);
+  const indexes = new Map<string, number>();
   for (const [at, share] of shares.entries()) {
     const length = shares[0]?.length;
     if (isPlaintext && share.length !== length)
       throw reject(`${name}[${at}] has ${share.length} bytes and ${name}[0] has ${length}`, at);
-    const firstIndex = shares.findIndex(
-      other => other.length === share.length && other.every((byte, index) => byte === share[index]),
-    );
+    const hex = toHex(share);
+    const firstIndex = indexes.get(hex) ?? at;
+    indexes.set(hex, firstIndex);
     if (firstIndex < at) throw reject(`${name}[${at}] repeats ${name}[${firstIndex}]`, at);
   }
 }

@@ -13,18 +13,28 @@ const logPrefix = /^(?:[a-z][a-z\d_.-]{0,39} +\| ?|\[pod\/\S+\] )?(?:\d{4}-\d\d-
  */
 const lostLabel = /^\W*(?:(?:in\w+ \w+ \w+|root.token)\W+)?$/i;
 
+/** A piece of a wrapped value, and the note that may follow its last piece. */
+const wrappedLine = /^[\s>]*([\w+/=.-]+)["'`]?\s*([#(].*)?$/;
+
 /** The lines of a saved output of `operator init`. Errors name a line and never quote it. */
 export class KeyLines {
   /** The lines, with colours, invisible characters, log prefixes and comments removed. */
   readonly lines: readonly string[];
   readonly where: string;
+  /** Whether the output says that the cluster has a single share. */
+  readonly hasOneShare: boolean;
+  /** The matches of `wrappedLine` by line, because each label of a line reads the lines below it. */
+  readonly #wrapped = new Map<number, RegExpExecArray | null>();
 
   constructor(text: string, where: string) {
     this.where = where;
     this.lines = withoutColours(text)
       .replaceAll(/\x1b\[[\d;?]*[A-Za-z]|[\u00ad\u200b\u2060\ufeff]/g, '')
-      .split(/\r*\n|\r/)
+      // Each terminal adds a CR before an LF. Any other CR ends a line.
+      .replaceAll(/\r+\n?/g, run => (run.endsWith('\n') ? '\n' : '\n'.repeat(run.length)))
+      .split('\n')
       .map(line => line.replace(logPrefix, '').replace(/^\s*(?:#|\/\/ ).*/, ''));
+    this.hasOneShare = this.lines.some(line => line.includes('initialized with 1 key'));
   }
 
   error(index: number, problem: string): InvalidInputError {
@@ -37,15 +47,15 @@ export class KeyLines {
     return index >= 0 ? index : this.lines.findLastIndex(line => line.includes(value.slice(0, 12)));
   }
 
-  /** Returns the words of the following lines, for as long as they can be the rest of a wrapped value. */
-  wrappedAfter(index: number): string[] {
-    const pieces: string[] = [];
+  /** Yields `start`, then the words of the following lines for as long as they can be the rest of a wrapped value. */
+  *wrappedAfter(index: number, start: readonly string[] = []): Generator<string, void> {
+    yield* start;
     for (let at = index + 1; at < this.lines.length; at++) {
-      const [, piece, note] = /^[\s>]*([\w+/=.-]+)["'`]?\s*([#(].*)?$/.exec(this.lines[at] as string) ?? [];
-      if (piece !== undefined) pieces.push(piece);
+      if (!this.#wrapped.has(at)) this.#wrapped.set(at, wrappedLine.exec(this.lines[at] as string));
+      const [, piece, note] = this.#wrapped.get(at) ?? [];
+      if (piece !== undefined) yield piece;
       if (piece === undefined || note !== undefined) break;
     }
-    return pieces;
   }
 
   /**
@@ -60,18 +70,20 @@ export class KeyLines {
       // Shares are printed above the token. A line such as "Key 1:" is the output of a rekey, which replaced them.
       const isAbove = index < tokenIndex;
       const mayHaveShare = found < made || (made === 0 && isAbove) || /^\s*Key \d+:/.test(line);
+      let mayHaveRoot = keys.root_token === undefined;
       for (const word of wordsOf(line)) {
-        if (known.includes(word)) continue;
         // Values of 32 bytes are ignored, because notes often contain checksums and other keys of that size.
         const isComplete = isShare(word) && (looksRandom(word) || word.length > 64);
         const isPart = isAbove && found > 0 && found < made && looksRandom(word);
-        if (mayHaveShare && !/^.{43}=$/.test(word) && (isComplete || isPart))
+        if (mayHaveShare && !/^.{43}=$/.test(word) && (isComplete || isPart) && !known.includes(word))
           throw this.error(
             index,
             'has a key share, or part of one, that is not where "operator init" prints it. Restore its label, such as "Unseal Key 2:", or put "#" before it',
           );
-        const mayBeRoot = keys.root_token === undefined && isToken(word) && !isUuid(word);
-        if (mayBeRoot && lostLabel.test(line.slice(0, line.indexOf(word))))
+        if (!mayHaveRoot || !isToken(word) || isUuid(word) || known.includes(word)) continue;
+        // Only the first token of a line can directly follow the label.
+        mayHaveRoot = false;
+        if (lostLabel.test(line.slice(0, line.indexOf(word))))
           throw this.error(
             index,
             'has a token that is not where "operator init" prints it. Restore its label, such as "Initial Root Token:", or put "#" before it',

@@ -4,6 +4,10 @@ import { fromBase64, toBase64 } from '../../../core/bytes.ts';
  * An upper bound on the length of a key. It exceeds a hex share that is encrypted for a 16,384-bit RSA key.
  */
 const longestKey = 8192;
+const hexShareLength = 66;
+
+/** Only tokens and PGP messages, in base64 or hex, are longer than a share in hex. */
+const longKeyStart = /^(?:(?:hv)?s\.|w[Q-Za-f]|[cC]1)/;
 
 export function fromHex(text: string): Uint8Array {
   if (!/^(?:[0-9a-f]{2})+$/i.test(text)) throw new TypeError('not hex');
@@ -87,15 +91,10 @@ export function startsAsToken(text: string): boolean {
  * Joins the first words into one value, if they are the pieces of one: mail programs and terminals wrap long lines.
  */
 export function joinPieces(
-  words: readonly string[],
+  words: Iterable<string>,
   isComplete: (text: string) => boolean,
 ): string | undefined {
-  let joined = '';
-  for (const word of words) {
-    joined += word;
-    if (joined.length > longestKey) break;
-    if (isComplete(joined)) return joined;
-  }
+  for (const text of candidatesOf(words)) if (isComplete(text)) return text;
   return undefined;
 }
 
@@ -103,8 +102,19 @@ export function joinPieces(
  * Joins a wrapped token. The first piece of a long token looks like a complete token, so its declared length
  * is tried first.
  */
-export function joinToken(words: readonly string[]): string | undefined {
-  return joinPieces(words, text => text.length === statedLength(text)) ?? joinPieces(words, isToken);
+export function joinToken(words: Iterable<string>): string | undefined {
+  const candidates = [...candidatesOf(words)];
+  return candidates.find(text => text.length === statedLength(text)) ?? candidates.find(isToken);
+}
+
+/** Yields the first word, the first two joined, and so on, until the text is too long for a key. */
+function* candidatesOf(words: Iterable<string>): Generator<string, void> {
+  let joined = '';
+  for (const word of words) {
+    joined += word;
+    if (joined.length > longestKey || (joined.length > hexShareLength && !longKeyStart.test(joined))) return;
+    yield joined;
+  }
 }
 
 export function asBase64(share: string): string {

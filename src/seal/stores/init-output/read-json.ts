@@ -14,14 +14,14 @@ export function readJson(file: KeyLines): unknown {
   const text = file.lines.join('\n');
   const indexAt = (offset: number): number => text.slice(0, offset).split('\n').length - 1;
   const start = /\{\s*(?:"|$)/g;
+  const textStart = text.search(/\S/);
   let found: unknown;
   for (let match = start.exec(text); match !== null; match = start.exec(text)) {
     const { end, isComplete } = scan(text, match.index);
     start.lastIndex = end;
     const object = text.slice(match.index, end);
     // The keys are the first field, so damage may come before any of their names is complete.
-    if (!keyField.test(object) && (isComplete || found !== undefined || match.index > text.search(/\S/)))
-      continue;
+    if (!keyField.test(object) && (isComplete || found !== undefined || match.index > textStart)) continue;
     const value = isComplete ? parseJson(object) : undefined;
     if (value === undefined) {
       const rest = text.slice(end);

@@ -15,6 +15,7 @@ import {
   statedLength,
   wordsOf,
 } from './key-text.ts';
+import { withoutNotes } from './without-notes.ts';
 
 const labels = /(?:(unseal|recovery)\s*key\s*#?(\d{1,3})(?!\d)|initial\s+root\s+token)/gi;
 const tokenLabel = 'Initial Root Token';
@@ -76,11 +77,6 @@ function isStartOfLabel(text: string): boolean {
   return ['Unseal Key', 'Recovery Key', tokenLabel].some(label => label.startsWith(start));
 }
 
-/** Leaves out notes in brackets or after "#". */
-function withoutNotes(text: string): string {
-  return text.replaceAll(/\(.*?\)|\[.*?\]|<.*?>|\s#.*/g, ' ');
-}
-
 /** The words of the value, which follows the colon. */
 function valueWords({ rest }: Entry): string[] {
   return wordsOf(withoutNotes(rest).replace(/^[^:]*:/, ''));
@@ -90,11 +86,11 @@ function valueWords({ rest }: Entry): string[] {
  * Returns the pieces of a share, which may be typed in groups or wrapped. A note after a truncated share is
  * left out, because its words could pad the share to a valid length.
  */
-function piecesOf(file: KeyLines, entry: Entry): string[] {
+function piecesOf(file: KeyLines, entry: Entry): Iterable<string> {
   const [first = '', ...more] = valueWords(entry);
   const isGrouped = more.length > 2 && more.slice(0, -1).every(word => word.length === first.length);
   const hasNote = !isGrouped && more.some(word => /^[A-Z]?[a-z]+$/.test(word));
-  return hasNote ? [first] : [first, ...more, ...file.wrappedAfter(entry.index)];
+  return hasNote ? [first] : file.wrappedAfter(entry.index, [first, ...more]);
 }
 
 /**
@@ -113,12 +109,11 @@ function readShare(file: KeyLines, entry: Entry): string | undefined {
   const share =
     [...words, ...wordsOf(entry.rest)].find(isTextShare) ?? joinPieces(piecesOf(file, entry), isTextShare);
   if (share !== undefined) return asBase64(share);
-  const isAlone = more.length === 0 && !file.wrappedAfter(entry.index).some(looksRandom);
-  if (isAlone && (isOtherShare(first) || (entry.isExact && isPlaceholderShare(first)))) return first;
+  const isAlone = (): boolean => more.length === 0 && ![...file.wrappedAfter(entry.index)].some(looksRandom);
+  if ((isOtherShare(first) || (entry.isExact && isPlaceholderShare(first))) && isAlone()) return first;
   // Without its padding, the key of a single-share cluster looks like a share that lost a character. Only the
   // line with the number of shares tells them apart.
-  if (isAlone && isShare(`${first}=`) && file.lines.some(line => line.includes('initialized with 1 key')))
-    return first;
+  if (file.hasOneShare && isShare(`${first}=`) && isAlone()) return first;
   if (!entry.isExact && !looksRandom(first)) return undefined;
   throw file.error(
     entry.index,
@@ -133,17 +128,16 @@ function readToken(file: KeyLines, entry: Entry): string | undefined {
   // A few words before the colon may name the cluster or a holder. More are a sentence, and a UUID may name anything.
   const between = wordsOf(/^[^:]*(?=:)/.exec(text)?.[0] ?? '').length;
   if (between > (isUuid(first) ? 0 : 2)) return undefined;
-  const below = more.length > 0 ? [] : file.wrappedAfter(entry.index);
+  const [below = ''] = more.length > 0 ? [] : file.wrappedAfter(entry.index);
   const token =
-    joinToken([first, ...below]) ??
+    joinToken(more.length > 0 ? [first] : file.wrappedAfter(entry.index, [first])) ??
     wordsOf(entry.isExact ? entry.rest : '').find(word => isToken(word) && !isUuid(word));
   if (token !== undefined) {
     // A long token that does not state its length may continue on the next line, or after a damaged
     // character.
     const mayContinue = token.startsWith('hvs.CAES') && statedLength(token) === undefined;
     const after = text.slice(text.indexOf(first) + first.length);
-    if (!mayContinue || (token === first && !/^\S+\w/.test(after) && !looksRandom(below[0] ?? '')))
-      return token;
+    if (!mayContinue || (token === first && !/^\S+\w/.test(after) && !looksRandom(below))) return token;
   } else if (entry.isExact) {
     // Old servers, and those in development mode, have tokens of any form.
     const value = /^:\s*["'`“]?(\S+?)["'`”]?\s*$/.exec(text)?.[1];

@@ -10,8 +10,8 @@ export function readYaml(file: KeyLines): Record<string, unknown> | undefined {
   for (const [index, line] of file.lines.entries()) {
     const [, name, rest = ''] = /^\s*(?:(\w+):|-(?= ))(.*)$/.exec(line.replace(/\s#.*/, '')) ?? [];
     const words = wordsOf(rest).filter(word => word !== 'null');
-    const read = (join: (pieces: string[]) => string | undefined, what: string): string => {
-      const value = join([...words.slice(0, 1), ...file.wrappedAfter(index)]);
+    const read = (join: (pieces: Iterable<string>) => string | undefined, what: string): string => {
+      const value = join(file.wrappedAfter(index, words.slice(0, 1)));
       if (value !== undefined) return value;
       throw file.error(index, `has ${what} that is not complete. Restore it from another copy`);
     };
