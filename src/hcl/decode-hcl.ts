@@ -196,7 +196,9 @@ export function decodeParameters(name: string, node: HclValue, into: Map<string,
     if (key === undefined || !item.value) continue;
     const values = elements(item.value).map(decodePlain);
     const text = tokenText(key);
-    into.set(text, [...(into.get(text) ?? []), ...values]);
+    const earlier = into.get(text);
+    if (earlier === undefined) into.set(text, values);
+    else for (const value of values) earlier.push(value);
   }
 }
 

@@ -113,6 +113,9 @@ export class JsonParser {
   }
 }
 
+/** Only the first few keys of a block have a meaning. Copying all of them to each inner block takes quadratic memory. */
+const maxKeys: number = 32;
+
 /** Turns nested JSON objects into blocks with several keys: `{"path": {"x": {}}}` becomes `path "x" {}`. */
 export function flatten(items: readonly HclItem[]): HclItem[] {
   const flat: HclItem[] = [];
@@ -121,7 +124,8 @@ export function flatten(items: readonly HclItem[]): HclItem[] {
     if (value?.kind === 'object' && value.items.length > 0) {
       if (value.items.every(inner => inner.value?.kind === 'object')) {
         for (const inner of value.items) {
-          spread({ ...item, keys: [...item.keys, ...inner.keys], value: inner.value });
+          const keys = item.keys.length < maxKeys ? [...item.keys, ...inner.keys] : item.keys;
+          spread({ ...item, keys, value: inner.value });
         }
         return;
       }
