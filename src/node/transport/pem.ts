@@ -10,19 +10,23 @@ export interface PemBlock {
 }
 
 /**
+ * The body ends at the next five dashes. The lookahead with its backreference is an atomic group, which keeps no
+ * backtracking state for each character. That state would overflow the stack on a large block, such as a CRL.
+ */
+const blockPattern = /-----BEGIN ([A-Z0-9 ]+)-----(?=([\s\S]*?)-----)\2-----END \1-----/g;
+
+/**
  * Extracts the blocks of a PEM text. It tolerates text that was indented by YAML, put on one line,
  * concatenated without a line break, or stored in a CI variable with a literal `\n` for each line break.
  */
 export function pemBlocks(text: string): readonly PemBlock[] {
   const lines = text.replaceAll(/\\r|\\n/g, '\n');
-  return [...lines.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----)[\s\S])*)-----END \1-----/g)].map(
-    ([block, label = '', body = '']) => {
-      const encrypted = label.startsWith('ENCRYPTED') || body.includes('Proc-Type');
-      if (encrypted) return { label, encrypted, text: block };
-      const base64 = body.replaceAll(/\s/g, '').replaceAll(/.{64}(?=.)/g, '$&\n');
-      return { label, encrypted, text: `-----BEGIN ${label}-----\n${base64}\n-----END ${label}-----\n` };
-    },
-  );
+  return [...lines.matchAll(blockPattern)].map(([block, label = '', body = '']) => {
+    const encrypted = label.startsWith('ENCRYPTED') || body.includes('Proc-Type');
+    if (encrypted) return { label, encrypted, text: block };
+    const base64 = body.replaceAll(/\s/g, '').replaceAll(/.{64}(?=.)/g, '$&\n');
+    return { label, encrypted, text: `-----BEGIN ${label}-----\n${base64}\n-----END ${label}-----\n` };
+  });
 }
 
 /** Returns the text of each certificate in a bundle, including one that has lost its first or last line. */

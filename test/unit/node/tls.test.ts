@@ -36,6 +36,14 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(await read(origin, { ca: [stranger.caPem, caPem] })).toBe('ok');
     });
 
+    test('is found in a bundle with a CRL of 10 MB, and a damaged certificate of that size is rejected', async () => {
+      const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
+      const block = (label: string): string =>
+        `-----BEGIN ${label}-----\n${'A'.repeat(10_000_000)}\n-----END ${label}-----\n`;
+      expect(await read(origin, { ca: block('X509 CRL') + caPem })).toBe('ok');
+      expect((await failure(read(origin, { ca: block('CERTIFICATE') }))).code).toBe('INVALID_INPUT');
+    });
+
     test('is not trusted unless passed as tls.ca, and the request is not sent', async () => {
       let received = false;
       const { origin } = await loopback(
