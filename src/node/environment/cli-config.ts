@@ -18,16 +18,24 @@ export function configuredTokenHelper(environment: Environment, home: string): s
 }
 
 function helperIn(config: string | undefined, where: string): string | undefined {
+  if (config === undefined) return undefined;
+  const helper = parseHelper(config, where);
+  if (helper !== undefined || !config.includes('token_helper')) return helper;
+  // In HCL, only an LF ends a comment. So in a file whose lines end in CR, a comment hides all that follows it.
+  return parseHelper(config.replaceAll('\r', '\n'), where);
+}
+
+function parseHelper(config: string, where: string): string | undefined {
   try {
-    const items = parseHcl(config ?? '', false);
+    const items = parseHcl(config, false);
     const value = valuesOf(items, 'token_helper').at(-1);
     const path = value && decodeString('token_helper', value);
     if (path) return path;
     // Ignoring a misspelled key would put the token in a plaintext file.
     if (items.every(item => keyOf(item, 0) === 'token_helper')) return undefined;
   } catch (error) {
-    // The parser's message quotes the file, which may hold a token by mistake.
-    if (!(error instanceof HclError)) throw error;
+    // The parser's message quotes the file, which may hold a token by mistake. Deep nesting overflows its stack.
+    if (!(error instanceof HclError || error instanceof RangeError)) throw error;
   }
   throw new InvalidInputError(where, 'is not a valid CLI configuration; expected token_helper = "/path"');
 }

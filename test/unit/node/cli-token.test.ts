@@ -42,6 +42,10 @@ describe('cliToken', () => {
     ['~/.bao before ~/.vault', { '.bao': config, '.vault': 'token_helper = "@/none"' }, {}, 'helper'],
     ['~/.vault if ~/.bao is a directory', { '.bao/data': '' }, {}, 'helper'],
     ['a configuration in JSON', { '.vault': '{"token_helper": "@/helper"}' }, {}, 'helper'],
+    ['a configuration whose lines end in CR', { '.vault': `# Mine\r${config}\r` }, {}, 'helper'],
+    ['the helper after a comment with a stray CR', { '.vault': `# My\rhelper\n${config}` }, {}, 'helper'],
+    ['the file after a comment with a stray CR', { '.vault': '# No\rhelper\n' }, {}, 'file'],
+    ['the file if lines that end in CR are comments', { '.vault': `# Mine\r# ${config}\r` }, {}, 'file'],
     ['VAULT_CONFIG_PATH', { '.vault': '', other: config }, { VAULT_CONFIG_PATH: '~/other' }, 'helper'],
     ['the file if BAO_CONFIG_PATH names no file', {}, { BAO_CONFIG_PATH: '~/none' }, 'file'],
     ['the file if the helper is commented out', { '.vault': `/*\n${config}\n*/` }, {}, 'file'],
@@ -96,6 +100,7 @@ describe('cliToken', () => {
     ['a token as the helper', { '.vault': `token_helper = "${token}"` }, 'not shown'],
     ['a token before a path', { '.vault': `token_helper = "@/helper --token=${token} /a"` }, 'not shown'],
     ['a key share as the helper', { '.vault': `token_helper = "${'/Qk+'.repeat(11)}"` }, 'not shown'],
+    ['deep nesting', { '.vault': `a = ${'['.repeat(60_000)}` }, '~/.vault: is not a valid'],
     ['a misspelled key', { '.bao': 'tokenhelper = "@/helper"' }, '~/.bao: is not a valid'],
     ['a token in place of the configuration', { '.vault': canary }, '~/.vault: is not a valid'],
   ])(
