@@ -88,7 +88,7 @@ async function readSettled(what: string, path: string, mayBeMissing: boolean): P
   let text: string;
   try {
     const content = await readSettledFile(path, maxBytes);
-    text = what === 'password' ? content.replace(/[\r\n]+$/, '') : content.trim();
+    text = what === 'password' ? content.replace(/(?<![\r\n])[\r\n]+$/, '') : content.trim();
   } catch (error) {
     const { code } = ((error as Error).cause ?? {}) as { code?: unknown };
     if (code === 'ENOENT' && mayBeMissing) return undefined;

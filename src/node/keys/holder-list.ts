@@ -74,6 +74,7 @@ export async function readHolderList(path: string): Promise<HolderList> {
   const isComplete =
     Number.isInteger(threshold) &&
     Array.isArray(holders) &&
+    checks !== null &&
     [...holders, ...Object.values(checks)].every(item => typeof item === 'string');
   if (!isComplete) throw new InvalidInputError(path, 'is not a list of holders, or is damaged');
   return { ...(list as HolderList), ...(list?.mark !== undefined && { mark: parseMark(list.mark) }) };

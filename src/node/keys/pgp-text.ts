@@ -1,6 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
-const keyBlock = /-----BEGIN PGP PUBLIC KEY BLOCK-----([\s\S]*?)-----END PGP PUBLIC KEY BLOCK-----/;
+const begin = '-----BEGIN PGP PUBLIC KEY BLOCK-----';
+const end = '-----END PGP PUBLIC KEY BLOCK-----';
 
 /**
  * Converts an armored or base64 public PGP key to the binary form that servers accept. `init` checks whether
@@ -13,7 +14,7 @@ export function readPgpKey(text: string, where: string): Buffer {
       where,
       'is a secret key. Its holder must never hand it out; give the public one',
     );
-  const armored = keyBlock.exec(text)?.[1];
+  const armored = armoredBody(text);
   // Headers end at an empty line; the last line, which begins with "=", is a checksum.
   const lines = (armored ?? text)
     .replaceAll('\r', '')
@@ -34,6 +35,12 @@ export function readPgpKey(text: string, where: string): Buffer {
         : ((key[0] as number) >> 2) & 15;
   if (key !== undefined && key.length > 50 && tag === 6) return key;
   throw new InvalidInputError(where, 'is not a public PGP key; give what "gpg --armor --export ID" prints');
+}
+
+function armoredBody(text: string): string | undefined {
+  const beginAt = text.indexOf(begin);
+  const endAt = text.indexOf(end, beginAt + begin.length);
+  return beginAt < 0 || endAt < 0 ? undefined : text.slice(beginAt + begin.length, endAt);
 }
 
 /**

@@ -22,7 +22,7 @@ export function envCredential(name: string, environment: Environment = process.e
   const shown = /[a-z]/.test(name) ? 'the variable of envCredential' : name;
   return {
     read() {
-      const value = environment[name]?.replace(/[\r\n]+$/, '');
+      const value = environment[name]?.replace(/(?<![\r\n])[\r\n]+$/, '');
       if (!value) throw new CredentialsError(`${shown} is not set, or empty`);
       return value;
     },

@@ -98,6 +98,8 @@ it('holderFiles writes each holder a share that only they can decrypt, and a let
   expect(list.checks?.['Alice']).toBe(mac.digest('hex').slice(0, 16));
   writeFileSync(join(folder, 'holders.json'), '{"threshold": 2');
   await expect(readHolderList(join(folder, 'holders.json'))).rejects.toThrow('is not a list of holders');
+  writeFileSync(join(folder, 'holders.json'), '{"threshold":1,"holders":["Ada"],"checks":null}');
+  await expect(readHolderList(join(folder, 'holders.json'))).rejects.toThrow('is not a list of holders');
   needsPosix(context, 'file modes');
   expect(statSync(join(folder, 'key-share-Alice.age')).mode & 0o777).toBe(0o600);
   expect(statSync(folder).mode & 0o777).toBe(0o700);
