@@ -1,4 +1,5 @@
 import { hasTokenInPath } from '../audit/caller.ts';
+import { type Grant, grantingPolicy, hasPolicy, hasRole } from '../audit/checked-fields.ts';
 import { type AuditLogEntry, checkEntry } from '../audit/entry.ts';
 import {
   fullPath,
@@ -8,7 +9,6 @@ import {
   isRead,
   isWrite,
   pathInMount,
-  roleOf,
 } from '../audit/entry-predicates.ts';
 import { InvalidInputError } from '../core/errors.ts';
 import { sudoPaths } from '../core/sudo-paths.ts';
@@ -74,8 +74,8 @@ export class UsedAccess {
 
   #isIncluded(entry: AuditLogEntry): boolean {
     const { role, policy } = this.#filter;
-    if (role !== undefined && roleOf(entry)?.toLowerCase() !== role.toLowerCase()) return false;
-    if (policy !== undefined && !entry.auth?.policies?.includes(policy.toLowerCase())) return false;
+    if (role !== undefined && !hasRole(entry, role)) return false;
+    if (policy !== undefined && !hasPolicy(entry, policy)) return false;
     // Current servers do not have these paths, and the policy would reveal the token.
     if (hasTokenInPath(entry)) return false;
     // This endpoint checks for sudo itself, after the request was logged as allowed.
@@ -91,16 +91,11 @@ const neverGranted = /^sys\/(?:seal$|step-down$|wrapping\/(?:unwrap|lookup)$|int
 /** Returns the policy that allowed a request. Older versions of Vault log only the policies of the token. */
 function grantOf(entry: AuditLogEntry): Grant | undefined {
   const { auth, request } = entry;
-  if (auth?.policy_results) return auth.policy_results.granting_policies?.find(({ name }) => name);
+  if (auth?.policy_results) return grantingPolicy(entry);
   // In the response to a login, `auth` is the new token.
   if (isLogin(entry) || entry.response?.auth || neverGranted.test(request.path)) return undefined;
   const name = auth?.policies?.[0];
   return name === undefined ? undefined : { name };
-}
-
-interface Grant {
-  readonly name?: string;
-  readonly namespace_path?: string;
 }
 
 function needsSudo(entry: AuditLogEntry): boolean {
