@@ -26,6 +26,8 @@ interface LoggedAuth {
   readonly accessor?: string;
   readonly display_name?: string;
   readonly entity_id?: string;
+  /** Whether this login created the entity. */
+  readonly entity_created?: boolean;
   readonly policies?: readonly string[];
   readonly token_policies?: readonly string[];
   readonly identity_policies?: readonly string[];

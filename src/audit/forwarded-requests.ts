@@ -202,8 +202,18 @@ function fingerprintOf(entry: AuditLogEntry): string {
   const { remote_address, remote_port, client_token, operation, data } = entry.request;
   // A standby that lags behind can log an update as a create.
   const verb = operation === 'create' ? 'update' : operation;
-  const content = fnv1a(JSON.stringify([client_token, fullPath(entry), data]));
+  const content = fnv1a(JSON.stringify([client_token, fullPath(entry)]) + dataText(data));
   return `${remote_address} ${remote_port} ${verb} ${content}`;
+}
+
+/** Clients control the data, and can nest it so deeply that `JSON.stringify` overflows the stack. */
+function dataText(data: unknown): string {
+  try {
+    return JSON.stringify(data ?? null);
+  } catch (error) {
+    if (error instanceof RangeError) return '';
+    throw error;
+  }
 }
 
 /** Hashes the content, so that the fingerprint of a large request uses little memory. */
