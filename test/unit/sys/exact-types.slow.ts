@@ -4,8 +4,10 @@ import { expect, it } from 'vitest';
 
 const common = `
 import type { Envelope, VaultClient } from '../../../src/index.ts';
+import { api } from '../../../src/api/index.ts';
 declare const vault: VaultClient, verb: 'read' | 'list' | 'write', optional: { wrapTtl?: string };
 await vault[verb]('a');
+const { data: role } = await api(vault, 'auth/jwt').read('role/{name}', { name: 'a' });
 (await vault.read<{ user: string }>('a', {}, { timeoutMs: 1 })).data.user;
 const inferred: Envelope<{ user: string }> = await vault.read('a');
 // @ts-expect-error
@@ -16,6 +18,7 @@ await vault.read('a', {}, { timeoutMs: 1, wrapTTL: '5m' });
 
 const exact = `
 declare module '../../../src/core/type-options.ts' { interface TypeOptions { exact: true } }
+const claims: typeof role.bound_claims = { groups: ['a', 'b'], email_verified: true };
 (await vault.read('a', {}, { wrapTtl: '5m' })).wrap_info.token;
 (await vault.write('a', {}, { wrapTtl: 300 })).wrap_info.token;
 // @ts-expect-error
@@ -24,6 +27,7 @@ declare module '../../../src/core/type-options.ts' { interface TypeOptions { exa
 `;
 
 const byDefault = `
+const claim: string | undefined = role.bound_claims?.sub;
 (await vault.sys.wrapping.unwrap('t')).data.user;
 const stub: Pick<VaultClient, 'read'> = { read: async <Data>() => ({}) as Envelope<Data> };
 `;
