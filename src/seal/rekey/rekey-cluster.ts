@@ -72,6 +72,7 @@ const started: RekeyProgress = { step: 'started', done: 0, total: 2 };
  *   secret_threshold: 3,
  *   keyStore: await keyFile('new-keys.json'),
  * });
+ * if (valid === 'new') console.log(nextSteps);
  * ```
  */
 export async function rekeyCluster(

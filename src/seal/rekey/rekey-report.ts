@@ -6,6 +6,8 @@ export interface RekeyReport {
   /**
    * Which set of shares is valid now: the plan's `shares`, or the new ones. Snapshots from before the rekey
    * still need the old shares.
+   *
+   * Both values are truthy, so test for success with `report.valid === 'new'`.
    */
   readonly valid: 'old' | 'new';
   /** A human-readable description of the outcome. */
