@@ -86,3 +86,17 @@ it('ssh.readRole returns every declared field for a role of one-time passwords',
     ttl: 0,
   });
 });
+
+it('an SSH role keeps its networks and port only if it is for one-time passwords', async () => {
+  const { root } = await sharedNode();
+  const mount = unique('ssh');
+  await root.sys.mounts.enable(mount, { type: 'ssh' });
+  const path = `${mount}/roles/app`;
+  const hosts = { cidr_list: '10.0.0.0/8', exclude_cidr_list: '10.1.0.0/16', port: 2222 };
+  const role = { key_type: 'otp', default_user: 'ada', allowed_users: 'bob', ...hosts };
+  await root.write(path, role);
+  expect((await root.read(path)).data).toEqual(role);
+  await expect(root.write(path, { ...role, port: 'ssh' })).rejects.toThrow('Field validation failed');
+  await root.write(path, { ...role, key_type: 'ca', allow_user_certificates: true });
+  expect(Object.keys((await root.read<object>(path)).data).filter(name => name in hosts)).toEqual([]);
+});

@@ -1,6 +1,6 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
-import { unusedInput } from '../../endpoint/unused-fields.ts';
+import type { InputOf } from '../../endpoint/fields.ts';
 import {
   type FieldsOnly,
   openbao,
@@ -52,6 +52,8 @@ const storedFields = {
   allow_wildcards_in_identity_templates: 'bool',
 } as const;
 
+const otpFields = { port: 'int', cidr_list: 'string', exclude_cidr_list: 'string' } as const;
+
 const storedDefaults = withZeroes(storedFields, { issuer_ref: 'default' });
 
 const fieldsOnly: FieldsOnly = {
@@ -98,8 +100,7 @@ function checkKeyLengths(lengths: Json): void {
 }
 
 /** Servers check the settings of one-time passwords for every type of role. */
-function otpSettings(call: Call<unknown>): { port: number; cidr_list: string; exclude_cidr_list: string } {
-  const input = unusedInput(call, { port: 'int', cidr_list: 'string', exclude_cidr_list: 'string' });
+function otpSettings(input: InputOf<typeof otpFields>): Settings<typeof otpFields> {
   for (const [name, list] of [
     ['cidr_list', input.cidr_list],
     ['exclude_cidr_list entry', input.exclude_cidr_list],
@@ -133,13 +134,14 @@ export const roleRoutes: RouteTable = endpoints({
     },
   },
   'POST /{+ssh}/roles/{name}': {
-    fields: { ...appliedFields, ...storedFields },
+    fields: { ...appliedFields, ...storedFields, ...otpFields },
     fieldsOnly,
     run(call) {
-      const { storage, params, input } = call;
+      const { storage, params } = call;
+      const { port: _port, cidr_list: _included, exclude_cidr_list: _excluded, ...input } = call.input;
       // These names may also contain an at sign.
       checkName(params.name.replaceAll('@', '-'));
-      const otp = otpSettings(call);
+      const otp = otpSettings(call.input);
       if (input.key_type?.toLowerCase() === 'otp') {
         const { default_user, allowed_users = '' } = input;
         if (!default_user) throw errorResponse('missing default user');

@@ -33,6 +33,19 @@ describe('fake.seed() with writes', () => {
     },
   );
 
+  it('creates an SSH role for one-time passwords', async () => {
+    const fake = start();
+    const data = {
+      key_type: 'otp',
+      default_user: 'ada',
+      cidr_list: '10.0.0.0/8',
+      exclude_cidr_list: '10.1.0.0/16',
+      port: 2222,
+    };
+    await fake.seed({ mounts: { ssh: 'ssh' }, writes: [{ path: 'ssh/roles/otp', data }] });
+    expect((await send(fake, 'GET ssh/roles/otp')).body.data).toMatchObject(data);
+  });
+
   it('reaches the standbys of a cluster', async () => {
     const cluster = createFakeCluster();
     const headers = { 'X-Vault-Token': cluster.initAndUnseal().rootToken };
