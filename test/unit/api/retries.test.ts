@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { api } from '../../../src/api/index.ts';
 import { VaultClient } from '../../../src/index.ts';
+import { wrappedSecretId } from '../../../src/session/methods/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { failureOf } from '../../support/failure.ts';
 
@@ -37,4 +38,27 @@ it('api() does not retry a read of database credentials, but retries a KV read, 
   const read = (vault: VaultClient) =>
     api(vault, 'kv1', { mount: 'old' }).read('{+path}', { path: 'creds/app' });
   expect(await timesSent('old/creds/app', read)).toBe(2);
+});
+
+it.each<[string, (vault: VaultClient, token: string) => Promise<unknown>]>([
+  ['sys.wrapping.unwrap', (vault, token) => vault.sys.wrapping.unwrap(token)],
+  ['write', (vault, token) => vault.write('sys/wrapping/unwrap', { token })],
+  ['api()', (vault, token) => api(vault, 'sys').write('wrapping/unwrap', { token })],
+  [
+    'wrappedSecretId',
+    async (vault, token) =>
+      await wrappedSecretId({ wrappingToken: token, role: 'app' }).read({
+        vault,
+        signal: new AbortController().signal,
+        refused: false,
+      }),
+  ],
+])('%s does not retry an unwrap whose response was lost', async (_, unwrap) => {
+  const sent = await timesSent('sys/wrapping/unwrap', async vault => {
+    await vault.sys.auth.enable('approle', { type: 'approle' });
+    const roles = vault.auth.approle();
+    await roles.writeRole('app', {});
+    await unwrap(vault, (await roles.createWrappedSecretId('app', {}, { ttl: '5m' })).token);
+  });
+  expect(sent).toBe(1);
 });

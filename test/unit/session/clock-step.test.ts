@@ -64,6 +64,15 @@ describe('after the clock is set forward beyond the TTL', () => {
     expect(Math.round((Number(session.expiresAt) - clock.nowMs()) / minute)).toBe(60);
   });
 
+  it('the lookup counts as a use, so the last use of the token is still left to revoke it', async () => {
+    const { fake, clock, session, call } = await opened({ token_num_uses: 4 });
+    clock.aheadMs = 2 * hour;
+    expect([await call(), await call(), await call()]).toEqual(['ok', 'ok', 'CREDENTIALS_REJECTED']);
+    expect(fake.inspect.tokens()).toHaveLength(2);
+    await session.close();
+    expect(fake.inspect.tokens()).toHaveLength(1);
+  });
+
   it('the token is renewed through further steps, serves leases, and is revoked on close', async () => {
     const { fake, clock, session, call } = await opened();
     const user = await new LeaseSet(session).issue('database/creds/app');

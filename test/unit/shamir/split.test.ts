@@ -77,6 +77,13 @@ describe('split', () => {
     }
   });
 
+  it('randomizes each single byte of a large secret', () => {
+    const secret = new Uint8Array(140_000);
+    // The chance that any random byte is zero in all eight splits is below 1 in 2^46.
+    const firsts = Array.from({ length: 8 }, () => split(secret, { shares: 2, threshold: 2 })[0]!);
+    expect(secret.findIndex((_, at) => firsts.every(share => share[at] === 0))).toBe(-1);
+  });
+
   it('calls the source of randomness once', () => {
     const lengths: number[] = [];
     const random = (bytes: Uint8Array): void => {

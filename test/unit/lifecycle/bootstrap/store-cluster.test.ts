@@ -23,8 +23,8 @@ const otherKeys = { clusterId: 'staging', generation: '11111111-00000000' };
 const foreign = { ...otherKeys, addresses: [elsewhere] };
 
 /** Returns a running cluster, and a plan whose read-only store has that cluster's mark with these changes. */
-async function withMark(changes: Partial<KeyMark>) {
-  const servers = runningServers();
+async function withMark(changes: Partial<KeyMark>, nodes = 1) {
+  const servers = runningServers({ nodes });
   const mark = { ...(await readKeyGeneration(servers.root)), addresses: [here], ...changes };
   const saveMark = vi.fn(() => Promise.reject(new Error('read-only')));
   const keys = { keys: [...servers.shares], root_token: 'stored-token' };
@@ -144,6 +144,15 @@ describe('a bootstrap applies its plan', () => {
     expect(await run(plan, { planOnly: true })).toMatchObject({ changes: [], conflicts: [], nextSteps: [] });
     expect([warnings, hasSentCredentials()]).toEqual([[], true]);
     expect(plan.keyStore.saveMark).not.toHaveBeenCalled();
+  });
+
+  it('with a warning if the ID differs, and only one standby has a recorded address', async () => {
+    const { run, plan, warnings } = await withMark(
+      { ...otherKeys, addresses: [elsewhere, 'http://127.0.0.1:8210'] },
+      3,
+    );
+    expect((await run(plan)).changes).toHaveLength(1);
+    expect(warnings).toEqual([expect.stringContaining('is for the cluster staging')]);
   });
 
   it("with a warning if the ID differs, and a rekey has recorded only the leader's api_addr", async () => {
