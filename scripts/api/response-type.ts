@@ -23,7 +23,8 @@ const callerDefinedResponses: FieldTypes = {
 
 /** Response fields whose content the caller defines. */
 const callerDefinedFields: Readonly<Record<OperationName, FieldTypes>> = {
-  'auth/jwt read role/{name}': { bound_claims: 'Values | null' },
+  // With `unknown`, a released program that reads its own claims as strings would stop compiling.
+  'auth/jwt read role/{name}': { bound_claims: 'Readonly<Record<string, any>> | null' },
   'kv2 read data/{+path}': { data: 'Values' },
   'kv2 read subkeys/{+path}': { subkeys: 'Values' },
 };

@@ -8,6 +8,7 @@ import { api } from '../../../src/api/index.ts';
 declare const vault: VaultClient, verb: 'read' | 'list' | 'write', optional: { wrapTtl?: string };
 await vault[verb]('a');
 const { data: role } = await api(vault, 'auth/jwt').read('role/{name}', { name: 'a' });
+const claim: string | undefined = role.bound_claims?.sub;
 (await vault.read<{ user: string }>('a', {}, { timeoutMs: 1 })).data.user;
 const inferred: Envelope<{ user: string }> = await vault.read('a');
 // @ts-expect-error
@@ -27,7 +28,6 @@ const claims: typeof role.bound_claims = { groups: ['a', 'b'], email_verified: t
 `;
 
 const byDefault = `
-const claim: string | undefined = role.bound_claims?.sub;
 (await vault.sys.wrapping.unwrap('t')).data.user;
 const stub: Pick<VaultClient, 'read'> = { read: async <Data>() => ({}) as Envelope<Data> };
 `;
