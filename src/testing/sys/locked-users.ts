@@ -53,7 +53,7 @@ function lockedMounts(core: Core): readonly LockedMount[] {
 
 function lockedMount(core: Core, accessor: string): LockedMount {
   const mount = core.mounts.byAccessor(accessor);
-  return { accessor, aliases: mount ? lockedAliases(core.mounts.storage(mount), core.now()) : [] };
+  return { accessor, aliases: mount ? lockedAliases(core, mount) : [] };
 }
 
 function shownMount({ accessor, aliases }: LockedMount): JsonObject {

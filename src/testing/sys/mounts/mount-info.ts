@@ -1,7 +1,7 @@
 import type { Mount } from '../../records/mount.ts';
 import { deprecationStatus } from '../../server/shipped-plugins.ts';
+import { tunedLockout } from '../../server/user-lockout.ts';
 import type { JsonObject } from '../../wire/json.ts';
-import { tunedTtl } from './mount-config.ts';
 
 const builtIn = new Set([
   'system',
@@ -41,14 +41,13 @@ export function listedConfig(mount: Mount): JsonObject {
 }
 
 /** The tuned lockout, which is read under other names than it is written. */
-export function lockoutSettings({
-  config: { user_lockout_config: tuned = {} },
-}: Mount): JsonObject | undefined {
-  if (Object.keys(tuned).length === 0) return undefined;
+export function lockoutSettings(mount: Mount): JsonObject | undefined {
+  if (Object.keys(mount.config.user_lockout_config ?? {}).length === 0) return undefined;
+  const tuned = tunedLockout(mount);
   return {
-    user_lockout_counter_reset_duration: tunedTtl(tuned['lockout_counter_reset_duration']) ?? 0,
-    user_lockout_disable: tuned['lockout_disable'] === true,
-    user_lockout_duration: tunedTtl(tuned['lockout_duration']) ?? 0,
-    user_lockout_threshold: Number(tuned['lockout_threshold'] ?? 0),
+    user_lockout_counter_reset_duration: tuned.counterResetSeconds,
+    user_lockout_disable: tuned.isDisabled,
+    user_lockout_duration: tuned.durationSeconds,
+    user_lockout_threshold: tuned.threshold,
   };
 }
