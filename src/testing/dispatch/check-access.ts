@@ -1,6 +1,7 @@
 import { endpointOf } from '../endpoint/route-index.ts';
 import type { Decision } from '../policy/decision.ts';
 import { inCidrs } from '../server/cidr.ts';
+import { isUsedUp } from '../server/used-up.ts';
 import { ErrorResponse, multiError, multiErrorResponse } from '../wire/server-error.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 import { neededAccess } from './needed-access.ts';
@@ -36,13 +37,17 @@ function checkToken(exchange: LogicalExchange): ErrorResponse | undefined {
   const found = tokens.find(clientToken);
   const unreadable = found && found.namespace.path !== '' && core.namespaces.unreadable(found.namespace);
   if (unreadable) return new ErrorResponse(503, `error performing token check: ${unreadable}`);
-  if (found && found.entity_id !== '' && core.of(found.namespace).identity.isBarred(found.entity_id))
+  if (found && found.entity_id !== '' && core.of(found.namespace).identity.isBarred(found.entity_id)) {
+    const used = needsNoToken ? found : tokens.use(found);
+    if (isUsedUp(used)) tokens.revoke(used);
     return new ErrorResponse(403, 'permission denied');
+  }
   const isBound = found !== undefined && found.bound_cidrs.length > 0;
   if (found === undefined || (isBound && !inCidrs(wire.remoteAddress, found.bound_cidrs))) {
     // Most unauthenticated paths ignore an invalid token, but Vault's paths for the web UI check it.
     const ignoresToken = facts.openbao || !/^sys\/internal\/(ui\/(mounts|namespaces)|specs\/)/.test(path);
     if (needsNoToken && ignoresToken) return undefined;
+    if (tokens.hasOutlivedNamespace(clientToken)) return multiErrorResponse('internal error');
     if (found !== undefined || !facts.invalidTokenText) return new ErrorResponse(403, 'permission denied');
     return new ErrorResponse(403, multiError('permission denied', 'invalid token'));
   }

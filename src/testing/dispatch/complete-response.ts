@@ -1,5 +1,6 @@
 import type { LogicalResponse, SecretLease } from '../endpoint/logical-response.ts';
 import { login } from '../server/login.ts';
+import { isUsedUp } from '../server/used-up.ts';
 import { wrapResponse } from '../server/wrapping.ts';
 import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
@@ -8,11 +9,18 @@ import { envelope, isEmptyList } from './write-response.ts';
 
 /** Issues the token of a login and the lease of a secret, which the endpoint only describes. */
 export function issueTokenAndLease(exchange: LogicalExchange, response: LogicalResponse): LogicalResponse {
-  const { core, input, request } = exchange;
+  const { core, request } = exchange;
   const granted = response.login ? login(core, request, response, response.login) : response;
-  if (!granted.lease) return granted;
-  if (core.namespace.path !== '') throw new UnsupportedByFake(`a lease in a namespace, on ${input.path}`);
-  return withLease(exchange, granted, granted.lease);
+  return granted.lease ? withLease(exchange, granted, granted.lease) : granted;
+}
+
+/** A token's last use gets no lease, which would be revoked with the token. Servers apply that to a renewal too. */
+export function checkLeaseIsUsable({ caller }: LogicalExchange): void {
+  if (caller && isUsedUp(caller)) {
+    throw errorResponse(
+      'Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.',
+    );
+  }
 }
 
 function withLease(

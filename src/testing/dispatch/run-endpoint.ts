@@ -21,6 +21,12 @@ export function runEndpoint(exchange: LogicalExchange): LogicalResponse | undefi
       `no handler for route ${JSON.stringify(path)}. route entry found, but backend is nil.`,
       404,
     );
+  if (mount.tainted) {
+    const what = core.facts.openbao
+      ? ` on namespace ${JSON.stringify(core.namespace.path)}. route entry or namespace`
+      : '. route entry';
+    throw errorResponse(`no handler for route ${JSON.stringify(path)}${what} is tainted.`, 404);
+  }
   const engine = core.servingEngineOf(mount, path);
   if (engine === undefined) throw new UnsupportedByFake(`${wire.method} /${path} (a ${mount.type} mount)`);
   const isStub = core.stubOf(mount, path) !== undefined;

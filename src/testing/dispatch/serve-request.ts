@@ -7,10 +7,12 @@ import type { FakeNode } from '../cluster/world.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import { type RouteHit, routeIndexOf } from '../endpoint/route-index.ts';
 import { checkInNamespace } from '../server/in-namespace.ts';
+import { leaseNamespace } from '../server/lease-namespace.ts';
 import { namespaceTarget } from '../server/namespace-target.ts';
 import { isHelpRequest, type LogicalInput, readRequest } from '../server/read-request.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import { StorageFailure } from '../server/storage-failure.ts';
+import { isUsedUp } from '../server/used-up.ts';
 import { wrappingToken } from '../server/wrapping.ts';
 import { isCeremony } from '../sys/keys/ceremonies-with-token.ts';
 import { DroppedConnection } from '../wire/dropped-connection.ts';
@@ -22,7 +24,7 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type Audited, auditExchange } from './audit-exchange.ts';
 import { checkAccess } from './check-access.ts';
 import { checkTarget } from './check-target.ts';
-import { issueTokenAndLease, withoutEmptyKeys, wrap } from './complete-response.ts';
+import { checkLeaseIsUsable, issueTokenAndLease, withoutEmptyKeys, wrap } from './complete-response.ts';
 import { wantedIndex } from './consistency-headers.ts';
 import { withEntryLimit } from './entry-limit.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
@@ -171,7 +173,7 @@ function respond(exchange: LogicalExchange): WireResponse {
     if (error instanceof StorageFailure) return errorReply(multiErrorResponse('internal error'));
     throw error;
   } finally {
-    if (exchange.caller?.num_uses === -1) core.tokens.revoke(exchange.caller);
+    if (exchange.caller && isUsedUp(exchange.caller)) core.tokens.revoke(exchange.caller);
   }
 }
 
@@ -201,6 +203,7 @@ function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
     // 17. A login gets its token, a secret gets its lease, and the response is wrapped if the client requested
     // that.
     if (response?.login || response?.lease) response = issueTokenAndLease(exchange, response);
+    if (response?.leaseId) checkLeaseIsUsable(exchange);
     const shouldWrap =
       input.wrapTtl > 0 && response !== undefined && !isEmpty(response) && !response.wrapInfo;
     const wrapInfo = shouldWrap ? wrap(exchange, response as LogicalResponse) : response?.wrapInfo;
@@ -246,7 +249,9 @@ const aboutOwnToken = /^(auth\/token\/(lookup|renew|revoke)-self|sys\/wrapping\/
 /** The part of the server that belongs to a namespace. */
 function coreFor(core: ServerCore, namespace: ServerCore['namespace'], input: LogicalInput): ServerCore {
   if (!core.hasNamespaces) return core;
-  const home = aboutOwnToken.test(input.path) ? core.tokens.find(input.clientToken)?.namespace : undefined;
+  const home = aboutOwnToken.test(input.path)
+    ? core.tokens.find(input.clientToken)?.namespace
+    : leaseNamespace(core.namespaces, input);
   const found = core.of(home ?? namespace);
   if (found !== core && core.audit.on) throw new UnsupportedByFake('the audit of requests in a namespace');
   if (found !== core && core.namespaces.closure(found.namespace) === 'open') checkInNamespace(input);

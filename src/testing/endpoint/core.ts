@@ -43,7 +43,7 @@ export interface Identity {
   policiesOf(entityId: string): readonly string[];
   /** Whether the tokens of this entity are denied, because it is disabled or deleted. */
   isBarred(entityId: string): boolean;
-  /** Returns the entity of a login's alias, and creates it at the first login. Rejects a disabled entity. */
+  /** Returns the entity of a login's alias, and creates it at the first login. It may be disabled. */
   atLogin(mount: Mount, name: string, metadata: Texts | null | undefined): Entity;
 }
 
@@ -68,6 +68,8 @@ export interface TokenSpec {
   readonly role?: string;
   readonly boundCidrs?: readonly string[];
   readonly entityId?: string;
+  /** The aliases of the external groups that a login matched. */
+  readonly groupAliases?: readonly string[];
   readonly mount: Mount;
   readonly namespace: Namespace;
   /** Uses the TTL without limits (wrapping tokens). */

@@ -32,4 +32,6 @@ export type Mount = {
   readonly running_plugin_version: string;
   /** It is listed, but this version of the server has no plugin for it. */
   readonly dead?: boolean;
+  /** Disabling or moving it has begun, so it only revokes leases. */
+  readonly tainted?: boolean;
 };

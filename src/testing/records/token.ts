@@ -13,6 +13,8 @@ export type TokenLease = {
   readonly renewable: boolean;
   /** How many uses it was created with. Absent: unlimited. */
   readonly numUses?: number;
+  /** The aliases of the external groups that its login or last renewal matched. Absent in older snapshots. */
+  readonly groupAliases?: readonly string[];
 };
 
 export type TokenEntry = {

@@ -5,7 +5,6 @@ import type { Entity, EntityAlias, Group } from '../records/identity.ts';
 import type { Mount } from '../records/mount.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { errorResponse } from '../wire/server-error.ts';
 import { entityByAlias, entityOfToken, putEntity, reread } from './entity-records.ts';
 import { addMember, allGroups, directGroups, inheritedGroups, removeMember } from './group-records.ts';
 
@@ -49,10 +48,10 @@ export class IdentityStore implements Identity {
     return entityId !== '' && this.entity(entityId)?.disabled !== false;
   }
 
-  /** Returns the entity of a login's alias, and creates it at the first login. Rejects a disabled entity. */
+  /** Returns the entity of a login's alias, and creates it at the first login. It may be disabled. */
   atLogin(mount: Mount, name: string, metadata: EntityAlias['metadata'] | undefined): Entity {
     const known = entityByAlias(this.#store, mount.accessor, name);
-    if (known?.disabled) throw errorResponse('permission denied', 403);
+    if (known?.disabled) return known;
     if (known) return this.#withMetadata(known, mount, name, metadata ?? null);
     // The token gets the time of the request, and the entity and alias are created just before it.
     const nowMs = this.#clock.now() - 2 * momentMs;
@@ -73,16 +72,27 @@ export class IdentityStore implements Identity {
     return created;
   }
 
-  /** Makes the entity a member of exactly those external groups of the mount that the login named. */
-  joinExternalGroups(entityId: string, mount: Mount, names: readonly string[]): void {
+  /**
+   * Makes the entity a member of exactly those external groups of the mount that a login or renewal named, and returns
+   * their aliases. It also leaves groups without an alias. The token store names no mount to the server, so renewing
+   * one of its tokens removes the entity from the external groups of every mount.
+   */
+  refreshExternalGroups(entityId: string, mount: Mount, names: readonly string[]): readonly string[] {
+    // A token keeps the ID of an entity that was deleted or merged.
+    if (this.entity(entityId)?.id !== entityId) return [];
     const wanted = new Set(names.map(name => name.toLowerCase()));
+    const matched: string[] = [];
     for (const group of allGroups(this.#store)) {
-      if (group.alias?.mount_accessor !== mount.accessor) continue;
+      const { alias, type } = group;
+      if (type !== 'external') continue;
+      if (alias && alias.mount_accessor !== mount.accessor && mount.path !== 'auth/token/') continue;
       const isMember = group.member_entity_ids?.includes(entityId) ?? false;
-      const belongs = wanted.has(group.alias.name.toLowerCase());
+      const belongs = alias && wanted.has(alias.name.toLowerCase());
+      if (belongs) matched.push(alias.name);
       if (belongs && !isMember) addMember(this.#store, group, entityId);
       if (!belongs && isMember) removeMember(this.#store, group, entityId);
     }
+    return matched;
   }
 
   #withMetadata(entity: Entity, mount: Mount, name: string, metadata: EntityAlias['metadata']): Entity {

@@ -4,7 +4,7 @@ import type { LogicalInput } from './read-request.ts';
 
 /** The paths below `sys/` that are known to work in a namespace. */
 const known =
-  /^sys\/(mounts|auth|policies\/acl|policies\/detailed\/acl|policies\/password|policy|remount|capabilities|capabilities-self|capabilities-accessor|internal\/ui\/(mounts|namespaces)|namespaces|wrapping|leases\/(lookup|count)|locked-users|ha-status|version-history|decode-token)(\/.*)?$/;
+  /^sys\/(mounts|auth|policies\/acl|policies\/detailed\/acl|policies\/password|policy|remount|capabilities|capabilities-self|capabilities-accessor|internal\/ui\/(mounts|namespaces)|namespaces|wrapping|leases\/(lookup|count|renew|revoke|revoke-prefix|revoke-force)|locked-users|ha-status|version-history|decode-token)(\/.*)?$/;
 
 const ofSealed = /^sys\/(key-status|rotate|rotate\/.*|generate-root-token\/.*)$/;
 

@@ -4,6 +4,8 @@ import type { LogicalResponse, LoginGrant } from '../endpoint/logical-response.t
 import type { Mount } from '../records/mount.ts';
 import { errorResponse } from '../wire/server-error.ts';
 import { secondFactorFor } from './login-mfa.ts';
+import { checkAssignable } from './reserved-policies.ts';
+import { sanitizePolicies } from './sanitize-policies.ts';
 import type { ServerCore } from './server-core.ts';
 
 /** Creates the entity and the token that a login granted. */
@@ -15,9 +17,13 @@ export function login(
 ): LogicalResponse {
   const { mount } = request;
   const entity = grant.alias && core.identity.atLogin(mount, grant.alias.name, grant.alias.metadata);
-  if (entity) core.identity.joinExternalGroups(entity.id, mount, grant.groupAliases ?? []);
+  if (entity?.disabled) throw errorResponse('permission denied', 403);
+  const groupAliases =
+    entity && core.identity.refreshExternalGroups(entity.id, mount, grant.groupAliases ?? []);
   const policies = grant.noDefaultPolicy ? grant.policies : [...grant.policies, 'default'];
   if (policies.includes('root')) throw errorResponse('auth methods cannot create root tokens');
+  const fromEntity = entity ? core.identity.policiesOf(entity.id) : [];
+  checkAssignable(sanitizePolicies([...policies, ...fromEntity]), core.facts);
   const spec: TokenSpec = {
     policies,
     path: request.path,
@@ -34,6 +40,7 @@ export function login(
     entityId: entity?.id ?? '',
     mount,
     namespace: request.namespace,
+    ...(groupAliases && { groupAliases }),
     ...(grant.internal && { internal: grant.internal }),
   };
   const { login: _login, ...rest } = response;

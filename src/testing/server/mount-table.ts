@@ -81,7 +81,7 @@ export class MountTable implements Mounts {
   }
 
   /** Moves a mount with its data to another path. */
-  move(mount: Mount, path: string): void {
+  move({ tainted: _, ...mount }: Mount, path: string): void {
     this.#store.delete(prefix + mount.path);
     this.put({ ...mount, path });
   }

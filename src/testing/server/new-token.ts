@@ -52,6 +52,7 @@ export function newToken(
         ttl,
         renewable: ttl > 0 && (spec.renewable ?? true),
         ...(spec.numUses && { numUses: spec.numUses }),
+        ...(spec.entityId && { groupAliases: spec.groupAliases ?? [] }),
       };
   const entry: TokenEntry = {
     id,

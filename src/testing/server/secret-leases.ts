@@ -7,9 +7,11 @@ import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
+import { BatchLeaseIndex } from './batch-lease-index.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import { ExpiryIndex } from './expiry-index.ts';
 import type { MountTable } from './mount-table.ts';
+import { namespaceSuffix } from './new-token.ts';
 
 const prefix = 'sys/expire/id/';
 const byToken = 'sys/expire/token/';
@@ -20,8 +22,10 @@ export type StoredLease = {
   /** The path of the request that created it. */
   readonly path: string;
   readonly mount: string;
-  /** The inner ID of the caller's token. The lease is revoked with that token. */
+  /** The inner ID of the caller's token. The lease is revoked with that token. Empty for a batch token. */
   readonly token: string;
+  /** If the caller had a batch token, the lease outlives neither that token nor its parent. */
+  readonly batch?: { readonly parent: string; readonly expireMs: number };
   readonly issueMs: number;
   readonly expireMs: number;
   readonly lastRenewalMs: number | null;
@@ -31,8 +35,10 @@ export type StoredLease = {
   readonly internal?: JsonObject;
 };
 
-interface RevokeOptions {
+export interface RevokeOptions {
   readonly mayFail?: boolean;
+  /** The engine sees its mount as tainted. */
+  readonly tainted?: boolean;
 }
 
 export interface SecretLeasesParts {
@@ -52,6 +58,9 @@ export class SecretLeases {
     expiryOf: id => this.#stored(id)?.expireMs,
     revoke: id => this.revoke(this.#stored(id) as StoredLease),
   });
+  readonly #ofBatchTokens: BatchLeaseIndex = new BatchLeaseIndex(() =>
+    this.#parts.store.keys(prefix).flatMap(id => this.#stored(id) ?? []),
+  );
 
   constructor(parts: SecretLeasesParts) {
     this.#parts = parts;
@@ -68,17 +77,17 @@ export class SecretLeases {
     const limits = mounts.ttls(request.mount);
     const requested = { ttl: spec.ttl, maxTtl, period: 0, explicitMaxTtl: 0, ...limits };
     const granted = calculateTtl({ ...requested, startMs: nowMs, nowMs });
-    // A lease cannot outlive the batch token that created it.
-    const left =
+    const batch =
       caller.type === 'batch'
-        ? Math.floor(caller.creation_ttl - (nowMs - caller.creationMs) / 1000)
-        : granted.ttl;
-    const ttl = Math.min(granted.ttl, left);
+        ? { parent: caller.parent, expireMs: caller.creationMs + caller.creation_ttl * 1000 }
+        : undefined;
+    const ttl = Math.min(granted.ttl, secondsLeft(batch, nowMs));
     const lease: StoredLease = {
-      id: `${request.path}/${random.base62(24)}`,
+      id: `${request.path}/${random.base62(24)}${namespaceSuffix(request.namespace)}`,
       path: request.path,
       mount: request.mount.uuid,
-      token: caller.type === 'batch' ? '' : caller.id,
+      token: batch ? '' : caller.id,
+      ...(batch && { batch }),
       issueMs: nowMs,
       expireMs: nowMs + ttl * 1000,
       lastRenewalMs: null,
@@ -107,7 +116,7 @@ export class SecretLeases {
     const nowMs = this.#parts.now();
     const { ttl: wanted = lease.ttl, maxTtl = lease.maxTtl } =
       engine?.leaseRenewed?.({ ...lease, increment }, this.#parts.placeOf(mount)) ?? {};
-    const { ttl, warnings } = calculateTtl({
+    const granted = calculateTtl({
       increment,
       ttl: wanted,
       maxTtl,
@@ -117,23 +126,27 @@ export class SecretLeases {
       startMs: lease.issueMs,
       nowMs,
     });
+    const ttl = Math.min(granted.ttl, secondsLeft(lease.batch, nowMs));
     const renewed = { ...lease, maxTtl, ttl, expireMs: nowMs + ttl * 1000, lastRenewalMs: nowMs };
     this.#put(renewed);
-    return { lease: renewed, warnings };
+    return { lease: renewed, warnings: granted.warnings };
   }
 
   /**
    * If the engine fails to revoke the secret, the lease is deleted anyway. With `mayFail`, the lease is kept and
    * the error is thrown.
    */
-  revoke(lease: StoredLease, { mayFail = false }: RevokeOptions = {}): void {
+  revoke(lease: StoredLease, { mayFail = false, tainted }: RevokeOptions = {}): void {
     const { store } = this.#parts;
     store.delete(prefix + lease.id);
     if (lease.token !== '') store.delete(`${byToken}${lease.token}/${lease.id}`);
+    this.#ofBatchTokens.remove(lease);
     const mount = this.#mountOf(lease);
     if (mount === undefined) return;
     try {
-      this.#parts.engineOf(mount, lease.path)?.leaseRevoked?.(lease, this.#parts.placeOf(mount));
+      this.#parts
+        .engineOf(mount, lease.path)
+        ?.leaseRevoked?.(lease, this.#parts.placeOf(tainted ? { ...mount, tainted } : mount));
     } catch (error) {
       if (!(error instanceof ErrorResponse)) throw error;
       if (!mayFail) return;
@@ -150,12 +163,19 @@ export class SecretLeases {
     }
   }
 
-  /** Revokes all leases of a token. */
+  /** Revokes all leases of a token and of its batch children. */
   revokeOf(entry: TokenEntry): void {
-    for (const id of this.#parts.store.keys(`${byToken}${entry.id}/`)) {
+    const own = this.#parts.store.keys(`${byToken}${entry.id}/`);
+    for (const id of [...own, ...this.#ofBatchTokens.idsOf(entry.id)]) {
       const lease = this.#stored(id);
       if (lease) this.revoke(lease);
     }
+  }
+
+  /** Called when the storage was replaced. */
+  forget(): void {
+    this.expiries.forget();
+    this.#ofBatchTokens.forget();
   }
 
   #stored(id: string): StoredLease | undefined {
@@ -169,10 +189,15 @@ export class SecretLeases {
   #add(lease: StoredLease): void {
     this.#put(lease);
     if (lease.token !== '') this.#parts.store.put(`${byToken}${lease.token}/${lease.id}`, true);
+    this.#ofBatchTokens.add(lease);
   }
 
   #put(lease: StoredLease): void {
     this.#parts.store.put(prefix + lease.id, { secret: lease });
     this.expiries.add(lease.id, lease.expireMs);
   }
+}
+
+function secondsLeft(batch: StoredLease['batch'], nowMs: number): number {
+  return batch ? Math.floor((batch.expireMs - nowMs) / 1000) : Number.POSITIVE_INFINITY;
 }

@@ -160,7 +160,7 @@ export class ServerCore implements Core {
     this.#children.clear();
     this.#hasAllChildren = false;
     this.tokens.forget();
-    this.leases.expiries.forget();
+    this.leases.forget();
     this.wakeEngines();
   }
 

@@ -7,7 +7,7 @@ import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
-import { errorResponse } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 import { calculateTtl } from './calculate-ttl.ts';
 import { ExpiryIndex } from './expiry-index.ts';
 import type { IdentityStore } from './identity-store.ts';
@@ -16,6 +16,7 @@ import { namespaceSuffix, newToken } from './new-token.ts';
 import { rootNamespace } from './root-namespace.ts';
 import { sanitizePolicies } from './sanitize-policies.ts';
 import { batchToken, innerToken, longToken, openBatchToken } from './token-text.ts';
+import { isUsedUp } from './used-up.ts';
 
 const byId = 'sys/token/id/';
 const byAccessor = 'sys/token/accessor/';
@@ -143,12 +144,9 @@ export class TokenStore implements Tokens {
   }
 
   find(text: string): TokenEntry | undefined {
-    const { store, facts, knows } = this.#parts;
     if (text === '') return undefined;
-    if (text.startsWith(facts.batchPrefix) && text.length > 40) return this.#findBatch(text);
-    const id = facts.longTokens && text.length > 40 ? this.#innerOf(text) : text;
-    const entry = id === undefined ? undefined : store.get<TokenEntry>(byId + id);
-    return entry && this.#alive(entry) && knows(entry.namespace) ? entry : undefined;
+    const entry = this.#isBatch(text) ? this.#findBatch(text) : this.#findService(text);
+    return entry && this.#parts.knows(entry.namespace) ? entry : undefined;
   }
 
   /** Finds a token by its inner id. */
@@ -160,6 +158,17 @@ export class TokenStore implements Tokens {
   findByAccessor(accessor: string): TokenEntry | undefined {
     const id = this.#parts.store.get<string>(byAccessor + accessor);
     return id === undefined ? undefined : this.find(id);
+  }
+
+  findByLease(namespace: Namespace, leaseId: string): TokenEntry | undefined {
+    const id = this.#parts.realm(namespace).store.get<{ readonly token?: string }>(leases + leaseId)?.token;
+    return id === undefined ? undefined : this.byId(id);
+  }
+
+  /** Whether a batch token would be valid if its namespace had not been deleted. */
+  hasOutlivedNamespace(text: string): boolean {
+    const entry = this.#isBatch(text) ? this.#findBatch(text) : undefined;
+    return entry !== undefined && !this.#parts.knows(entry.namespace);
   }
 
   accessors(): readonly string[] {
@@ -177,7 +186,7 @@ export class TokenStore implements Tokens {
     if (!entry.lease.renewable) throw errorResponse('lease is not renewable');
     const granted = this.#parts.onRenewal(entry);
     const nowMs = clock.now();
-    const { mounts, store } = realm(entry.namespace);
+    const { identity, mounts, store } = realm(entry.namespace);
     const mount = mounts.matching(entry.path) ?? mounts.at('auth/token/');
     if (mount === undefined) throw errorResponse('lease not found');
     const limits = mounts.ttls(mount);
@@ -190,9 +199,15 @@ export class TokenStore implements Tokens {
       ...limits,
       startMs: entry.lease.issueMs,
       nowMs,
+      errorOf: multiErrorResponse,
     });
+    const claimed = granted?.groupAliases ?? entry.lease.groupAliases;
+    const groupAliases = claimed && identity.refreshExternalGroups(entry.entity_id, mount, claimed);
     const expireMs = nowMs + ttl * 1000;
-    const renewed = { ...entry, lease: { ...entry.lease, ttl, expireMs, lastRenewalMs: nowMs } };
+    const renewed = {
+      ...entry,
+      lease: { ...entry.lease, ttl, expireMs, lastRenewalMs: nowMs, ...(groupAliases && { groupAliases }) },
+    };
     this.#put(renewed);
     this.expiries.add(entry.id, expireMs);
     store.put(leases + entry.lease.id, { token: entry.id });
@@ -240,6 +255,14 @@ export class TokenStore implements Tokens {
     return used;
   }
 
+  /** Revokes the tokens that requests below a path have issued. The path ends with `/`. */
+  revokeBelow(namespace: Namespace, path: string): void {
+    for (const id of this.#parts.realm(namespace).store.keys(leases + path)) {
+      const entry = this.findByLease(namespace, path + id);
+      if (entry) this.revoke(entry);
+    }
+  }
+
   /** Revokes every token of a deleted namespace. */
   revokeAllOf({ id }: Namespace): void {
     const { store } = this.#parts;
@@ -256,10 +279,19 @@ export class TokenStore implements Tokens {
     this.#inner.clear();
   }
 
+  #isBatch(text: string): boolean {
+    return text.startsWith(this.#parts.facts.batchPrefix) && text.length > 40;
+  }
+
+  #findService(text: string): TokenEntry | undefined {
+    const id = this.#parts.facts.longTokens && text.length > 40 ? this.#innerOf(text) : text;
+    return id === undefined ? undefined : this.byId(id);
+  }
+
   #findBatch(text: string): TokenEntry | undefined {
-    const { facts, clock, store, knows } = this.#parts;
+    const { facts, clock, store } = this.#parts;
     const found = openBatchToken(text.replace(/\.[^.]{6}$/, ''), this.#key(), facts);
-    if (found === undefined || !knows(found.namespace)) return undefined;
+    if (found === undefined) return undefined;
     const entry = { ...found, id: text };
     if (entry.creationMs + entry.creation_ttl * 1000 <= clock.now()) return undefined;
     if (entry.parent !== '' && !this.#alive(store.get<TokenEntry>(byId + entry.parent))) return undefined;
@@ -267,7 +299,7 @@ export class TokenStore implements Tokens {
   }
 
   #alive(entry: TokenEntry | undefined): boolean {
-    if (entry === undefined || entry.num_uses === -1) return false;
+    if (entry === undefined || isUsedUp(entry)) return false;
     const end = entry.lease?.expireMs ?? null;
     return end === null || end > this.#parts.clock.now();
   }

@@ -1,7 +1,5 @@
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { LogicalResponse, WrapInfo } from '../endpoint/logical-response.ts';
-import type { Mount } from '../records/mount.ts';
-import type { Namespace } from '../records/namespace.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json } from '../wire/json.ts';
@@ -35,7 +33,7 @@ export function wrapResponse(
   const accessor = response.wrappedAccessor ?? response.auth?.accessor;
   return (
     replicationProbe(core, request) ??
-    keepWrapped(core, request.mount, request.namespace, {
+    keepWrapped(core, request, {
       body,
       ...(response.status !== undefined && { status: response.status }),
       // On a real server, the token is created slightly after the wrapped response.
@@ -63,15 +61,15 @@ function replicationProbe(
   return { token, accessor: random.base62(24), ttl, creation_time: goTime(core.now()), creation_path: path };
 }
 
+/** The token belongs to the path of the request, so a rewrapped one no longer depends on the secret's mount. */
 export function keepWrapped(
   core: ServerCore,
-  mount: Mount,
-  namespace: Namespace,
+  { mount, namespace, path }: LogicalRequest,
   wrapped: Wrapped,
 ): WrapInfo {
   const { entry } = core.tokens.issue({
     policies: ['response-wrapping'],
-    path: wrapped.creation_path,
+    path,
     displayName: core.facts.wrapDisplayName,
     ttl: wrapped.ttl,
     explicitMaxTtl: wrapped.ttl,

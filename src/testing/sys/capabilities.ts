@@ -4,6 +4,7 @@ import type { Call, RouteTable } from '../endpoint/engine.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
+import { isUsedUp } from '../server/used-up.ts';
 import type { Json } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
 import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
@@ -27,8 +28,7 @@ const routes = endpoints({
       const entry = coreOf(call).tokens.find(token);
       const unreadable = entry && coreOf(call).namespaces.unreadable(entry.namespace);
       if (unreadable) throw multiErrorResponse(unreadable, 503);
-      if (entry === undefined || coreOf(call).identity.isBarred(entry.entity_id))
-        throw multiErrorResponse('invalid token', 400);
+      if (entry === undefined) throw multiErrorResponse('invalid token', 400);
       return capabilities(call, entry, { paths });
     },
   },
@@ -66,6 +66,8 @@ function capabilities(call: Pick<Call, 'core'>, entry: TokenEntry, input: PathsI
   };
   const paths = requestedPaths(input);
   if (paths.includes('')) throw multiErrorResponse('missing path', 400);
+  if (isUsedUp(entry) || core.of(entry.namespace).identity.isBarred(entry.entity_id))
+    throw multiErrorResponse('invalid token', 400);
   const data = anyNames<Json>();
   for (const path of paths) data[path] = capabilitiesAt(path.replace(/^\//, ''));
   const [only] = paths;

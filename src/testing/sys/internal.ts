@@ -5,8 +5,9 @@ import type { Covering } from '../endpoint/route-coverage.ts';
 import type { Mount } from '../records/mount.ts';
 import type { TokenEntry } from '../records/token.ts';
 import type { ServerCore } from '../server/server-core.ts';
+import { isUsedUp } from '../server/used-up.ts';
 import type { Json, JsonObject } from '../wire/json.ts';
-import { errorResponse } from '../wire/server-error.ts';
+import { errorResponse, multiError } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { listedConfig, mountInfo } from './mounts/mount-info.ts';
 
@@ -57,6 +58,11 @@ const routes = endpoints({
     fields: {},
     run(call) {
       const { facts } = call.core;
+      if (isUsedUp(call.caller))
+        throw errorResponse(
+          multiError('permission denied', ...(facts.invalidTokenText ? ['invalid token'] : [])),
+          403,
+        );
       const chroot = facts.openbao ? {} : { chroot_namespace: '' };
       const acl = coreOf(call).acl(call.caller);
       if (acl.root) return { data: { ...chroot, root: true } };

@@ -3,9 +3,8 @@ import { endpoints } from '../endpoint/endpoints.ts';
 import type { RouteTable } from '../endpoint/engine.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { Covering } from '../endpoint/route-coverage.ts';
-import type { TokenEntry } from '../records/token.ts';
-import { rootNamespace } from '../server/root-namespace.ts';
-import type { StoredLease } from '../server/secret-leases.ts';
+import { revokePrefix } from '../server/revoke-prefix.ts';
+import type { RevokeOptions, StoredLease } from '../server/secret-leases.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
@@ -26,7 +25,7 @@ const routes = endpoints({
       if (id === '') throw errorResponse('lease_id must be specified');
       const secret = core.leases.find(id);
       if (secret) return { data: secretView(core, secret) };
-      const entry = tokenOf(core, id);
+      const entry = core.tokens.findByLease(core.namespace, id);
       if (entry?.lease == null) throw errorResponse('invalid lease');
       const { lease } = entry;
       return {
@@ -70,12 +69,12 @@ const routes = endpoints({
   'POST /sys/leases/revoke-prefix/{+prefix}': {
     fields: { sync: 'bool' },
     sudo: true,
-    run: call => revokePrefix(coreOf(call), call.params.prefix, call.input.sync),
+    run: call => revokeAll(coreOf(call), call.params.prefix, call.input.sync),
   },
   'POST /sys/leases/revoke-force/{+prefix}': {
     fields: {},
     sudo: true,
-    run: call => revokePrefix(coreOf(call), call.params.prefix, 'force'),
+    run: call => revokeAll(coreOf(call), call.params.prefix, 'force'),
   },
   'POST /sys/leases/tidy': {
     fields: {},
@@ -129,15 +128,7 @@ function checkLimit(limit: string): void {
   if (Number(limit) <= 0) throw multiErrorResponse("limit must be 'none' or a positive integer");
 }
 
-function tokenOf(core: ServerCore, leaseId: string): TokenEntry | undefined {
-  // The lease ID ends with the ID of its namespace.
-  const suffix = /\.([^./]{6})$/.exec(leaseId)?.[1];
-  const { store } = core.of((suffix && core.namespaces.byId(suffix)) || rootNamespace);
-  const found = store.get<{ readonly token?: string }>(prefix + leaseId);
-  return found?.token === undefined ? undefined : core.tokens.byId(found.token);
-}
-
-function secretView({ facts, clock }: ServerCore, lease: StoredLease): JsonObject {
+function secretView({ facts, clock, namespace }: ServerCore, lease: StoredLease): JsonObject {
   const seconds = Math.round(clock.now() / 1000) * 1000;
   return {
     id: lease.id,
@@ -147,6 +138,7 @@ function secretView({ facts, clock }: ServerCore, lease: StoredLease): JsonObjec
     ttl: Math.max(0, Math.floor((lease.expireMs - seconds) / 1000)),
     renewable: lease.renewable,
     ...(facts.openbao && { path: lease.path }),
+    ...(namespace.path !== '' && { namespace_path: namespace.path }),
   };
 }
 
@@ -162,7 +154,7 @@ function renew(
     const { id, renewable, ttl } = lease;
     return { leaseId: id, renewable, leaseDuration: ttl, data: null, warnings };
   }
-  const token = tokenOf(core, leaseId);
+  const token = core.tokens.findByLease(core.namespace, leaseId);
   if (token === undefined) throw errorResponse('lease not found');
   throw errorResponse(
     token.lease?.renewable ? 'tokens cannot be renewed through this endpoint' : 'lease is not renewable',
@@ -175,24 +167,27 @@ function revoke(
   sync: boolean | undefined,
 ): LogicalResponse | undefined {
   if (!leaseId) throw errorResponse('lease_id must be specified');
-  const secret = core.leases.find(leaseId);
-  if (secret) core.leases.revoke(secret, { mayFail: sync !== false });
-  const entry = tokenOf(core, leaseId);
-  if (entry) core.tokens.revoke(entry);
+  revokeOne(core, leaseId, { mayFail: sync !== false });
   return sync === false ? { status: 202 } : undefined;
 }
 
-function revokePrefix(
+/** The prefix is a folder, or the ID of one lease. */
+function revokeAll(
   core: ServerCore,
   below: string,
   sync: boolean | 'force' | undefined,
 ): LogicalResponse | undefined {
-  core.leases.revokeBelow(asFolder(below), { mayFail: (sync ?? true) === true });
-  for (const id of core.store.keys(prefix + asFolder(below))) {
-    const entry = tokenOf(core, asFolder(below) + id);
-    if (entry) core.tokens.revoke(entry);
-  }
+  const options = { mayFail: (sync ?? true) === true };
+  revokeOne(core, below, options);
+  revokePrefix(core, asFolder(below), options);
   return sync === false ? { status: 202 } : undefined;
+}
+
+function revokeOne(core: ServerCore, leaseId: string, options: RevokeOptions): void {
+  const secret = core.leases.find(leaseId);
+  if (secret) core.leases.revoke(secret, options);
+  const entry = core.tokens.findByLease(core.namespace, leaseId);
+  if (entry) core.tokens.revoke(entry);
 }
 
 function asFolder(path: string): string {

@@ -5,7 +5,7 @@ import type { Covering } from '../endpoint/route-coverage.ts';
 import type { TokenEntry } from '../records/token.ts';
 import { keepWrapped, wrappedBy, wrappingToken } from '../server/wrapping.ts';
 import { goTime } from '../wire/go-time.ts';
-import { errorResponse } from '../wire/server-error.ts';
+import { errorResponse, multiErrorResponse } from '../wire/server-error.ts';
 
 /** The routes of the contract that this table implements. */
 export type WrappingRoutes = `${string} /sys/wrapping/${string}`;
@@ -33,6 +33,12 @@ const routes = endpoints({
     fields: { token: 'string' },
     run(call) {
       const core = coreOf(call);
+      // The header has spent the token's only use, and the body needs another.
+      if (call.input.token === call.request.clientToken) {
+        throw multiErrorResponse(
+          "error decrementing wrapping token's use-count: invalid token entry provided for use count decrementing",
+        );
+      }
       const entry = wrappingTokenOf(call, call.input.token);
       const wrapped = wrappedBy(core, entry);
       core.of(entry.namespace).store.delete(`sys/wrapping/${entry.id}`);
@@ -48,8 +54,7 @@ const routes = endpoints({
       const entry = wrappingTokenOf(call, call.input.token);
       const wrapped = { ...wrappedBy(core, entry), creation_time: goTime(core.now()) };
       core.tokens.revoke(entry);
-      const again = { ...wrapped, creation_time: goTime(core.now()) };
-      return { wrapInfo: keepWrapped(core, call.mount, call.request.namespace, again) };
+      return { wrapInfo: keepWrapped(core, call.request, wrapped) };
     },
   },
 }) satisfies Covering<WrappingRoutes>;

@@ -88,5 +88,6 @@ function limitsOf(role: Role): { readonly ttl: number; readonly maxTtl: number }
 function expiry({ core, mount }: Place, role: Role, startMs: number, increment: number): Date {
   const nowMs = core.now();
   const limits = { ...limitsOf(role), ...core.mounts.ttls(mount), period: 0, explicitMaxTtl: 0 };
-  return new Date(nowMs + (calculateTtl({ ...limits, increment, startMs, nowMs }).ttl + graceSeconds) * 1000);
+  const { ttl } = calculateTtl({ ...limits, increment, startMs, nowMs, errorOf: text => new Failure(text) });
+  return new Date(nowMs + (ttl + graceSeconds) * 1000);
 }

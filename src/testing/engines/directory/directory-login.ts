@@ -53,9 +53,9 @@ export function logInAt(
 export function renewalAt(directory: Directory): NonNullable<Engine['renewed']> {
   return (entry, storage, core) => {
     const config = configOf(directory, storage);
-    const { policies } = directory.memberOf(entry.internal as Credentials, { storage, core, config });
+    const { groups, policies } = directory.memberOf(entry.internal as Credentials, { storage, core, config });
     checkSamePolicies(entry, [...config.token_policies, ...policies], directory.changed);
-    return limitsOf(config);
+    return { ...limitsOf(config), groupAliases: groups };
   };
 }
 

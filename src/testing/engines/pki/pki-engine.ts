@@ -41,7 +41,9 @@ export const pkiEngine: Engine = {
     ...unsupportedRoutes,
   },
   unmatched: unsupportedRoute,
-  leaseRevoked(lease, { storage, core }) {
+  leaseRevoked(lease, { storage, core, mount }) {
+    // Servers skip the revocation for a mount that is being disabled, and so also for one that is being moved.
+    if (mount.tainted) return;
     const pem = storage.get<string>(`certs/${lease.internal?.['serial']}`);
     if (pem !== undefined) revokeCertificate(storage, pem, core.now());
   },

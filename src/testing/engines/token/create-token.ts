@@ -5,7 +5,9 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { globMatches } from '../../policy/index.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { addedRequestRandom } from '../../server/added-requests.ts';
+import { checkAssignable } from '../../server/reserved-policies.ts';
 import { sanitizePolicies } from '../../server/sanitize-policies.ts';
+import { isUsedUp } from '../../server/used-up.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import { goQuote, goQuoteList } from '../../wire/go-quote.ts';
 import { errorResponse } from '../../wire/server-error.ts';
@@ -43,6 +45,7 @@ export function createToken(
 ): LogicalResponse {
   const { input, core, request } = call;
   const parent = call.caller;
+  if (isUsedUp(parent)) throw errorResponse('parent token lookup failed: no parent found');
   if (parent.type === 'batch') throw errorResponse('batch tokens cannot create more tokens');
   if (parent.num_uses !== 0) throw errorResponse('restricted use token cannot generate child tokens');
   const type = tokenType(input, role, core.facts.openbao);
@@ -59,7 +62,8 @@ export function createToken(
     parent.namespace.id === request.namespace.id
       ? choosePolicies(input, parent, role, isSudo)
       : policiesFromElsewhere(input, parent, role, isSudo);
-  checkPolicies(policies, parent, type);
+  checkAssignable(policies, core.facts);
+  checkRootPolicy(policies, parent, type);
   const isOrphan = chooseOrphan(input, orphanPath, role, isSudo);
   const explicitMaxTtl = seconds(input.explicit_max_ttl, 'explicit_max_ttl');
   const period = seconds(input.period, 'period');
@@ -153,7 +157,9 @@ function entityOfAlias(
     throw errorResponse("'entity_alias' is only allowed in combination with token role");
   const allowed = role.allowed_entity_aliases ?? [];
   if (!allowed.some(each => globMatches(each, alias))) throw errorResponse("invalid 'entity_alias' value");
-  return core.identity.atLogin(mount, alias, undefined).id;
+  const entity = core.identity.atLogin(mount, alias, undefined);
+  if (entity.disabled) throw errorResponse('entity from given entity alias is disabled', 403);
+  return entity.id;
 }
 
 function choosePolicies(
@@ -237,9 +243,7 @@ function policiesOfRole(
   return policies;
 }
 
-function checkPolicies(policies: readonly string[], parent: TokenEntry, type: 'service' | 'batch'): void {
-  const internal = policies.find(policy => policy === 'response-wrapping' || policy === 'control-group');
-  if (internal !== undefined) throw errorResponse(`cannot assign policy ${goQuote(internal)}`);
+function checkRootPolicy(policies: readonly string[], parent: TokenEntry, type: 'service' | 'batch'): void {
   if (!policies.includes('root')) return;
   if (!parent.policies.includes('root')) {
     throw errorResponse('root tokens may not be created without parent token being root');

@@ -1,8 +1,10 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
-import type { LogicalResponse } from '../../endpoint/logical-response.ts';
+import type { LogicalResponse, LoginGrant } from '../../endpoint/logical-response.ts';
 import type { Namespace } from '../../records/namespace.ts';
 import type { TokenEntry } from '../../records/token.ts';
+import { isUsedUp } from '../../server/used-up.ts';
+import { goQuote } from '../../wire/go-quote.ts';
 import { ErrorResponse, errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { createFields, createToken } from './create-token.ts';
 import { knownToken, tokenView } from './lookup-token.ts';
@@ -36,7 +38,7 @@ function lookUpSelf(call: Call): LogicalResponse {
 
 /** A 204 from the auth method means that there is nothing to renew, so the token stays unchanged. */
 function renew(call: Call, entry: TokenEntry | undefined, increment: number): LogicalResponse | undefined {
-  if (entry === undefined) throw errorResponse('token not found');
+  if (entry === undefined || isUsedUp(entry)) throw errorResponse('token not found');
   try {
     const { auth, warnings } = call.core.tokens.renew(entry, increment);
     return { auth, warnings };
@@ -44,6 +46,18 @@ function renew(call: Call, entry: TokenEntry | undefined, increment: number): Lo
     if (error instanceof ErrorResponse && error.status === 204) return undefined;
     throw error;
   }
+}
+
+/** The current limits of a token's role replace the token's own, even lower ones that its creator requested. */
+function renewed({ role: name }: TokenEntry, storage: Call['storage']): Partial<LoginGrant> | undefined {
+  if (name === '') return undefined;
+  const role = readRole(storage, name);
+  if (role === undefined) {
+    throw multiErrorResponse(
+      `failed to renew entry: original token role ${goQuote(name)} could not be found, not renewing`,
+    );
+  }
+  return { period: role.token_period, explicitMaxTtl: role.token_explicit_max_ttl };
 }
 
 function revoke(call: Call, entry: TokenEntry | undefined): undefined {
@@ -180,7 +194,7 @@ const routes = endpoints({
 });
 
 /** The endpoints for tokens, mounted at `auth/token/`. */
-export const tokenEngine: Engine = { type: 'token', class: 'auth', routes };
+export const tokenEngine: Engine = { type: 'token', class: 'auth', routes, renewed };
 
 function isOf(accessor: string, { id }: Namespace): boolean {
   return id === 'root' ? !accessor.includes('.') : accessor.endsWith(`.${id}`);

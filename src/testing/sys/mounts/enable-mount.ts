@@ -9,6 +9,7 @@ import { errorResponse } from '../../wire/server-error.ts';
 import { checkPluginVersion, checkTokenKey } from './check-mount-settings.ts';
 import { mountConfig } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';
+import { revokeIssued } from './revoke-issued.ts';
 
 interface MountInput {
   readonly type?: string;
@@ -123,11 +124,8 @@ export function disableMount(call: Pick<Call, 'core'>, kind: Mount['class'], pat
   if (full === 'auth/token/') throw errorResponse('token credential backend cannot be disabled');
   const mount = core.mounts.at(full);
   if (mount === undefined) return undefined;
-  for (const accessor of kind === 'auth' ? core.tokens.accessors() : []) {
-    const entry = core.tokens.findByAccessor(accessor);
-    if (entry?.path.startsWith(full)) core.tokens.revoke(entry);
-  }
-  core.leases.revokeBelow(full, { mayFail: true });
+  const failure = revokeIssued(core, mount);
+  if (failure) throw failure;
   core.mounts.remove(mount);
   return undefined;
 }

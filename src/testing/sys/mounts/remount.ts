@@ -7,6 +7,7 @@ import type { Facts } from '../../wire/flavor.ts';
 import { struct } from '../../wire/go-json-write.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { errorResponse } from '../../wire/server-error.ts';
+import { revokeIssued } from './revoke-issued.ts';
 
 const prefix = 'core/migration/';
 
@@ -30,8 +31,9 @@ const routes = endpoints({
       const taken = core.mounts.all().find(one => one.path.startsWith(target) || target.startsWith(one.path));
       if (taken) throw errorResponse(`path already in use at ${JSON.stringify(taken.path)}`);
       const id = core.random.uuid();
-      core.mounts.move(mount, target);
-      const done = struct({ source_mount: source, target_mount: target, status: 'success' });
+      const status = revokeIssued(core, mount) === undefined ? 'success' : 'failure';
+      if (status === 'success') core.mounts.move(mount, target);
+      const done = struct({ source_mount: source, target_mount: target, status });
       core.store.put(prefix + id, done);
       return {
         data: { migration_id: id },
