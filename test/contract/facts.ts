@@ -34,6 +34,11 @@ interface Facts {
   readonly renewalOfDroppedAccount: 'rejected' | 'allowed';
   readonly extraColonsInClusterAddress: RegExp;
   readonly unknownNamespace: 'NOT_FOUND' | 'UNSUPPORTED_BY_SERVER';
+  readonly hasNamespaces: boolean;
+  readonly hasDatabasePlugins: boolean;
+  readonly taintedMount: string;
+  readonly hasLdap: boolean;
+  readonly reservedPolicies: readonly string[];
 }
 
 const invalidPort = /^1 .*invalid port "::?1:\d+" after host/s;
@@ -201,6 +206,38 @@ const facts: Table = {
     'openbao-2.7': 'NOT_FOUND',
     'openbao-2.6': 'NOT_FOUND',
     'vault-1.21': 'UNSUPPORTED_BY_SERVER',
+  },
+  hasNamespaces: {
+    why: 'namespaces are an Enterprise feature of Vault',
+    'openbao-2.7': true,
+    'openbao-2.6': true,
+    'vault-1.21': false,
+  },
+  hasDatabasePlugins: {
+    why: 'the tests build Vault 1.21.0 without most plugins',
+    'openbao-2.7': true,
+    'openbao-2.6': true,
+    'vault-1.21': true,
+    except: { 'vault-1.21.0': false },
+  },
+  taintedMount: {
+    why: 'only the wording differs',
+    'openbao-2.7': ' on namespace "". route entry or namespace is tainted.',
+    'openbao-2.6': ' on namespace "". route entry or namespace is tainted.',
+    'vault-1.21': '. route entry is tainted.',
+  },
+  hasLdap: {
+    why: 'it is an external plugin of OpenBao 2.7, and the tests build Vault 1.21.0 without it',
+    'openbao-2.7': false,
+    'openbao-2.6': true,
+    'vault-1.21': true,
+    except: { 'vault-1.21.0': false },
+  },
+  reservedPolicies: {
+    why: 'Vault also reserves the policy of the control groups of its Enterprise edition',
+    'openbao-2.7': ['response-wrapping'],
+    'openbao-2.6': ['response-wrapping'],
+    'vault-1.21': ['response-wrapping', 'control-group'],
   },
 };
 
