@@ -8,6 +8,9 @@ interface Facts {
   readonly deadToken: readonly string[];
   readonly unknownCapability: string;
   readonly policyCas: { readonly wrongVersion: 'rejected' | 'written'; readonly version: number | undefined };
+  readonly wildcardInTemplate: 'filled' | 'skipped' | 'rejected';
+  readonly slashInTemplate: 'filled' | 'skipped' | 'rejected';
+  readonly twoDotsInName: 'accepted' | 'rejected';
   readonly serviceToken: RegExp;
   readonly batchToken: RegExp;
   readonly loginWithExpiredSecretId: 'rejected' | 'allowed';
@@ -77,6 +80,25 @@ const facts: Table = {
     'openbao-2.7': { wrongVersion: 'rejected', version: 1 },
     'openbao-2.6': { wrongVersion: 'rejected', version: 1 },
     'vault-1.21': { wrongVersion: 'written', version: undefined },
+  },
+  wildcardInTemplate: {
+    why: 'all servers but Vault 1 keep an identity from widening a templated path with "+" or "*"',
+    'openbao-2.7': 'rejected',
+    'openbao-2.6': 'skipped',
+    'vault-1.21': 'filled',
+    except: { 'vault-2.0.1': 'skipped', 'fake-vault-2.0': 'skipped' },
+  },
+  slashInTemplate: {
+    why: 'only OpenBao treats a slash in the value of a template like a wildcard',
+    'openbao-2.7': 'rejected',
+    'openbao-2.6': 'skipped',
+    'vault-1.21': 'filled',
+  },
+  twoDotsInName: {
+    why: 'Vault rejects ".." anywhere in a storage key, OpenBao only as a segment',
+    'openbao-2.7': 'accepted',
+    'openbao-2.6': 'accepted',
+    'vault-1.21': 'rejected',
   },
   serviceToken: {
     why: 'Vault issues service tokens in a long signed form; OpenBao only if configured to',
