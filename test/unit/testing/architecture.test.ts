@@ -18,7 +18,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   cluster: ['wire', 'controls', 'storage', 'records', 'endpoint', 'server'],
   'engine-parts': ['wire', 'x509', 'controls', 'endpoint'],
   engines: ['wire', 'storage', 'records', 'endpoint', 'server'],
-  'engines/token': ['wire', 'storage', 'records', 'policy', 'endpoint', 'server', 'engines'],
+  'engines/token': ['wire', 'storage', 'records', 'engine-parts', 'endpoint', 'server', 'engines'],
   'engines/approle': ['wire', 'storage', 'records', 'endpoint', 'server', 'engines'],
   'engines/userpass': ['wire', 'storage', 'records', 'endpoint', 'server', 'engines'],
   'engines/jwt': ['wire', 'storage', 'records', 'endpoint', 'cluster', 'engines', 'engine-parts'],

@@ -2,7 +2,7 @@ import type { TokenSpec } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { FieldValue } from '../../endpoint/fields.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
-import { globMatches } from '../../policy/index.ts';
+import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { TokenEntry } from '../../records/token.ts';
 import { addedRequestRandom } from '../../server/added-requests.ts';
 import { checkAssignable } from '../../server/reserved-policies.ts';
