@@ -3,4 +3,3 @@
 export type { Verdict } from './acl-rule.ts';
 export { buildAcl, type PolicyAcl, parsePolicy } from './build-acl.ts';
 export { builtinPolicy, ceilingPolicy, controlGroupPolicy } from './built-in-policies.ts';
-export { globMatches } from './parameters.ts';

@@ -1,4 +1,5 @@
 import type { HclPlain } from '../../hcl/decode-hcl.ts';
+import { affixGlobMatches } from '../wire/affix-glob.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { Json } from '../wire/json.ts';
 
@@ -36,31 +37,33 @@ function elementsOf(value: Json | undefined): readonly Json[] | undefined {
 }
 
 function isListed(value: Json | undefined, listed: readonly HclPlain[]): boolean {
-  return listed.some(each => isSame(each, value));
+  return listed.some(each =>
+    typeof each === 'string' && typeof value === 'string'
+      ? affixGlobMatches(each, value)
+      : isEqual(each, value),
+  );
 }
 
-function isSame(listed: HclPlain, value: Json | undefined): boolean {
-  if (typeof listed === 'string') return typeof value === 'string' && globMatches(listed, value);
-  if (typeof listed === 'boolean') return listed === value;
+/**
+ * Servers compare Go's types too. HCL and JSON decode to different ones for a number, and for an object directly inside
+ * an object, so those never match.
+ */
+function isEqual(listed: unknown, value: unknown): boolean {
   if (Array.isArray(listed)) {
     return (
       Array.isArray(value) &&
       value.length === listed.length &&
-      listed.every((each, index) =>
-        typeof each === 'string' ? each === value[index] : isSame(each, value[index] as Json),
-      )
+      listed.every((each, index) => isEqual(each, value[index]))
     );
   }
-  return false; // on these servers, a number in a policy never equals a number in a request
+  if (!isObject(listed)) return typeof listed !== 'number' && listed === value;
+  return (
+    isObject(value) &&
+    Object.keys(value).length === Object.keys(listed).length &&
+    Object.entries(listed).every(([name, member]) => !isObject(member) && isEqual(member, value[name]))
+  );
 }
 
-/** Compares a string with a pattern that has `*` at its start, its end, or both. */
-export function globMatches(glob: string, text: string): boolean {
-  if (glob === '*') return true;
-  const starts = glob.startsWith('*');
-  const ends = glob.endsWith('*');
-  if (starts && ends) return text.includes(glob.slice(1, -1));
-  if (starts) return text.endsWith(glob.slice(1));
-  if (ends) return text.startsWith(glob.slice(0, -1));
-  return glob === text;
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

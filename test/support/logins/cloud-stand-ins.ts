@@ -77,9 +77,15 @@ const accessToken: StandInResponse = [
 
 /** Three of these names cannot be changed in a plugin's configuration, which is why the stand-in is a proxy. */
 const hosts: Readonly<Record<string, (request: SeenRequest) => StandInResponse>> = {
-  'sts.example'({ headers }) {
+  'sts.example'({ headers, body }) {
     const xml = { 'content-type': 'text/xml' };
-    if (!headers.authorization?.includes('=AKIDEXAMPLE/')) return [403, 'InvalidClientTokenId', xml];
+    // For a bound ARN with a wildcard, the server looks up its account and the IAM role with its own access key.
+    if (body.includes('Action=GetRole')) {
+      const role = '<Role><Arn>arn:aws:iam::123456789012:role/app</Arn></Role>';
+      return [200, `<GetRoleResponse><GetRoleResult>${role}</GetRoleResult></GetRoleResponse>`, xml];
+    }
+    if (!/=(AKIDEXAMPLE|unused)\//.test(headers.authorization ?? ''))
+      return [403, 'InvalidClientTokenId', xml];
     const identity = `<Arn>${arn}</Arn><UserId>AROAEXAMPLE:i-1</UserId><Account>123456789012</Account>`;
     const result = `<GetCallerIdentityResult>${identity}</GetCallerIdentityResult>`;
     return [200, `<GetCallerIdentityResponse>${result}</GetCallerIdentityResponse>`, xml];

@@ -2,8 +2,8 @@ import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
-import { globMatches } from '../../engine-parts/glob-matches.ts';
 import { unsupportedRoute } from '../../engine-parts/settings.ts';
+import { affixGlobMatches } from '../../wire/affix-glob.ts';
 import type { Json } from '../../wire/json.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -78,7 +78,7 @@ function principalOf(arn: string): string {
 
 function isBound({ own }: LoginSettings, principal: string): boolean {
   return listOf(own, 'bound_iam_principal_arn').some(arn =>
-    arn.endsWith('*') ? globMatches(arn, principal) : arn === principal,
+    arn.endsWith('*') ? affixGlobMatches(arn, principal) : arn === principal,
   );
 }
 

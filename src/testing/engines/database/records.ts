@@ -1,4 +1,5 @@
 import type { Place } from '../../endpoint/engine.ts';
+import { globMatches } from '../../engine-parts/glob-matches.ts';
 import type { JsonObject } from '../../wire/json.ts';
 import { ErrorResponse, multiError } from '../../wire/server-error.ts';
 
@@ -60,13 +61,8 @@ export function connectionOf({ storage }: Place, name: string, role?: string): C
   const connection = storage.get<Connection>(`config/${name}`);
   if (connection === undefined)
     throw new Failure(`failed to find entry for connection with name: ${JSON.stringify(name)}`);
-  if (role !== undefined && !connection.allowed_roles.some(glob => globPattern(glob).test(role))) {
+  if (role !== undefined && !connection.allowed_roles.some(glob => globMatches(glob, role))) {
     throw new Failure(`${JSON.stringify(role)} is not an allowed role`);
   }
   return connection;
-}
-
-/** Unlike in the parameters of a policy, `*` may stand anywhere. */
-function globPattern(glob: string): RegExp {
-  return new RegExp(`^${glob.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`);
 }
