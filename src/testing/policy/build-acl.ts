@@ -1,4 +1,3 @@
-import { pathPattern } from '../../hcl/path-pattern.ts';
 import type { Facts, FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { errorResponse } from '../wire/server-error.ts';
@@ -6,15 +5,10 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type AclBlock, CompiledAcl } from './acl.ts';
 import type { Verdict } from './acl-rule.ts';
 import type { Acl, AclRequest, ParsedPolicy } from './decision.ts';
+import { fillPath, type PolicyFlags, TemplateFailure } from './fill-path.ts';
 import { PolicyError, parsePolicyText } from './parse-policy.ts';
 import type { PathBlock } from './policy.ts';
-import { fillTemplate, type TemplateSubject } from './templates.ts';
-
-/** Options of a stored policy (OpenBao). */
-export interface PolicyFlags {
-  readonly allow_wildcards_in_identity_templates?: boolean;
-  readonly allow_slashes_in_identity_templates?: boolean;
-}
+import type { TemplateSubject } from './templates.ts';
 
 /** The rules of one caller, with more detail than requests need. */
 export interface PolicyAcl extends Acl {
@@ -83,8 +77,7 @@ export function buildAcl(
           if (permissions.expiresMs <= now()) continue;
           expiresMs = Math.min(expiresMs, permissions.expiresMs);
         }
-        const path = fillTemplate(permissions.name, subject, value => guard(value, flags, facts));
-        const pattern = path === undefined ? undefined : pathPattern(path);
+        const pattern = fillPath(permissions.name, { name, flags }, subject, facts);
         if (pattern !== undefined) blocks.push({ policy: name, pattern, permissions });
       }
     }
@@ -101,7 +94,13 @@ export function buildAcl(
     root: false,
     grants: () => current().grants(),
     decide: request => withoutApproval(current().decide(request), request),
-    capabilities: path => current().capabilities(path),
+    capabilities(path) {
+      try {
+        return current().capabilities(path);
+      } catch (error) {
+        throw error instanceof TemplateFailure ? error.ofLookup : error;
+      }
+    },
     explain: request => current().decide(request),
     reachesBelow: mountPath => current().reachesBelow(mountPath),
   };
@@ -130,18 +129,4 @@ function withoutApproval(verdict: Verdict, { path }: AclRequest): Verdict {
   if (verdict.needsApproval)
     throw new UnsupportedByFake(`a request on ${path} that a control group has to approve`);
   return verdict;
-}
-
-/**
- * Handles template values with wildcards or slashes, unless the policy allows them. OpenBao 2.6 ignores the path,
- * and 2.7 rejects every request of the token with 400. Vault accepts the values.
- */
-function guard(value: string, flags: PolicyFlags, facts: Facts): string | undefined {
-  if (!facts.openbao) return value;
-  const wide =
-    (/[*+]/.test(value) && flags.allow_wildcards_in_identity_templates !== true) ||
-    (value.includes('/') && flags.allow_slashes_in_identity_templates !== true);
-  if (!wide) return value;
-  if (facts.flavor === 'openbao-2.7') throw errorResponse('Forbidden');
-  return undefined;
 }
