@@ -81,7 +81,7 @@ export function keepWrapped(
   });
   core.of(namespace).store.put(prefix + entry.id, wrapped);
   const { body: _body, status: _status, ttl, ...info } = wrapped;
-  return { token: core.tokens.textOf(entry), accessor: entry.accessor, ttl, ...info };
+  return { token: core.tokens.textOf(entry), accessor: entry.accessor, ttl: Math.trunc(ttl), ...info };
 }
 
 /** Validates the wrapping token of a `sys/wrapping` request, before any other check. Throws an `ErrorResponse`. */
