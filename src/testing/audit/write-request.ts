@@ -70,7 +70,7 @@ export function writeRequest(event: AuditEvent, config: AuditedHeaders, style: A
     data: writeData(request, style),
     remote_address: writeText(request.remoteAddress),
     remote_port: writeNumber(request.remotePort),
-    wrap_ttl: writeNumber(request.wrapTtl),
+    wrap_ttl: writeNumber(Math.trunc(request.wrapTtl)),
     headers: writeHeaders(request, config, style),
   });
   if (Object.keys(data).length > 0 || phase === 'request')

@@ -73,7 +73,10 @@ function checkPolicies(exchange: LogicalExchange): ErrorResponse | undefined {
   const path = core.pathFor(caller, input.path);
   if (path === undefined) return multiErrorResponse('permission denied', 403);
   const { data, wrapTtl } = input;
-  const decision = catchErrorResponse(() => core.acl(caller).decide({ operation, path, data, wrapTtl }));
+  const hasWrapHeader = Boolean(exchange.wire.headers['x-vault-wrap-ttl']);
+  const decision = catchErrorResponse(() =>
+    core.acl(caller).decide({ operation, path, data, wrapTtl, hasWrapHeader }),
+  );
   if (decision instanceof ErrorResponse) return decision;
   const needsSudo = endpoint?.sudo === true && operation !== 'help';
   const isAllowed = decision.allowed && (!needsSudo || decision.root || decision.sudo);

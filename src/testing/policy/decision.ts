@@ -41,4 +41,6 @@ export interface AclRequest {
   readonly data: JsonObject;
   /** Seconds. 0: not wrapped. */
   readonly wrapTtl: number;
+  /** A header with a TTL of 0 satisfies `max_wrapping_ttl`, although the response is then not wrapped. */
+  readonly hasWrapHeader?: boolean;
 }

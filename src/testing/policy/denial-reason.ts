@@ -12,14 +12,14 @@ const checksParameters: ReadonlySet<Operation> = new Set<Operation>(['read', 'up
 export function denialReason(
   rule: Rule,
   needed: Capability,
-  { operation, data, wrapTtl }: AclRequest,
+  { operation, data, wrapTtl, hasWrapHeader = wrapTtl > 0 }: AclRequest,
   flavor: FakeFlavor,
 ): string | undefined {
   const where = rule.where;
   if (rule.capabilities.has('deny')) return `${where} denies`;
   if (!rule.capabilities.has(needed)) return `${where} does not grant ${needed}`;
   const { minWrappingSeconds: min, maxWrappingSeconds: max } = rule;
-  if (max > 0 && (wrapTtl === 0 || wrapTtl > max))
+  if (max > 0 && (!hasWrapHeader || wrapTtl > max))
     return `${where} wants the answer wrapped for at most ${max} s`;
   if (min > 0 && wrapTtl < min) return `${where} wants the answer wrapped for at least ${min} s`;
   if (min !== 0 && max !== 0 && max < min) return `${where} allows no wrapping TTL at all`;

@@ -162,7 +162,7 @@ function readWrapTtl(header: string | undefined): number {
     throw error;
   }
   if (seconds < 0) throw errorResponse(`${start}requested wrap ttl cannot be negative`);
-  return Math.trunc(seconds);
+  return seconds;
 }
 
 function hasDotSegment(path: string): boolean {
