@@ -3,6 +3,7 @@ import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
 import { errorResponse } from '../../wire/server-error.ts';
+import { DecodeFailure, toInt } from '../../wire/weak-decode.ts';
 import { invalidPath } from './invalid-path.ts';
 import {
   addVersion,
@@ -101,8 +102,8 @@ function checkAndSet(options: JsonObject | undefined, key: KeyMetadata, config: 
     }
     return;
   }
-  const wanted = cas === null || cas === '' ? 0 : typeof cas === 'object' ? Number.NaN : Number(cas);
-  if (!Number.isInteger(wanted)) throw errorResponse('error parsing check-and-set parameter');
+  const wanted = toInt(cas, 'cas', 'old');
+  if (wanted instanceof DecodeFailure) throw errorResponse('error parsing check-and-set parameter');
   if (wanted !== key.currentVersion) {
     throw errorResponse('check-and-set parameter did not match the current version');
   }
