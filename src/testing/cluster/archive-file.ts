@@ -97,19 +97,33 @@ function verifyChecksums(members: ReadonlyMap<string, Buffer>, checksums: Buffer
   }
 }
 
-function unzip(file: Uint8Array): Buffer {
+interface Unzipped {
+  readonly tar: Buffer;
+  readonly isTruncated: boolean;
+}
+
+function unzip(file: Uint8Array): Unzipped {
   const bad = (reason: string) => multiErrorResponse(`failed to decompress snapshot: ${reason}`);
   if (file.length === 0) throw bad('EOF');
   if (file.length < 10) throw bad('unexpected EOF');
   if (file[0] !== 0x1f || file[1] !== 0x8b) throw bad('gzip: invalid header');
   try {
-    // Data after the gzip stream is ignored, and a truncated stream is read as far as possible.
-    const { constants, inflateRawSync } = process.getBuiltinModule('node:zlib');
-    return inflateRawSync(file.subarray(headerEnd(file)), { finishFlush: constants.Z_SYNC_FLUSH });
+    return inflate(file.subarray(headerEnd(file)));
   } catch {
     throw multiErrorResponse(
       'failed to read snapshot file: failed reading snapshot: flate: corrupt input before offset 1',
     );
+  }
+}
+
+/** Like servers, ignores what follows the compressed data, and reads a truncated stream as far as possible. */
+function inflate(compressed: Uint8Array): Unzipped {
+  const { constants, inflateRawSync } = process.getBuiltinModule('node:zlib');
+  try {
+    return { tar: inflateRawSync(compressed), isTruncated: false };
+  } catch {
+    // Any error other than a missing end is thrown again here.
+    return { tar: inflateRawSync(compressed, { finishFlush: constants.Z_SYNC_FLUSH }), isTruncated: true };
   }
 }
 
@@ -122,17 +136,22 @@ function headerEnd(file: Uint8Array): number {
   return flags & 2 ? at + 2 : at;
 }
 
-function tarMembers(tar: Buffer, facts: Facts): Map<string, Buffer> {
+function tarMembers({ tar, isTruncated }: Unzipped, facts: Facts): Map<string, Buffer> {
   const wrong = (reason: string) => multiErrorResponse(`failed to read snapshot file: ${reason}`);
   const members = new Map<string, Buffer>();
   let at = 0;
   for (;;) {
     if (at + 512 > tar.length) {
-      if (members.has('SHA256SUMS') && at >= tar.length) return members;
+      if (members.has('SHA256SUMS') && at >= tar.length && !isTruncated) return members;
       throw wrong('failed reading snapshot: unexpected EOF');
     }
     const header = tar.subarray(at, at + 512);
-    if (header.every(byte => byte === 0)) return members;
+    if (header.every(byte => byte === 0)) {
+      // An archive ends with two empty blocks. The second may be missing from an intact stream, but not incomplete.
+      const rest = tar.length - at - 512;
+      if (rest >= 512 || (rest === 0 && !isTruncated)) return members;
+      throw wrong('failed reading snapshot: unexpected EOF');
+    }
     const name = header.subarray(0, 100).toString('latin1').replace(/\0.*$/s, '');
     const size = Number.parseInt(header.subarray(124, 136).toString('latin1'), 8);
     if (!header.subarray(257, 262).equals(Buffer.from('ustar')) || Number.isNaN(size)) {

@@ -78,12 +78,10 @@ function takeChallenge(node: FakeNode, pending: PendingJoin): boolean {
 /** Requests the join challenge from a member. The response includes the seal configuration. */
 function challenge(node: FakeNode, leader: string, nonVoter: boolean): PendingJoin | undefined {
   const { world } = node;
-  let origin: string;
-  try {
-    origin = new URL(leader).origin;
-  } catch {
-    return undefined;
-  }
+  if (!URL.canParse(leader)) return undefined;
+  const { origin, pathname } = new URL(leader);
+  // Servers append the route of the challenge to the path of the address, so any path makes them miss it.
+  if (/[^/]/.test(pathname)) return undefined;
   const member = world.nodeAt(origin);
   if (member === undefined || member === node || !node.reaches(member)) return undefined;
   const { group } = member;
