@@ -60,9 +60,9 @@ function checkPolicies(exchange: LogicalExchange): ErrorResponse | undefined {
   const { core, hit, input } = exchange;
   const endpoint = endpointOf(hit);
   if (exchange.operation === 'update' && hit.kind === 'hit' && hit.endpoint.exists) {
-    const converted = catchErrorResponse(() => exchange.inputFor(hit));
-    if (converted instanceof ErrorResponse) return converted;
-    if (!hit.endpoint.exists(exchange.callWith(converted))) exchange.operation = 'create';
+    const exists = catchErrorResponse(() => hit.endpoint.exists?.(exchange.callWith(exchange.inputFor(hit))));
+    if (exists instanceof ErrorResponse) return exists;
+    if (!exists) exchange.operation = 'create';
   }
   if (endpoint?.unauthenticated) {
     exchange.decision = open;

@@ -13,6 +13,7 @@ import type { ServerCore } from '../server/server-core.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { WireRequest } from '../wire/message.ts';
 import { ErrorResponse } from '../wire/server-error.ts';
+import { withKeyChecks } from './key-checks.ts';
 
 /** A route of an engine that matches path and operation. */
 export type Hit = RouteHit & { readonly kind: 'hit' };
@@ -99,12 +100,12 @@ class EndpointCall implements Call {
   readonly node: FakeNode;
   readonly #decision: Decision | undefined;
 
-  constructor({ core, decision, hit, mount, node, request }: LogicalExchange, input: Call['input']) {
+  constructor({ core, decision, hit, mount, node, request, wire }: LogicalExchange, input: Call['input']) {
     this.input = input;
     this.params = hit.kind === 'hit' ? hit.params : noParams;
     this.request = request;
     this.mount = mount as Mount;
-    this.storage = mountStorage(node, core, this.mount);
+    this.storage = withKeyChecks(mountStorage(node, core, this.mount), request, wire.target, core.facts);
     this.core = core;
     this.node = node;
     this.#decision = decision;

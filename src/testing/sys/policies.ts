@@ -160,6 +160,7 @@ function shown(
 ): { readonly name: string; readonly text: string; readonly members: JsonObject } | undefined {
   const core = coreOf(call);
   const name = requested.toLowerCase();
+  rejectDots(name, 'failed to read policy', core.facts);
   const isRoot = name === 'root';
   const stored = isRoot ? undefined : core.policies.get(name);
   if (stored === undefined && name === 'control-group' && !core.facts.openbao) {
@@ -187,6 +188,7 @@ function write(call: AnyCall, requested: string, input: PolicyInput): LogicalRes
   if (text === '') throw errorResponse("'policy' parameter not supplied or empty");
   parsePolicy(name, text, facts);
   rejectProtected(name, 'update', facts);
+  rejectDots(name, 'failed looking up conflicting policy', facts);
   const known = policies.get(name);
   const stored = facts.openbao ? withFlags(call, known, text, input) : { ...plain(known), text };
   if (facts.openbao) checkCas(known, input, facts.flavor === 'openbao-2.7');
@@ -275,6 +277,7 @@ function remove(call: AnyCall, requested: string): undefined {
   const core = coreOf(call);
   const name = requested.toLowerCase();
   rejectProtected(name, 'delete', core.facts);
+  rejectDots(name, 'failed to delete policy', core.facts);
   core.policies.delete(name);
   return undefined;
 }
@@ -284,6 +287,11 @@ function rejectProtected(name: string, action: 'update' | 'delete', { openbao, v
   if (isDefault && action === 'delete') throw errorResponse(`cannot delete ${name} policy`);
   const kept = name === 'root' || name === 'response-wrapping' || (!openbao && name === 'control-group');
   if (kept) throw errorResponse(`cannot ${action} ${JSON.stringify(name)} policy`);
+}
+
+/** The name of a policy is its storage key, in which Vault allows no `..`. */
+function rejectDots(name: string, context: string, { openbao }: Facts): void {
+  if (!openbao && name.includes('..')) throw errorResponse(`${context}: relative paths not supported`);
 }
 
 /** Policies may be sent as base64. */
