@@ -3,6 +3,7 @@ import type { Decision } from '../policy/decision.ts';
 import { inCidrs } from '../server/cidr.ts';
 import { isUsedUp } from '../server/used-up.ts';
 import { ErrorResponse, multiError, multiErrorResponse } from '../wire/server-error.ts';
+import { limitList } from './list-limits.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 import { neededAccess } from './needed-access.ts';
 
@@ -82,6 +83,7 @@ function checkPolicies(exchange: LogicalExchange): ErrorResponse | undefined {
   const isAllowed = decision.allowed && (!needsSudo || decision.root || decision.sudo);
   exchange.decision = isAllowed ? decision : denied;
   if (!isAllowed) return multiErrorResponse('permission denied', 403);
+  if (exchange.isList && core.facts.openbao) limitList(exchange, core.acl(caller).listLimits(path));
   const access = neededAccess(exchange, caller, path);
   if (access) exchange.node.world.onAllowed(access);
   return undefined;

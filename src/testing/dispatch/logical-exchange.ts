@@ -23,11 +23,14 @@ export class LogicalExchange {
   readonly node: FakeNode;
   readonly core: ServerCore;
   readonly wire: WireRequest;
-  readonly input: LogicalInput;
   readonly mount: Mount | undefined;
   readonly hit: RouteHit;
   /** `update` becomes `create` when nothing exists at the path. */
   operation: Operation;
+  /** A policy can replace the `limit` of a list. */
+  input: LogicalInput;
+  /** The template with which a policy filters the keys of a list. */
+  keysFilter: string | undefined;
   caller: TokenEntry | undefined;
   decision: Decision | undefined;
   #request: LogicalRequest | undefined;

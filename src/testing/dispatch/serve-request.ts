@@ -29,6 +29,7 @@ import { wantedIndex } from './consistency-headers.ts';
 import { withEntryLimit } from './entry-limit.ts';
 import { onFaultyStorage } from './faulty-storage.ts';
 import { helpHit } from './help/path-help.ts';
+import { filterKeys } from './list-limits.ts';
 import { LogicalExchange, unmounted } from './logical-exchange.ts';
 import { namespaceErrorReply } from './namespace-error.ts';
 import { countRequest } from './rate-limit.ts';
@@ -198,7 +199,7 @@ function responseOf(exchange: LogicalExchange): LogicalResponse | undefined {
     const writes = node.group?.store.writes;
     let response = runEndpoint(exchange);
     if (mount && writes !== node.group?.store.writes) crashStandbysWithout(mount, node);
-    if (response && exchange.isList) response = withoutEmptyKeys(response);
+    if (response && exchange.isList) response = filterKeys(exchange, withoutEmptyKeys(response));
 
     // 17. A login gets its token, a secret gets its lease, and the response is wrapped if the client requested
     // that.

@@ -1,6 +1,5 @@
 import type { Call } from '../endpoint/engine.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
-import type { Storage } from '../storage/storage.ts';
 import type { Json } from '../wire/json.ts';
 
 export const pageFields = { after: 'string', limit: 'int' } as const;
@@ -41,16 +40,6 @@ function ignored(input: {
   const names = Object.keys(input).sort();
   if (names.length === 0) return {};
   return { warnings: [`Endpoint ignored these unrecognized parameters: [${names.join(' ')}]`] };
-}
-
-/** Every key below a folder: its own keys first, then those of its folders. */
-export function scanKeys(storage: Storage, folder: string, shown = ''): string[] {
-  const children = storage.list(folder);
-  const keys = children.filter(child => !child.endsWith('/')).map(child => shown + child);
-  const below = children
-    .filter(child => child.endsWith('/'))
-    .flatMap(child => scanKeys(storage, folder + child, shown + child));
-  return [...keys, ...below];
 }
 
 /** The prefix of a folder: empty, or ending with `/`. */

@@ -19,6 +19,7 @@ export interface Rule {
   deniedParameters: ParameterRules | undefined;
   requiredParameters: readonly string[];
   paginationLimit: number;
+  keysFilter: string | undefined;
   /** What a control group must approve first. */
   controlled: ReadonlySet<string>;
   /** The policies that contain this pattern. */
@@ -28,6 +29,9 @@ export interface Rule {
   /** Positive verdicts are cached: they never differ. */
   readonly verdicts: Map<Capability, Verdict>;
 }
+
+/** The settings of a rule that hide keys of a list or a scan (OpenBao). */
+export type ListLimits = Readonly<Pick<Rule, 'paginationLimit' | 'keysFilter'>>;
 
 export function firstRule(pattern: string, rules: Permissions, policy: string): Rule {
   return {
@@ -40,6 +44,7 @@ export function firstRule(pattern: string, rules: Permissions, policy: string): 
     deniedParameters: rules.deniedParameters,
     requiredParameters: rules.requiredParameters,
     paginationLimit: rules.paginationLimit,
+    keysFilter: rules.keysFilter,
     controlled: rules.controlled ?? new Set(),
     policies: [policy],
     where: `path "${pattern}" of ${policy}`,
@@ -69,6 +74,7 @@ export function mergeRule(rule: Rule, more: Permissions, policy: string): void {
   rule.minWrappingSeconds = smaller(rule.minWrappingSeconds, more.minWrappingSeconds);
   rule.controlled = new Set([...rule.controlled, ...(more.controlled ?? [])]);
   rule.paginationLimit = smaller(rule.paginationLimit, more.paginationLimit);
+  rule.keysFilter ??= more.keysFilter;
   rule.allowedParameters = mergeParameters(rule.allowedParameters, more.allowedParameters);
   rule.deniedParameters = mergeParameters(rule.deniedParameters, more.deniedParameters);
   rule.requiredParameters = [...new Set([...rule.requiredParameters, ...more.requiredParameters])];

@@ -8,7 +8,7 @@ import {
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import { anyNames } from '../wire/null-prototype.ts';
-import { firstRule, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
+import { firstRule, type ListLimits, mergeRule, type Rule, type Verdict } from './acl-rule.ts';
 import type { AclRequest, Operation } from './decision.ts';
 import { denialReason } from './denial-reason.ts';
 import type { Capability, Permissions } from './policy.ts';
@@ -103,6 +103,10 @@ export class CompiledAcl {
     const needed = neededFor[request.operation] ?? 'update';
     const reason = denialReason(rule, needed, request, this.#flavor);
     return reason === undefined ? allowing(rule, needed) : denying(rule, reason);
+  }
+
+  listLimits(path: string): ListLimits | undefined {
+    return this.#ruleFor(path, 'list');
   }
 
   /** The result of `sys/capabilities` for a path: a sorted list, or `["deny"]`. */

@@ -3,7 +3,7 @@ import type { JsonObject } from '../wire/json.ts';
 import { errorResponse } from '../wire/server-error.ts';
 import { UnsupportedByFake } from '../wire/unsupported.ts';
 import { type AclBlock, CompiledAcl } from './acl.ts';
-import type { Verdict } from './acl-rule.ts';
+import type { ListLimits, Verdict } from './acl-rule.ts';
 import type { Acl, AclRequest, ParsedPolicy } from './decision.ts';
 import { fillPath, type PolicyFlags, TemplateFailure } from './fill-path.ts';
 import { PolicyError, parsePolicyText } from './parse-policy.ts';
@@ -14,6 +14,8 @@ import type { TemplateSubject } from './templates.ts';
 export interface PolicyAcl extends Acl {
   /** The decision, and which rule of which policy made it. */
   explain(request: AclRequest): Verdict;
+  /** The limits of the rule that applies to a list or a scan, if one does. */
+  listLimits(path: string): ListLimits | undefined;
   readonly root: boolean;
   /** The allowed paths and patterns, as the web interface gets them. */
   grants(): { readonly exact: JsonObject; readonly patterns: JsonObject };
@@ -102,6 +104,7 @@ export function buildAcl(
       }
     },
     explain: request => current().decide(request),
+    listLimits: path => current().listLimits(path),
     reachesBelow: mountPath => current().reachesBelow(mountPath),
   };
 }
@@ -121,6 +124,7 @@ const rootAcl: PolicyAcl = {
   decide: () => rootVerdict,
   capabilities: () => ['root'],
   explain: () => rootVerdict,
+  listLimits: () => undefined,
   reachesBelow: () => true,
 };
 

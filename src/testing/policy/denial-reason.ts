@@ -2,6 +2,7 @@ import type { FakeFlavor } from '../wire/flavor.ts';
 import type { JsonObject } from '../wire/json.ts';
 import type { Rule } from './acl-rule.ts';
 import type { AclRequest, Operation } from './decision.ts';
+import { pageSize } from './page-size.ts';
 import { checksListItems, parameterAllowed, parameterDenied } from './parameters.ts';
 import type { Capability } from './policy.ts';
 
@@ -24,7 +25,9 @@ export function denialReason(
   if (min > 0 && wrapTtl < min) return `${where} wants the answer wrapped for at least ${min} s`;
   if (min !== 0 && max !== 0 && max < min) return `${where} allows no wrapping TTL at all`;
   if (rule.paginationLimit > 0 && (operation === 'list' || operation === 'scan')) {
-    if (!withinLimit(data['limit'], rule.paginationLimit)) {
+    if (data['limit'] === undefined && rule.requiredParameters.some(name => name.toLowerCase() === 'limit'))
+      return `${where} requires the parameter "limit"`;
+    if (pageSize(data['limit'], rule.paginationLimit) === undefined) {
       return `${where} allows at most ${rule.paginationLimit} entries a page`;
     }
   }
@@ -64,10 +67,4 @@ function parameterDenialReason(
     }
   }
   return undefined;
-}
-
-function withinLimit(value: unknown, limit: number): boolean {
-  if (value === undefined) return true;
-  const requested = typeof value === 'string' || typeof value === 'number' ? Number(value) : Number.NaN;
-  return Number.isInteger(requested) && requested >= 0 && requested <= limit;
 }

@@ -3,3 +3,4 @@
 export type { Verdict } from './acl-rule.ts';
 export { buildAcl, type PolicyAcl, parsePolicy } from './build-acl.ts';
 export { builtinPolicy, ceilingPolicy, controlGroupPolicy } from './built-in-policies.ts';
+export { pageSize } from './page-size.ts';

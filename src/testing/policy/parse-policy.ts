@@ -230,6 +230,7 @@ function finishBlock(
     deniedParameters: lowerNames(block.denied),
     requiredParameters: block.required,
     paginationLimit: block.paginationLimit,
+    keysFilter: block.keysFilter,
     ...(controlled && { controlled }),
   };
 }

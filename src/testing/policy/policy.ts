@@ -27,6 +27,8 @@ export interface Permissions {
   readonly requiredParameters: readonly string[];
   /** 0: no limit. */
   readonly paginationLimit: number;
+  /** The template of `list_scan_response_keys_filter_path`. */
+  readonly keysFilter?: string | undefined;
   /** What a control group must approve first. */
   readonly controlled?: ReadonlySet<string>;
   /** When the block expires. */

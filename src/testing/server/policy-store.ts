@@ -3,12 +3,12 @@ import type { Policies } from '../endpoint/core.ts';
 import type { ParsedPolicy } from '../policy/decision.ts';
 import { buildAcl, builtinPolicy, type PolicyAcl, parsePolicy } from '../policy/index.ts';
 import type { TokenEntry } from '../records/token.ts';
+import { scanKeys } from '../storage/scan-keys.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
 import { goTime } from '../wire/go-time.ts';
 import type { Json } from '../wire/json.ts';
 import type { IdentityStore } from './identity-store.ts';
-import { scanKeys } from './scan-keys.ts';
 import type { TokenStore } from './token-store.ts';
 
 const prefix = 'sys/policy/';

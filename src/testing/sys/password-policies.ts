@@ -8,7 +8,7 @@ import {
   PasswordPolicyError,
   parsePasswordPolicy,
 } from '../password-policy/parse-password-policy.ts';
-import { scanKeys } from '../server/scan-keys.ts';
+import { scanKeys } from '../storage/scan-keys.ts';
 import { vaultFlavors } from '../wire/flavor.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
 import { multiErrorResponse } from '../wire/server-error.ts';

@@ -35,6 +35,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'sys/namespaces': ['wire', 'storage', 'endpoint', 'server', 'cluster', 'sys/keys'],
   sys: [
     'wire',
+    'storage',
     'records',
     'policy',
     'endpoint',

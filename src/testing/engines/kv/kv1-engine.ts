@@ -1,10 +1,11 @@
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
+import { scanKeys } from '../../storage/scan-keys.ts';
 import { DurationError, parseServerDuration } from '../../wire/go-duration.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
-import { folderOf, scanKeys } from '../list-page.ts';
+import { folderOf } from '../list-page.ts';
 
 /** KV v1 accepts any parameter. Only OpenBao warns about the ignored ones, and only in a response with a body. */
 function ignoring(call: Call): Pick<LogicalResponse, 'warnings'> {

@@ -1,13 +1,14 @@
 import type { Core } from '../../endpoint/core.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
+import { scanKeys } from '../../storage/scan-keys.ts';
 import { goDuration } from '../../wire/go-time.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
 import { errorResponse, multiError } from '../../wire/server-error.ts';
 import { goPrint } from '../../wire/weak-decode.ts';
 import { customMetadataProblems } from '../custom-metadata.ts';
-import { folderOf, pageOf, scanKeys } from '../list-page.ts';
+import { folderOf, pageOf } from '../list-page.ts';
 import {
   dropKey,
   dropSecret,
@@ -148,8 +149,9 @@ type PageInput = { readonly after?: string; readonly limit?: number };
 /** The keys of a folder. With `deep`, also those of the folders in it. */
 export function keysOf(call: Call<PageInput>, path: string, deep: boolean): readonly string[] {
   const folder = `meta/${folderOf(path)}`;
-  const keys = deep ? scanKeys(call.storage, folder) : call.storage.list(folder);
-  return pageOf(keys, call.input.after ?? '', call.input.limit ?? 0);
+  // A scan accepts `after` and `limit`, but ignores them.
+  if (deep) return scanKeys(call.storage, folder);
+  return pageOf(call.storage.list(folder), call.input.after ?? '', call.input.limit ?? 0);
 }
 
 /** The keys of a folder with their metadata. */

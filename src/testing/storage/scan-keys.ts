@@ -1,4 +1,4 @@
-import type { Storage } from '../storage/storage.ts';
+import type { Storage } from './storage.ts';
 
 /** Every key below a prefix in the order of the servers: the keys of a folder, then its folders from last to first. */
 export function scanKeys(storage: Storage, prefix: string): readonly string[] {
