@@ -13,6 +13,8 @@ export interface PolicyFinding {
     | 'deny-overridden'
     | 'kv-prefix'
     | 'missing-sudo'
+    | 'missing-update'
+    | 'literal-star'
     | (string & {});
   /** `error` means that the block does not work as written. `warning` means that it may be intended. */
   readonly severity: 'error' | 'warning';

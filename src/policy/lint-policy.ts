@@ -8,7 +8,9 @@ import { denyOverridden } from './rules/deny-overridden.ts';
 import { escalation } from './rules/escalation.ts';
 import { hiddenList } from './rules/hidden-list.ts';
 import { kvPrefix } from './rules/kv-prefix.ts';
+import { literalStars } from './rules/literal-star.ts';
 import { missingSudo } from './rules/missing-sudo.ts';
+import { missingUpdate } from './rules/missing-update.ts';
 import { tooBroad } from './rules/too-broad.ts';
 import { unreachable } from './rules/unreachable.ts';
 import { findRejections } from './validation/find-rejections.ts';
@@ -36,6 +38,7 @@ const rules: readonly LintRule[] = [
   hiddenList,
   escalation,
   tooBroad,
+  missingUpdate,
 ];
 
 /**
@@ -43,7 +46,7 @@ const rules: readonly LintRule[] = [
  * server would reject, blocks that allow too much, and blocks that do not allow or deny what they appear to.
  * It sends no requests.
  *
- * KV paths and misspelled mounts are checked only if you pass `mounts`.
+ * The paths of secrets engines and misspelled mounts are checked only if you pass `mounts`.
  *
  * See `docs/reference/policies.md`.
  *
@@ -64,11 +67,12 @@ export function lintPolicy(text: string, options: LintOptions = {}): readonly Po
   const context: LintContext = { product, grants: new Grants(blocks), mounts: readMounts(mounts) };
   // Concatenated policies repeat blocks, and a rule may visit every block at or below a path.
   const known = new Map<string, readonly Problem[]>();
-  const findings = blocks.flatMap(({ path, capabilities, line }) => {
+  const findings = blocks.flatMap(block => {
+    const { path, capabilities, line } = block;
     const key = `${capabilities} ${path}`;
     const problems = known.get(key) ?? rules.flatMap(rule => rule({ path, capabilities }, context) ?? []);
     known.set(key, problems);
-    return problems.map(problem => ({ ...problem, path, line }));
+    return [...problems, ...literalStars(block)].map(problem => ({ ...problem, path, line }));
   });
   const rejections = findRejections(text.replace(/^\uFEFF/, ''), policy, product);
   return [...rejections, ...findings].sort((one, other) => one.line - other.line);

@@ -78,6 +78,8 @@ describe('lintPolicy reports a policy that denies a request that it seems to all
       'LIST /auth/token/accessors',
     ],
     ['missing-sudo', 'sys/leases/lookup list', 'sys/leases/lookup list sudo', 'LIST /sys/leases/lookup'],
+    ['missing-update', 'sys/leases/renew create', 'sys/leases/renew update', 'POST /sys/leases/renew'],
+    ['missing-update', 'KV/destroy/* create', 'KV/destroy/* create update', 'POST /KV/destroy/app/db'],
   ])('under the lint rule "%s", for the paths and capabilities "%s"', async (rule, wrong, right, route) => {
     expect(await verdicts(wrong, route)).toEqual([[rule], false]);
     expect(await verdicts(right, route)).toEqual([[], true]);
@@ -108,6 +110,20 @@ it.each([
   const [written] = await Promise.allSettled([root.sys.policies.write(unique('text'), text)]);
   expect(written.status).toBe(stored ? 'fulfilled' : 'rejected');
   expect(lintPolicy(text, { product })).toMatchObject(stored ? [] : [{ rule: 'refused', severity: 'error' }]);
+});
+
+it.each([
+  ['allowed_parameters = { mode = ["*"] }', ['literal-star'], false],
+  ['denied_parameters = { mode = ["*"] }', ['literal-star'], true],
+  ['allowed_parameters = { mode = [] }', [], true],
+  ['denied_parameters = { mode = ["o*"] }', [], false],
+  ['allowed_parameters = { "*" = ["*"] }', [], true],
+  ['denied_parameters = { "*" = ["*"] }', [], false],
+])('for %s, lintPolicy reports %j (a write is allowed: %s)', async (constraint, rules, allowed) => {
+  const path = `${old}/${unique('star')}`;
+  const policy = `path "${path}" { capabilities = ["create"]\n${constraint} }`;
+  expect(lintPolicy(policy).map(({ rule }) => rule)).toEqual(rules);
+  expect(await isAllowed(await clientWith(root, policy), `POST /${path}`, { mode: 'on' })).toBe(allowed);
 });
 
 describe('lintPolicy reports a policy that allows more than it seems to', () => {
