@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { postgresConnection } from '../servers/start-postgres.ts';
 import { policyOf } from '../unit/policy/policy-helpers.ts';
 import { type RawResponse, rawRequest } from './raw-request.ts';
 import { sharedNode, unique } from './shared.ts';
@@ -67,6 +68,15 @@ describe.skipIf(target().line === 'vault-1.21')('on OpenBao', () => {
         'd/x',
         'd/y',
       ]);
+    });
+
+    it('does not shorten the list of database connections, which has no pages', async () => {
+      const { root } = await sharedNode();
+      const [mount, names] = [unique('database'), ['a', 'b', 'c']];
+      await root.sys.mounts.enable(mount, { type: 'database' });
+      const connection = { ...postgresConnection('127.0.0.1:0'), verify_connection: false };
+      for (const name of names) await root.write(`${mount}/config/${name}`, connection);
+      expect(await keysOrStatus(`LIST /${mount}/config`, listing(limit, `${mount}/*`))).toEqual(names);
     });
 
     it('causes a warning on an endpoint without pages', async () => {

@@ -8,7 +8,6 @@ import { shipsWith } from '../../server/shipped-plugins.ts';
 import { type Facts, vaultFlavors } from '../../wire/flavor.ts';
 import { type ErrorResponse, errorResponse, multiError } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
-import { listPage, pageFields } from '../list-page.ts';
 import { changeUser } from './change-user.ts';
 import { detailsProblem } from './check-details.ts';
 import { newPassword } from './new-password.ts';
@@ -36,8 +35,8 @@ const passwordInUrl = /^(\w+:\/\/[^:/@{]*:)[^/@{]*@/;
 
 export const connectionRoutes: RouteTable = endpoints({
   'LIST /{database}/config': {
-    fields: pageFields,
-    run: call => listPage(call, call.storage.list('config/')),
+    fields: {},
+    run: ({ storage }) => ({ data: { keys: storage.list('config/') } }),
   },
   'GET /{database}/config/{name}': { fields: {}, run: call => read(call, call.params.name) },
   'POST /{database}/config/{name}': {
