@@ -12,10 +12,13 @@ beforeAll(async () => {
   await eventually('KV is ready', () => root.kv(`${prefix}-kv-v2`).write('app', { mode: 'on' }));
 });
 
-/** The results of a write, a read and a deletion. In `folder`, `@` marks a mount of this file. */
+/** In `folder`, `@` marks a mount of this file. */
+const mounted = (folder: string): string => folder.replace('@', `${prefix}-`);
+
+/** The results of a write, a read and a deletion. */
 async function outcomes(folder: string, name: string): Promise<(number | 'ok')[]> {
   const subject = await sharedNode();
-  const path = `${folder.replace('@', `${prefix}-`)}/${name}`;
+  const path = `${mounted(folder)}/${name}`;
   return [
     await rawRequest(subject, `POST /${path}`, { body: { data: {}, policy: '# empty' } }),
     await rawRequest(subject, `GET /${path}`),
@@ -50,6 +53,7 @@ it.each([
   ['cubbyhole', 500],
   ['@kv-v2/data', 'ok'],
 ])('a name below %s may have a replacement character, but no invalid UTF-8', async (folder, ofDelete) => {
-  expect(await outcomes(folder, 'a%EF%BF%BDb')).toEqual(accepted);
+  await (await sharedNode()).root.write(`${mounted(folder)}/a\uFFFDb`, { data: {} });
   expect(await outcomes(folder, 'a%FFb')).toEqual([500, 404, ofDelete]);
+  expect(await outcomes(folder, 'a%EF%BF%BDb')).toEqual(accepted);
 });
