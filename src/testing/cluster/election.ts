@@ -57,7 +57,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
   winner.activated();
   for (const node of world.nodes) {
     if (node.group !== group || node.state.sealed || !node.running || !winner.reaches(node)) continue;
-    if (node !== winner && node.state.diskIsBroken) continue;
+    if (node !== winner && (node.state.diskIsBroken || node.state.removedItself)) continue;
     if (node !== winner && node.state.knows !== winner.id)
       node.state.heardFromActiveMs = atMs + world.timing.firstReportMs;
     node.state.knows = winner.id;

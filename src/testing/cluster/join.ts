@@ -159,6 +159,10 @@ export function removePeer(active: FakeNode, id: string): void {
   const now = world.clock.now();
   const removed = world.nodes.find(node => node.id === id && node.group === group);
   if (removed && !world.facts.openbao) removed.state.removalAtMs = now + world.timing.removalMs;
+  if (removed === active) {
+    active.state.removedItself = true;
+    active.state.knows = undefined;
+  }
   world.onEvent({ atMs: now, kind: 'removed', node: id });
   statusChanged(world);
 }

@@ -83,6 +83,8 @@ export interface NodeState {
   /** Whether it was removed from its cluster and knows it (Vault). */
   removed: boolean;
   removalAtMs: number | undefined;
+  /** A leader that removes itself shuts down its raft, so it never learns of a successor. */
+  removedItself: boolean;
   /** The id of the active node as far as this node knows, running or not. */
   knows: string | undefined;
   /** When it lost contact with the active node. */
@@ -160,6 +162,7 @@ export function freshState(flavor: FakeFlavor): NodeState {
     unsealAtMs: undefined,
     removed: false,
     removalAtMs: undefined,
+    removedItself: false,
     knows: undefined,
     lostTouchMs: undefined,
     sitsOutUntilMs: 0,

@@ -36,7 +36,14 @@ function reconsider(world: World, group: RaftGroup, atMs: number): void {
   for (const node of members) {
     const own = node.state;
     const touch = active?.reaches(node) && node.reaches(active);
-    if (own.alive && !own.sealed && touch && own.knows !== active?.id && !own.diskIsBroken) {
+    if (
+      own.alive &&
+      !own.sealed &&
+      touch &&
+      own.knows !== active?.id &&
+      !own.diskIsBroken &&
+      !own.removedItself
+    ) {
       own.knows = active?.id;
       own.heardFromActiveMs = atMs + world.timing.firstReportMs;
     }
