@@ -1,8 +1,10 @@
+import { warnOnce } from '../../core/warn-once.ts';
 import type { LogicalResponse } from '../endpoint/logical-response.ts';
 import type { ListLimits } from '../policy/acl-rule.ts';
 import { pageSize } from '../policy/index.ts';
 import { executeTemplate } from '../wire/execute-template.ts';
 import { errorResponse } from '../wire/server-error.ts';
+import { UnsupportedByFake } from '../wire/unsupported.ts';
 import type { LogicalExchange } from './logical-exchange.ts';
 
 /** Applies the limits of the OpenBao policy that has allowed a list. The server rewrites the request's `limit` for that. */
@@ -31,11 +33,26 @@ export function filterKeys(exchange: LogicalExchange, response: LogicalResponse)
 }
 
 function isVisible({ caller, core, input }: LogicalExchange, template: string, key: string): boolean {
-  const fields = { '.path': () => input.path, '.key': () => key };
-  const target = executeTemplate(template, fields, 'list_scan_response_keys_filter_path').replace(/^\/+/, '');
+  const target = targetOf(template, input.path, key);
+  if (target === undefined) return true;
   const path = caller && core.pathFor(caller, target);
   if (caller === undefined || path === undefined) return false;
   const operation = key.endsWith('/') ? 'list' : 'read';
   const { allowed, sudo } = core.acl(caller).explain({ operation, path, data: {}, wrapTtl: 0 });
   return allowed && (sudo || core.endpointAt(target, operation)?.sudo !== true);
+}
+
+/** Only warns of a template that the fake cannot execute, because a test may not depend on hidden keys. */
+function targetOf(template: string, path: string, key: string): string | undefined {
+  const fields = { '.path': () => path, '.key': () => key };
+  try {
+    return executeTemplate(template, fields, 'list_scan_response_keys_filter_path').replace(/^\/+/, '');
+  } catch (error) {
+    if (!(error instanceof UnsupportedByFake)) throw error;
+    warnOnce(
+      error.what,
+      `the fake hides no keys, because it does not support ${error.what}; test that filter on a real server`,
+    );
+    return undefined;
+  }
 }

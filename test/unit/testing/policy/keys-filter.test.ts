@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
+import { captureWarnings } from '../../../support/process-warnings.ts';
 
-it('a key filter with control flow fails lists with UNSUPPORTED_BY_FAKE, and does not affect reads', async () => {
+it('a key filter with control flow hides nothing, and causes a warning', async () => {
   const fake = createFakeVault({ flavor: 'openbao-2.7' });
   const filter = 'list_scan_response_keys_filter_path = "kv/{{ if .key }}{{ .key }}{{ end }}"';
   fake.seed({
@@ -12,6 +13,8 @@ it('a key filter with control flow fails lists with UNSUPPORTED_BY_FAKE, and doe
     tokens: { app: { policies: ['app'] } },
   });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: 'app' });
-  await expect(vault.list('kv')).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_FAKE' });
+  const warnings = captureWarnings();
+  expect((await vault.list('kv')).data.keys).toEqual(['app']);
+  expect(warnings).toEqual([expect.stringContaining('list_scan_response_keys_filter_path')]);
   expect((await vault.read('kv/app')).data).toEqual({ mode: 'on' });
 });
