@@ -5,6 +5,7 @@ export const templateWords: readonly string[] = `if else end with range true fal
   glob random uuid timestamp unix_time unix_time_millis`.split(/\s+/);
 
 const action = /\{\{(.*?)\}\}/gs;
+const malformed = 'has a {{…}} that is empty or not closed';
 
 /**
  * Returns why OpenBao rejects a `list_scan_response_keys_filter_path`. Unlike the server, this does not
@@ -12,11 +13,11 @@ const action = /\{\{(.*?)\}\}/gs;
  */
 export function keysFilterProblem(template: string, capabilities: readonly string[]): string | undefined {
   if (!capabilities.includes('list')) return 'needs the capability "list"';
+  if (template.lastIndexOf('{{') > template.lastIndexOf('}}')) return malformed;
   const actions = [...template.matchAll(action)].map(([, code = '']) =>
     code.replace(/"(?:\\.|[^"\\])*"|`[^`]*`|\/\*.*?\*\//gs, '""'),
   );
-  if (template.replace(action, '').includes('{{') || actions.some(code => code.trim() === ''))
-    return 'has a {{…}} that is empty or not closed';
+  if (actions.some(code => code.trim() === '')) return malformed;
   const words = actions.map(code => code.match(/(?<![\w.$])[a-z_]\w*/gi) ?? []);
   const unknown = words.flat().find(word => !templateWords.includes(word));
   if (unknown !== undefined) return `calls the unknown function "${unknown}"`;
