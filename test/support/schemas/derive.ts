@@ -76,7 +76,9 @@ export function schemaBuilder(checker: ts.TypeChecker): (type: ts.Type) => Schem
       return [field.name, { schema: schemaOf(checker.getTypeOfSymbol(field)), optional }] as const;
     });
     const rest = type.getStringIndexType() ?? type.getNumberIndexType();
-    return { kind: 'object', fields: new Map(fields), rest: rest && schemaOf(rest) };
+    // Only the values of a map that the user defines may be `any`.
+    const values = rest === checker.getAnyType() ? checker.getUnknownType() : rest;
+    return { kind: 'object', fields: new Map(fields), rest: values && schemaOf(values) };
   }
 
   return schemaOf;
