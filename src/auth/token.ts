@@ -316,8 +316,9 @@ export class TokenRolesApi {
   }
 
   /**
-   * Deletes a token role. Tokens created with it stay valid. Request: `DELETE /auth/token/roles/{role}`. Permissions:
-   * delete. Retries: yes.
+   * Deletes a token role. Tokens created with it stay valid, but cannot be renewed.
+   *
+   * Request: `DELETE /auth/token/roles/{role}`. Permissions: delete. Retries: yes.
    */
   async delete(role: string, options?: CallOptions): Promise<void> {
     const own = readCall('token.roles.delete', options, writing, this.#requester);
