@@ -10,12 +10,19 @@ export interface CallersClient {
   readonly headersFunction?: HeadersFunction | undefined;
 }
 
+/** What the headers of a caller say about its chances. */
+export interface CallerHeaders {
+  readonly skipsBackoff: boolean;
+  readonly credential?: string | undefined;
+}
+
 const freeDenials = 3;
 const minDelayMs = 1000;
 const maxDelayMs = 60_000;
 
 /** These differ between callers that have the same credential. Any other header may be a credential. */
 const tracingHeader = /trace|baggage|span|^(?:x-)?b3|^x-datadog|(?:request|correlation)-?id/i;
+const credentialHeader = /auth|token|key|secret/i;
 const maxHeaderSets = 100;
 const headersTimeoutMs = 100;
 
@@ -28,10 +35,9 @@ export class CallerBackoff {
   denial: unknown;
   readonly #client: CallersClient;
   readonly #leftMs: () => number;
-  readonly #seenHeaders = new Set<string>();
+  readonly #deniedHeaders = new Set<string>();
   #denials = 0;
   #deniedMs = 0;
-  #comparedMs = Number.NEGATIVE_INFINITY;
 
   /** @param leftMs - Returns for how long the handle's last credentials are expected to work. */
   constructor(client: CallersClient, leftMs: () => number) {
@@ -45,28 +51,24 @@ export class CallerBackoff {
     );
   }
 
-  /** Whether {@link hasNewHeaders} may be called. It runs the user's function, so it pauses after each miss. */
-  get mayCompare(): boolean {
+  /** Whether only a caller with untried headers may cause a request now. */
+  get dependsOnHeaders(): boolean {
     const { clock, headersFunction } = this.#client;
-    if (this.isDue || headersFunction === undefined) return false;
-    return clock.monotonicMs() >= Math.max(this.#deniedMs, this.#comparedMs) + minDelayMs;
+    return headersFunction !== undefined && !this.isDue && clock.monotonicMs() >= this.#deniedMs + minDelayMs;
   }
 
-  /** Returns whether the current async context may have a credential that no caller before it had. */
-  async hasNewHeaders(): Promise<boolean> {
+  /** Compares the headers of the current async context with those that were denied. Slow ones count as untried. */
+  async compareHeaders(): Promise<CallerHeaders> {
     const { clock, headersFunction } = this.#client;
     const found = await waitAtMost(headersTimeoutMs, credentialOf(headersFunction), { clock });
-    if (found === undefined) return true;
-    if (found.value === undefined || this.#seenHeaders.has(found.value)) {
-      this.#comparedMs = clock.monotonicMs();
-      return false;
-    }
-    if (this.#seenHeaders.size >= maxHeaderSets) this.#seenHeaders.clear();
-    this.#seenHeaders.add(found.value);
-    return true;
+    if (found === undefined) return { skipsBackoff: true };
+    const credential = found.value;
+    return { credential, skipsBackoff: credential !== undefined && !this.#deniedHeaders.has(credential) };
   }
 
-  callerDenied(): void {
+  callerDenied({ credential }: CallerHeaders): void {
+    if (this.#deniedHeaders.size >= maxHeaderSets) this.#deniedHeaders.clear();
+    if (credential !== undefined) this.#deniedHeaders.add(credential);
     this.#denials++;
     this.#deniedMs = this.#client.clock.monotonicMs();
   }
@@ -74,13 +76,14 @@ export class CallerBackoff {
   reset(): void {
     this.denial = undefined;
     this.#denials = 0;
-    this.#seenHeaders.clear();
+    this.#deniedHeaders.clear();
   }
 
   #delayMs(): number {
     const { tokenSource } = this.#client;
-    if (tokenSource !== undefined && isInvalidTokenError(this.denial))
-      return tokenSource === 'caller' ? minDelayMs : maxDelayMs;
+    // Tokens are not compared, because an authority may issue or spend one for each call.
+    if (tokenSource === 'caller') return minDelayMs;
+    if (tokenSource === 'client' && isInvalidTokenError(this.denial)) return maxDelayMs;
     // A gateway may recover at any time, which matters more as the credentials near their end.
     return Math.min(Math.max(this.#leftMs() / 4, minDelayMs), maxDelayMs);
   }
@@ -90,7 +93,9 @@ export class CallerBackoff {
 async function credentialOf(headersFunction: HeadersFunction | undefined): Promise<string | undefined> {
   try {
     const headers = readHeaders((await headersFunction?.()) ?? {});
-    return JSON.stringify(Object.entries(headers).filter(([name]) => !tracingHeader.test(name)));
+    return JSON.stringify(
+      Object.entries(headers).filter(([name]) => credentialHeader.test(name) || !tracingHeader.test(name)),
+    );
   } catch {
     return undefined;
   }

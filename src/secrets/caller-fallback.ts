@@ -3,13 +3,12 @@ import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
 import { isUnauthorizedAtGateway } from '../http/errors/intermediary.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
-import { CallerBackoff, type CallersClient } from './caller-backoff.ts';
+import { CallerBackoff, type CallerHeaders, type CallersClient } from './caller-backoff.ts';
 
 export type InContext = <Result>(work: () => Result) => Result;
 
-interface Caller {
+interface Caller extends CallerHeaders {
   readonly inContext: InContext;
-  readonly skipsBackoff: boolean;
 }
 
 /** Runs a request as the creator of a handle, or else as one of its callers, whose context it then receives. */
@@ -47,9 +46,9 @@ export class CallerFallback {
   }
 
   /** Offers the token of the current async context, until it is denied or the returned function is called. */
-  offer(skipsBackoff = false): () => void {
+  offer(headers: CallerHeaders = { skipsBackoff: false }): () => void {
     if (!this.#isEnabled) return () => {};
-    const caller = { inContext: captureContext(), skipsBackoff };
+    const caller = { inContext: captureContext(), ...headers };
     this.#callers.add(caller);
     return () => this.#callers.delete(caller);
   }
@@ -57,11 +56,11 @@ export class CallerFallback {
   /** Offers that token while `call` runs. */
   during<Result>(call: () => Promise<Result>): Promise<Result> {
     if (!this.#isEnabled) return call();
-    const run = (skipsBackoff: boolean): Promise<Result> => {
-      const withdraw = this.offer(skipsBackoff);
+    const run = (headers?: CallerHeaders): Promise<Result> => {
+      const withdraw = this.offer(headers);
       return call().finally(withdraw);
     };
-    return this.#backoff.mayCompare ? this.#backoff.hasNewHeaders().then(run) : run(false);
+    return this.#backoff.dependsOnHeaders ? this.#backoff.compareHeaders().then(run) : run();
   }
 
   /** Offers that token until `endReissues`, because `reissue` returns before its requests are sent. */
@@ -97,7 +96,7 @@ export class CallerFallback {
         } catch (cause) {
           if (!isCallersFailure(cause)) throw cause;
           this.#callers.delete(caller);
-          this.#backoff.callerDenied();
+          this.#backoff.callerDenied(caller);
           // A valid token that lacks a permission is the more useful error.
           if (isVaultError(cause, 'PERMISSION_DENIED') && !isInvalidTokenError(cause)) denial = cause;
         }

@@ -159,6 +159,17 @@ describe.each(Object.entries({ ...refreshes, ...waits }))(
   },
 );
 
+it("a caller with its own token is tried a second after a gateway's 401", async () => {
+  const { fake, clock, callAs, changes } = await opened(certified('ready'));
+  fake.faults.on({ path: 'pki/issue/app' }).respond(401, '');
+  await clock.advance(450_000);
+  for (let call = 0; call < 5; call++) await callAs('ada');
+  fake.faults.clear();
+  clock.freeze(1000);
+  await callAs('bob');
+  expect(changes).toEqual(['ada']);
+});
+
 it("a caller's token is no longer used once its call has failed", async () => {
   const { clock, endToken, callAs, senders } = await opened(
     lease('database/static-creds/app', user => user.ready({ verify: true, signal: AbortSignal.abort() })),
