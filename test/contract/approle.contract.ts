@@ -313,6 +313,42 @@ describe('an AppRole login', () => {
     expect(error.errors).toEqual(['permission denied']);
   });
 
+  it.for([{ 'app.name': 'a' }, { 'vault-app': 'a' }, { app: 'a'.repeat(513) }])(
+    'validates the metadata of its alias only if it creates that alias (case %#)',
+    async invalid => {
+      const role = unique('metadata');
+      await approle.writeRole(role, { role_id: role });
+      const logIn = async (metadata: object) => {
+        const path = `auth/${mount}/role/${role}/secret-id`;
+        const { data } = await root.write<{ secret_id: string }>(path, {
+          metadata: JSON.stringify(metadata),
+        });
+        return await approle.login({ role_id: role, secret_id: data.secret_id });
+      };
+      const { errors } = await responseError('SERVER_ERROR', logIn(invalid));
+      expect(errors).toEqual([expect.stringMatching(/^invalid alias metadata: /)]);
+      await logIn({ app_name: 'a'.repeat(512) });
+      await logIn(invalid);
+    },
+  );
+
+  it.for([
+    ['role', { secret_id_bound_cidrs: ['192.0.2.0/24'] }, {}],
+    ['secret ID', {}, { cidr_list: ['192.0.2.0/24'] }],
+  ] as const)(
+    'from an address that the %s excludes spends a use only on Vault',
+    async ([, rules, request]) => {
+      const role = unique('spent');
+      await approle.writeRole(role, { role_id: role, ...rules });
+      for (const num_uses of [1, 2]) {
+        const { secret_id } = await approle.createSecretId(role, { num_uses, ...request });
+        await expect(approle.login({ role_id: role, secret_id })).rejects.toThrow('CIDR');
+        const left = (await approle.lookupSecretId(role, secret_id))?.secret_id_num_uses ?? 0;
+        expect(left).toBe(num_uses - Number(fact('deniedLoginSpendsUse')));
+      }
+    },
+  );
+
   it('at a missing mount throws PERMISSION_DENIED', async () => {
     const nowhere = subject.vault.auth.approle(unique('nowhere'));
     await responseError('PERMISSION_DENIED', nowhere.login({ role_id, secret_id: 'x' }));

@@ -40,6 +40,7 @@ interface Facts {
   readonly hasNamespaces: boolean;
   readonly hasDatabasePlugins: boolean;
   readonly taintedMount: string;
+  readonly deniedLoginSpendsUse: boolean;
   readonly hasLdap: boolean;
   readonly reservedPolicies: readonly string[];
 }
@@ -247,6 +248,12 @@ const facts: Table = {
     'openbao-2.7': ' on namespace "". route entry or namespace is tainted.',
     'openbao-2.6': ' on namespace "". route entry or namespace is tainted.',
     'vault-1.21': '. route entry is tainted.',
+  },
+  deniedLoginSpendsUse: {
+    why: 'OpenBao rolls back the storage changes of a failed AppRole login',
+    'openbao-2.7': false,
+    'openbao-2.6': false,
+    'vault-1.21': true,
   },
   hasLdap: {
     why: 'it is an external plugin of OpenBao 2.7, and the tests build Vault 1.21.0 without it',

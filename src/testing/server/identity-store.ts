@@ -5,8 +5,10 @@ import type { Entity, EntityAlias, Group } from '../records/identity.ts';
 import type { Mount } from '../records/mount.ts';
 import type { CoreStore } from '../storage/store.ts';
 import type { Facts } from '../wire/flavor.ts';
+import { errorResponse } from '../wire/server-error.ts';
 import { entityByAlias, entityOfToken, putEntity, reread } from './entity-records.ts';
 import { addMember, allGroups, directGroups, inheritedGroups, removeMember } from './group-records.ts';
+import { metadataProblem } from './metadata-problem.ts';
 
 /** The time between two steps of one request. Real servers' timestamps differ by this much. */
 export const momentMs = 0.002;
@@ -53,6 +55,8 @@ export class IdentityStore implements Identity {
     const known = entityByAlias(this.#store, mount.accessor, name);
     if (known?.disabled) return known;
     if (known) return this.#withMetadata(known, mount, name, metadata ?? null);
+    const problem = metadataProblem(metadata ?? {});
+    if (problem !== undefined) throw errorResponse(`invalid alias metadata: ${problem}`, 500);
     // The token gets the time of the request, and the entity and alias are created just before it.
     const nowMs = this.#clock.now() - 2 * momentMs;
     const fresh = newEntity(this.#random, this.#facts, nowMs);

@@ -26,13 +26,14 @@ export function logIn(call: Call<LoginInput>): LogicalResponse {
   checkLockout(call, roleId);
   const role = roleOfId(storage, roleId);
   if (role === undefined) throw errorResponse('invalid role or secret ID');
-  const secret = role.bind_secret_id ? useSecretId(call, role, (input.secret_id ?? '').trim()) : undefined;
+  const secretId = (input.secret_id ?? '').trim();
+  const secret = role.bind_secret_id ? requireSecretId(call, role, secretId) : undefined;
   const from = call.request.remoteAddress;
-  if (role.secret_id_bound_cidrs?.length && !inCidrs(from, role.secret_id_bound_cidrs)) {
-    throw errorResponse(
-      `source address ${goQuote(from)} unauthorized by CIDR restrictions on the role: %!w(<nil>)`,
-    );
-  }
+  // OpenBao rolls back a failed login, whereas Vault has spent the use by then.
+  const { openbao } = call.core.facts;
+  if (openbao) checkAddress(from, role, secret);
+  if (secret) spendUse(call, role, secretId, secret);
+  if (!openbao) checkAddress(from, role, secret);
   forgetFailures(call, roleId);
   const metadata = { ...secret?.metadata, role_name: role.name };
   const grant: LoginGrant = {
@@ -60,32 +61,45 @@ function boundCidrs(role: AppRole, from: string): readonly string[] {
   return role.token_strictly_bind_ip ? [from] : role.token_bound_cidrs;
 }
 
-/** Finds the secret id and counts one use. */
-function useSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): SecretId {
-  const { storage, core, request } = call;
+function requireSecretId(call: Call<LoginInput>, role: AppRole, secretId: string): SecretId {
+  const { storage, core } = call;
   if (secretId === '') throw errorResponse('missing secret_id');
   const found = findSecretId(storage, role, secretId, core);
   if (found === undefined) {
     countFailure(call, role.role_id);
     throw errorResponse('invalid role or secret ID');
   }
-  const limited = found.numUses > 0;
+  return found;
+}
+
+function spendUse(
+  { storage, core }: Call<LoginInput>,
+  role: AppRole,
+  secretId: string,
+  found: SecretId,
+): void {
   if (found.numUses === 1) dropSecretId(storage, role, secretId);
-  else if (limited) {
+  else if (found.numUses > 0) {
     // On a real server, this update happens slightly before the token is created.
     const updatedMs = core.now() - 0.01;
     putSecretId(storage, role, secretId, { ...found, numUses: found.numUses - 1, updatedMs });
   }
-  checkSubset(found.cidrs, role.secret_id_bound_cidrs ?? []);
-  const from = request.remoteAddress;
-  if (!inCidrs(from, found.cidrs)) {
+}
+
+function checkAddress(from: string, role: AppRole, secret: SecretId | undefined): void {
+  if (secret) checkSubset(secret.cidrs, role.secret_id_bound_cidrs ?? []);
+  if (secret && !inCidrs(from, secret.cidrs)) {
     throw errorResponse(
-      limited
+      secret.numUses > 0
         ? `source address ${goQuote(from)} unauthorized by CIDR restrictions on the secret ID: %!w(<nil>)`
         : `source address ${goQuote(from)} unauthorized through CIDR restrictions on the secret ID`,
     );
   }
-  return found;
+  if (role.secret_id_bound_cidrs?.length && !inCidrs(from, role.secret_id_bound_cidrs)) {
+    throw errorResponse(
+      `source address ${goQuote(from)} unauthorized by CIDR restrictions on the role: %!w(<nil>)`,
+    );
+  }
 }
 
 /** Applies the current limits of the role. If the role was deleted, the token is not renewed. */
