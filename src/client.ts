@@ -266,19 +266,23 @@ export class VaultClient implements Requester {
 
   /** @internal Whether the token, or a gateway's credential, may depend on the caller's async context. */
   get hasCallerTokens(): boolean {
-    return this.headersFunction !== undefined || this.tokenSource === 'caller';
+    return this.#hasCallerAuthority || this.callerHeaders !== undefined;
   }
 
-  /** @internal Whether all callers share the client's token. Without one, `headers` may supply it. */
-  get tokenSource(): 'client' | 'caller' | undefined {
-    const { authority } = this.#scope;
-    return authority && (authority.isFixed || linkedSession(this) !== undefined ? 'client' : 'caller');
-  }
-
-  /** @internal */
-  get headersFunction(): HeadersFunction | undefined {
+  /**
+   * The `headers` function, if its result alone tells callers apart. Their tokens cannot be compared, because an
+   * authority may issue or spend one for each call.
+   *
+   * @internal
+   */
+  get callerHeaders(): HeadersFunction | undefined {
     const { headers } = this.#scope.pipeline.options;
-    return typeof headers === 'function' ? headers : undefined;
+    return typeof headers === 'function' && !this.#hasCallerAuthority ? headers : undefined;
+  }
+
+  get #hasCallerAuthority(): boolean {
+    const { authority } = this.#scope;
+    return authority !== undefined && !authority.isFixed && linkedSession(this) === undefined;
   }
 
   /**

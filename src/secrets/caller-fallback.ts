@@ -1,14 +1,15 @@
 import { captureContext } from '#platform';
-import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
 import { isUnauthorizedAtGateway } from '../http/errors/intermediary.ts';
 import { isInvalidTokenError } from '../renewal/classify-failure.ts';
-import { CallerBackoff, type CallerHeaders, type CallersClient } from './caller-backoff.ts';
+import { CallerBackoff } from './caller-backoff.ts';
+import { type CallersClient, currentCredential } from './caller-credential.ts';
 
 export type InContext = <Result>(work: () => Result) => Result;
 
-interface Caller extends CallerHeaders {
+interface Caller {
   readonly inContext: InContext;
+  skipsBackoff: boolean;
 }
 
 /** Runs a request as the creator of a handle, or else as one of its callers, whose context it then receives. */
@@ -28,13 +29,13 @@ const maxReissueOffers = 16;
 export class CallerFallback {
   readonly #isEnabled: boolean;
   readonly #callers = new Set<Caller>();
-  readonly #clock: Clock;
+  readonly #client: CallersClient;
   readonly #reissues: (() => void)[] = [];
   readonly #backoff: CallerBackoff;
 
-  /** @param leftMs - Returns for how long the handle's last credentials are expected to work. */
+  /** @param leftMs - Returns for how long the handle can do without a caller's attempt. */
   constructor(client: CallersClient, leftMs: () => number = () => 0) {
-    this.#clock = client.clock;
+    this.#client = client;
     this.#isEnabled = client.hasCallerTokens === true;
     this.#backoff = new CallerBackoff(client, leftMs);
   }
@@ -46,9 +47,9 @@ export class CallerFallback {
   }
 
   /** Offers the token of the current async context, until it is denied or the returned function is called. */
-  offer(headers: CallerHeaders = { skipsBackoff: false }): () => void {
+  offer(skipsBackoff = false): () => void {
     if (!this.#isEnabled) return () => {};
-    const caller = { inContext: captureContext(), ...headers };
+    const caller = { inContext: captureContext(), skipsBackoff };
     this.#callers.add(caller);
     return () => this.#callers.delete(caller);
   }
@@ -56,18 +57,30 @@ export class CallerFallback {
   /** Offers that token while `call` runs. */
   during<Result>(call: () => Promise<Result>): Promise<Result> {
     if (!this.#isEnabled) return call();
-    const run = (headers?: CallerHeaders): Promise<Result> => {
-      const withdraw = this.offer(headers);
+    const run = (skipsBackoff: boolean): Promise<Result> => {
+      const withdraw = this.offer(skipsBackoff);
       return call().finally(withdraw);
     };
-    return this.#backoff.dependsOnHeaders ? this.#backoff.compareHeaders().then(run) : run();
+    return this.#backoff.needsNewCredential ? this.#backoff.hasNewCredential().then(run) : run(false);
   }
 
-  /** Offers that token until `endReissues`, because `reissue` returns before its requests are sent. */
-  beginReissue(): void {
+  /**
+   * Offers that token until `endReissues`, because `reissue` returns before its requests are sent.
+   *
+   * @param onCompared - Called if `mayHelp` may have changed since this has returned.
+   */
+  beginReissue(onCompared: () => void): void {
     if (!this.#isEnabled) return;
-    const withdraw = this.offer();
-    const cancel = this.#clock.schedule(reissueOfferMs, withdraw);
+    const caller: Caller = { inContext: captureContext(), skipsBackoff: false };
+    this.#callers.add(caller);
+    if (this.#backoff.needsNewCredential) {
+      void this.#backoff.hasNewCredential().then(isNew => {
+        caller.skipsBackoff = isNew;
+        onCompared();
+      });
+    }
+    const withdraw = (): void => void this.#callers.delete(caller);
+    const cancel = this.#client.clock.schedule(reissueOfferMs, withdraw);
     this.#reissues.push(() => {
       cancel();
       withdraw();
@@ -89,17 +102,23 @@ export class CallerFallback {
     } catch (error) {
       if (!isUnauthenticated(error)) throw error;
       let denial = error;
+      const credentialOf = (): Promise<string | undefined> => currentCredential(this.#client);
+      const creators = this.#callers.size > 0 ? await credentialOf() : undefined;
       for (const caller of [...this.#callers]) {
         if (!this.#callers.has(caller)) continue;
+        const credential = creators === undefined ? undefined : await caller.inContext(credentialOf);
+        if (!this.#callers.has(caller)) continue;
+        const isRepeat =
+          credential !== undefined && credential === creators && isUnauthorizedAtGateway(error);
         try {
-          return await caller.inContext(() => request(caller.inContext));
+          if (!isRepeat) return await caller.inContext(() => request(caller.inContext));
         } catch (cause) {
           if (!isCallersFailure(cause)) throw cause;
-          this.#callers.delete(caller);
-          this.#backoff.callerDenied(caller);
           // A valid token that lacks a permission is the more useful error.
           if (isVaultError(cause, 'PERMISSION_DENIED') && !isInvalidTokenError(cause)) denial = cause;
         }
+        this.#callers.delete(caller);
+        this.#backoff.callerDenied(credential);
       }
       creatorsDenial = error;
       throw denial;

@@ -154,7 +154,7 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       this.#lose();
     }
     if (origin?.isBackground || this.#stopped) return;
-    this.#callers.beginReissue();
+    this.#callers.beginReissue(() => this.#retryAsCaller());
     this.#retryAsCaller();
   }
 
@@ -230,9 +230,9 @@ export class LiveLease<Data> implements IssuedLease<Data>, HostedLease {
       : this.#host.nowMs() + Math.ceil(this.#versions.newest.binding.leftMs());
   }
 
-  /** For how long the newest credentials will work. A lease ends with its token, which may be the one that is denied. */
+  /** Once the credentials have stopped working, a waiting call makes the lease retry by itself. */
   get #leftMs(): number {
-    if (!this.#works(this.#versions.newest) || isVaultError(this.#problem, 'PERMISSION_DENIED')) return 0;
+    if (!this.#works(this.#versions.newest)) return never;
     return Math.min(this.#expiresMs, this.#tokenExpiresMs) - this.#host.nowMs();
   }
 

@@ -147,7 +147,7 @@ export class StaticLease<Data> implements IssuedLease<Data>, HostedLease {
 
   reissue(origin?: CallOrigin): void {
     if (this.#stopped) return;
-    if (!origin?.isBackground) this.#callers.beginReissue();
+    if (!origin?.isBackground) this.#callers.beginReissue(() => this.wake());
     if (!this.#isRejected) {
       this.#rejectedMs = this.#host.nowMs();
       this.#emit('lost', { code: 'CREDENTIALS_REJECTED' });

@@ -61,7 +61,17 @@ async function behindGateway(kind: Kind, moreHeaders: MoreHeaders = () => ({})) 
     for (let second = 0; second < seconds; second++) await getsNewCredentials('first');
     return requests - before;
   }
-  return { fake, clock, job, handle, original, rejected, getsNewCredentials, requestsOfCalls };
+  return {
+    fake,
+    clock,
+    job,
+    handle,
+    original,
+    rejected,
+    getsNewCredentials,
+    requestsOfCalls,
+    requests: () => requests,
+  };
 }
 
 describe.each<Kind>(['lease', 'static role', 'certificate'])('ready() of a %s behind a gateway', kind => {
@@ -121,6 +131,11 @@ describe.each<Kind>(['lease', 'static role', 'certificate'])('ready() of a %s be
     expect(await getsNewCredentials('first')).toBe(true);
   });
 
+  it("does not resend a request with a caller's headers if they equal the creator's", async () => {
+    const { requestsOfCalls } = await denied(61);
+    expect(await requestsOfCalls(120)).toBeLessThanOrEqual(140);
+  });
+
   it("backs off if the client's own token has ended, which no headers can replace", async () => {
     const { fake, clock, requestsOfCalls } = await behindGateway(kind);
     await new VaultClient(fake.clientOptions).auth.token.revokeSelf();
@@ -128,4 +143,19 @@ describe.each<Kind>(['lease', 'static role', 'certificate'])('ready() of a %s be
     await requestsOfCalls(20);
     expect(await requestsOfCalls(120)).toBeLessThanOrEqual(20);
   });
+});
+
+it("reissue() of a lease backs off under a gateway's 401, except for a job with another credential", async () => {
+  const { clock, job, handle, original, rejected, requests } = await behindGateway('lease');
+  if (!('reissue' in handle)) throw new Error('not a lease');
+  await clock.advance(minute);
+  rejected.add('first');
+  for (let second = 0; second < 110; second++) {
+    job.run('first', () => handle.reissue());
+    await clock.advance(1000);
+  }
+  expect(requests()).toBeLessThanOrEqual(30);
+  job.run('second', () => handle.reissue());
+  await clock.advance(0);
+  expect(handle.data).not.toBe(original);
 });
