@@ -54,7 +54,12 @@ export class Meter {
     if (this.gateway.rejects(request)) {
       this.costs.gatewayDenials++;
       this.note('the gateway responds with 401');
-      return { status: 401, header: () => undefined, text: async () => 'Unauthorized', async *stream() {} };
+      return {
+        status: 401,
+        header: () => undefined,
+        text: async () => 'Unauthorized',
+        stream: () => new ReadableStream(),
+      };
     }
     const response = await this.#fake.transport(request);
     const text = await response.text();
