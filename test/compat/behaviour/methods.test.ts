@@ -12,7 +12,7 @@ const build = { ...client, ...engines, ...lifecycle, ...secrets };
 const recorded: readonly RecordedCall[] = readKept(lastRelease, 'methods');
 
 /** The client may add these by itself. A call must work the same if a mock has no handler for them. */
-const probes = ['/v1/sys/health', '/v1/sys/leader', '/v1/sys/seal-status'];
+const probes = ['/v1/sys/health', '/v1/sys/leader', '/v1/sys/seal-status', '/v1/auth/token/lookup-self'];
 
 // Every recorded call succeeds, so the only sentences that are compared are those of the replayed responses.
 it.each(recorded)(`$name sends and returns what it did in ${lastRelease} (%#)`, async expected => {
