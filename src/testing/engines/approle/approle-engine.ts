@@ -3,7 +3,7 @@ import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
-import { listPage, pageFields } from '../list-page.ts';
+import { listPage, pageFields, pageOf } from '../list-page.ts';
 import { tokenFieldsOnly } from '../token-fields.ts';
 import { logIn, rejectMissingRoleId, renewedLogin } from './approle-login.ts';
 import {
@@ -149,7 +149,11 @@ const routes = endpoints({
     run(call) {
       const role = readAppRole(call.storage, call.params.role);
       if (role === undefined) throw errorResponse(`role ${goQuote(call.params.role)} does not exist`);
-      return listPage(call, listAccessors(call, role));
+      const accessors = listAccessors(call, role);
+      if (!call.core.facts.openbao) return listPage(call, [...accessors.values()]);
+      // OpenBao compares `after` with the storage keys, and not with the accessors that it returns.
+      const page = pageOf([...accessors.keys()], call.input.after ?? '', call.input.limit ?? 0);
+      return { data: { keys: page.flatMap(key => accessors.get(key) ?? []) } };
     },
   },
   'POST /auth/{+approle}/role/{role}/secret-id/lookup': { fields: secretIdField, run: lookUp },

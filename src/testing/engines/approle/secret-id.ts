@@ -99,14 +99,14 @@ export function tidySecretIds(storage: Storage, nowMs: number): void {
   }
 }
 
-/** The accessors of a role's secret ids. */
-export function listAccessors({ storage, core }: Call, role: AppRole): readonly string[] {
-  const accessors: string[] = [];
+/** The accessors of a role's secret IDs, by their storage keys. */
+export function listAccessors({ storage, core }: Call, role: AppRole): ReadonlyMap<string, string> {
+  const accessors = new Map<string, string>();
   for (const secretId of storage.list(`secret_id/${role.name}/`)) {
     const found = storage.get<SecretId>(keyOf(role, secretId));
     if (found === undefined) continue;
     if (isTidied(found, core)) dropSecretId(storage, role, secretId);
-    else accessors.push(found.accessor);
+    else accessors.set(secretId, found.accessor);
   }
   return accessors;
 }
