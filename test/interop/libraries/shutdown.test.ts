@@ -116,11 +116,20 @@ async function expectCleanExit(file: string, env: Record<string, string>, path: 
 
 /** Its query takes a second, and the requests are queued on one connection, which is therefore never idle. */
 async function runManualsService(): Promise<void> {
-  const file = bundleServicePage('run');
+  const withAppRole = bundleServicePage('run');
+  const withAgent = bundleServicePage('run', code =>
+    code
+      .replace('{ VaultClient }', '{ tokenMethod, VaultClient }')
+      .replace('appRoleFromEnv()', 'tokenMethod(process.env.AGENT_TOKEN)'),
+  );
   const queries = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
-  for (const role of ['service', 'batch']) {
+  for (const [file, env] of [
+    [withAppRole, appRoleEnv('service')],
+    [withAppRole, appRoleEnv('batch')],
+    [withAgent, { AGENT_TOKEN: await agentToken() }],
+  ] as const) {
     const [before, port] = [await tokens(), await freePort()];
-    const service = start([file], { ...appRoleEnv(role), PORT: String(port) });
+    const service = start([file], { ...env, PORT: String(port) });
     await expect
       .poll(async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).status, patience)
       .toBe(200);

@@ -10,11 +10,14 @@ const page = readFileSync(join(root, 'docs/service.md'), 'utf8');
 export const servicePolicy: string = /const policy = `(.*?)`/s.exec(page)![1]!;
 
 /** Bundles a file of docs/service.md with the sources, and returns the path of the result. */
-export function bundleServicePage(entry: 'run' | 'service.test'): string {
+export function bundleServicePage(
+  entry: 'run' | 'service.test',
+  edit = (code: string): string => code,
+): string {
   const folder = testFolder();
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
   for (const [, code = '', name = ''] of page.matchAll(/^```ts\n(\/\/ (\S+)\n.*?)^```$/gms))
-    writeFileSync(join(folder, name), code);
+    writeFileSync(join(folder, name), edit(code));
   const outfile = join(folder, 'built', `${entry}.mjs`);
   buildSync({
     entryPoints: [join(folder, `${entry}.mts`)],
