@@ -22,11 +22,8 @@ export class PatternIndex<T extends Entry> {
    * @param floor - Entries with a lower priority than this pattern are skipped.
    */
   find(query: Query, accepts: (entry: T) => boolean, floor?: Wildcards): T | undefined {
-    let branches = [this.#root];
-    for (let depth = 0; depth <= query.segments.length; depth++)
-      branches = branches.flatMap(branch => branch.narrow(keyAt(query, depth)));
     let best: T | undefined;
-    for (const { entries } of branches) {
+    for (const { entries } of this.#narrow(query)) {
       for (const entry of entries) {
         const rival = best?.pattern ?? floor;
         if (rival !== undefined && hasLowerPriority(entry.pattern, rival)) break;
@@ -34,6 +31,18 @@ export class PatternIndex<T extends Entry> {
       }
     }
     return best;
+  }
+
+  /** Returns all accepted entries, in no particular order. `accepts` must check the overlap here too. */
+  filter(query: Query, accepts: (entry: T) => boolean): T[] {
+    return this.#narrow(query).flatMap(({ entries }) => entries.filter(accepts));
+  }
+
+  #narrow(query: Query): Branch<T>[] {
+    let branches = [this.#root];
+    for (let depth = 0; depth <= query.segments.length; depth++)
+      branches = branches.flatMap(branch => branch.narrow(keyAt(query, depth)));
+    return branches;
   }
 }
 

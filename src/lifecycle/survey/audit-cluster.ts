@@ -15,6 +15,7 @@ import { sealChecks } from './checks/seals.ts';
 import { tokenChecks } from './checks/tokens.ts';
 import { versionChecks } from './checks/versions.ts';
 import type { AuditOptions, Finding } from './finding.ts';
+import type { Audit } from './inspection.ts';
 import type { ClusterSurvey } from './types/survey.ts';
 import { printableLines, severities, Verdict } from './verdict.ts';
 
@@ -47,9 +48,10 @@ export function auditCluster(survey: ClusterSurvey, options: AuditOptions = {}):
     checks.map(({ id }) => id),
   );
   const cli = survey.product === 'vault' ? 'vault' : 'bao';
+  const cache: Audit['cache'] = { blocks: new Map(), privileges: new Map() };
   const findings = checks.map(check => {
     const verdict = new Verdict();
-    runCheck(check, { survey, options: own, limits, verdict });
+    runCheck(check, { survey, options: own, limits, verdict, cache });
     return applyIgnore(verdict.toFinding(check, cli), own, new Date(survey.at));
   });
   return findings.sort((a, b) => rank(a) - rank(b));

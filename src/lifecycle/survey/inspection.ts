@@ -1,3 +1,4 @@
+import type { PolicyBlock } from '../../policy/read-policy.ts';
 import type { AuditLimits, AuditOptions } from './finding.ts';
 import type { Seen, SeenList } from './seen.ts';
 import type { NodeSettings, SurveyedConfig } from './types/node.ts';
@@ -10,6 +11,13 @@ export interface Audit {
   readonly options: AuditOptions;
   readonly limits: Required<AuditLimits>;
   readonly verdict: Verdict;
+  /** All checks of one audit share this, because a dozen of them evaluate the same policies. */
+  readonly cache: {
+    /** By the text of the policy. */
+    readonly blocks: Map<string, readonly PolicyBlock[]>;
+    /** By the namespace and the names of the policies. */
+    readonly privileges: Map<string, string | undefined>;
+  };
 }
 
 /**
@@ -116,6 +124,7 @@ export class NamespaceInspection extends Inspection {
   /** The path of the namespace, such as `shop/`. It is empty for the root namespace. */
   readonly namespace: string;
   readonly here: NamespaceSettings;
+  readonly cache: Audit['cache'];
   readonly #audit: Audit;
   readonly #all: readonly Namespace[];
 
@@ -123,6 +132,7 @@ export class NamespaceInspection extends Inspection {
     super(audit);
     this.namespace = path;
     this.here = settings;
+    this.cache = audit.cache;
     this.#audit = audit;
     this.#all = all;
   }

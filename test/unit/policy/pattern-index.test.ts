@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { hasLowerPriority, wildcardsOf } from '../../../src/hcl/index.ts';
 import { allowsAnything, Grants } from '../../../src/policy/grants.ts';
 import { lintPolicy } from '../../../src/policy/index.ts';
-import { covers, exampleOf, overlap } from '../../../src/policy/patterns.ts';
+import { covers, exampleOf, overlap, prefixesDiffer } from '../../../src/policy/patterns.ts';
 import { type PolicyBlock, readPolicy } from '../../../src/policy/read-policy.ts';
 import { policyOf } from './policy-helpers.ts';
 
@@ -65,4 +65,15 @@ it('lintPolicy reports the same overridden denies as a comparison of all pairs o
     }),
     { examples: [[policyOf('a** deny; a* read')], [policyOf('+/b read; +/b deny; a/* read; +/b deny')]] },
   );
+});
+
+it('prefixesDiffer never separates two patterns that overlap', () => {
+  fc.assert(
+    fc.property(paths, fc.array(paths, { minLength: 20 }), (one, others) => {
+      const separated = others.filter(other => prefixesDiffer(one, other));
+      expect(separated.filter(other => overlap(wildcardsOf(one), wildcardsOf(other)))).toEqual([]);
+    }),
+  );
+  expect(prefixesDiffer('secret/*', 'sys/+')).toBe(true);
+  expect(prefixesDiffer('auth/{mount}/config', 'auth/oidc/config')).toBe(false);
 });

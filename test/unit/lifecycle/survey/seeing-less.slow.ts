@@ -70,7 +70,13 @@ it('auditCluster never turns a fail into a pass when the survey sees fewer nodes
     return checks.flatMap(check => {
       const [survey, verdict] = [JSON.parse(text), new Verdict()];
       if (planted) faultsIn(survey, complete.nodes[2]?.address as string)[check.id]?.();
-      runCheck(check, { survey, options, limits, verdict });
+      runCheck(check, {
+        survey,
+        options,
+        limits,
+        verdict,
+        cache: { blocks: new Map(), privileges: new Map() },
+      });
       return verdict.toFinding(check, 'bao').result === result ? check.id : [];
     });
   };
