@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 const quick = [
   'size',
   'import',
+  'startup',
   'reads',
   'system-cas',
   'http',
@@ -16,6 +17,7 @@ const quick = [
   'bootstrap',
   'session',
   'survey',
+  'audit-cluster',
   'prune',
   'lint-policy',
 ];
