@@ -1,7 +1,13 @@
 /**
  * A service in a Kubernetes pod that is given no secret. It logs in with its service account, gets dynamic database
  * credentials, encrypts with transit, and serves TLS with a certificate that renews itself.
- * docs/certificates.md has its policy.
+ * It needs this policy:
+ *
+ *   path "pki/issue/web"       { capabilities = ["update"] }
+ *   path "transit/encrypt/app" { capabilities = ["update"] }
+ *   path "database/creds/app"  { capabilities = ["read"] }
+ *
+ * Run it with:
  *
  *   VAULT_ADDR=https://vault.internal:8200 SERVICE_NAME=app.example.com npx tsx examples/06-tls-service.ts
  */

@@ -3,7 +3,20 @@ import type { BlockAccess } from './read-policy.ts';
 
 /** A problem that `lintPolicy` found in a policy, such as a block that does not do what it appears to. */
 export interface PolicyFinding {
-  /** The lint rule that reported the finding. Later versions may add rules. */
+  /**
+   * The lint rule that reported the finding. Later versions may add rules.
+   *
+   * - `refused`: the server would reject the policy.
+   * - `hidden-list`: a `list` does not cover its top folder on Vault.
+   * - `too-broad`: a path has a wildcard such as `sys/*`.
+   * - `escalation`: a token could grant permissions that it does not have.
+   * - `unreachable`: a block allows nothing, for example because of a `v1/` prefix.
+   * - `deny-overridden`: a `deny` loses to a pattern with higher priority.
+   * - `kv-prefix`: a path is for the wrong KV version, or has `list` on `data/`.
+   * - `missing-sudo`: a root-protected path lacks `sudo`.
+   * - `missing-update`: a path on which every write is an update has only `create`.
+   * - `literal-star`: a parameter's value `"*"` matches only a star. Write `[]` for any value.
+   */
   readonly rule:
     | 'refused'
     | 'hidden-list'

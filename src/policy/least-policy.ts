@@ -17,7 +17,7 @@ import { type CallerFilter, UsedAccess } from './used-access.ts';
  * from the old policy. Every caller gets what any of them did, also through a templated path or another
  * policy, such as `default`. Wherever `create` is allowed, so is `update`.
  *
- * See `docs/reference/policies.md`.
+ * See `docs/monitoring.md#write-a-policy-from-the-log`.
  *
  * @throws {@link InvalidInputError} if the log has no matching allowed request, or has a path that a server
  *   would interpret as a pattern.

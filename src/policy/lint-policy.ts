@@ -48,7 +48,7 @@ const rules: readonly LintRule[] = [
  *
  * The paths of secrets engines and misspelled mounts are checked only if you pass `mounts`.
  *
- * See `docs/reference/policies.md`.
+ * See `docs/reference/limits.md#limits-of-the-policy-linter`.
  *
  * @throws {@link InvalidInputError} if the policy cannot be parsed, or has over 40 million characters.
  *

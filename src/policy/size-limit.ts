@@ -6,7 +6,10 @@ import { InvalidInputError } from '../core/errors.ts';
  */
 const maxCharacters: number = 40_000_000;
 
-/** Rejects an oversized policy, because parsing takes many times its size in memory. */
+/**
+ * Rejects an oversized policy, because parsing takes many times its size in memory. With blocks of one line, a million
+ * characters fit in a heap of 64 MB, and a policy at the limit needs about 2 GB.
+ */
 export function checkPolicySize({ length }: string): void {
   if (length <= maxCharacters) return;
   throw new InvalidInputError(

@@ -8,8 +8,8 @@ import { sharedNode, unique } from './shared.ts';
 
 type TryLock = (kv: Kv2, path: string) => Promise<(() => Promise<unknown>) | undefined>;
 
-const page = readFileSync(new URL('../../docs/secrets.md', import.meta.url), 'utf8');
-const [, program = ''] = /^### Locks$.*?^import .*?;$(.*?)^```$/ms.exec(page) ?? [];
+const recipe = readFileSync(new URL('../../examples/recipes/kv-lock.ts', import.meta.url), 'utf8');
+const [, program = ''] = /^export (.*)/ms.exec(recipe) ?? [];
 const { code } = transformSync(program, { loader: 'ts' });
 const tryLock: TryLock = new Function('isVaultError', `${code}; return tryLock;`)(isVaultError);
 
@@ -28,7 +28,7 @@ async function acquire(path: string, engine: Kv2 = kv): Promise<() => Promise<un
   return release;
 }
 
-describe('the KV lock example in docs/secrets.md', () => {
+describe('the KV lock example in examples/recipes/kv-lock.ts', () => {
   it('excludes other callers until it is released, and needs only the create, read and update capabilities', async () => {
     const path = unique('lock');
     const limited = (await clientWith(root, policyOf(`${mount}/data/${path} create read update`))).kv(mount);

@@ -2,9 +2,10 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { sharedNode } from './shared.ts';
 
-const page = readFileSync(new URL('../../docs/tokens.md', import.meta.url), 'utf8');
+const text = readFileSync(new URL('../../docs/sessions.md', import.meta.url), 'utf8');
+const page = text.slice(text.indexOf('## Create and revoke a token'));
 
-it('the code examples in docs/tokens.md print the output that their comments show', async () => {
+it('the token examples in docs/sessions.md print the output that their comments show', async () => {
   const { root } = await sharedNode();
   const printed: string[] = [];
   const log = (value: unknown) => printed.push(String(value));

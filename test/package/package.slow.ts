@@ -215,7 +215,7 @@ describe('the packed package, installed into an empty project', () => {
       statSync(join(installed, file)).isFile(),
     );
     const expected =
-      /^(dist\/.+\.(c?js|d\.c?ts)|docs\/(reference\/)?[\w-]+\.md|examples\/(0[\w.-]+|ci-job)(\/[\w-]+)?\.ts|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
+      /^(dist\/.+\.(c?js|d\.c?ts)|docs\/(reference\/)?[\w-]+\.md|examples\/(0[\w.-]+|ci-job)(\/[\w-]+)?\.ts|examples\/recipes\/.+|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
     expect(files.filter(file => !expected.test(file.replaceAll('\\', '/')))).toEqual([]);
     const guides = files.filter(name => name.startsWith('docs'));
     expect(guides.length).toBeGreaterThan(3);

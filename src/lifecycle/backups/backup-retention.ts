@@ -45,7 +45,7 @@ const rules = Object.keys(periodOf) as Rule[];
  * The policy applies to each cluster, prefix and restored copy separately. The backups of replaced machines
  * stay for eight days, and then count as backups of the machines that replaced them.
  *
- * See `docs/reference/backup.md#sources`.
+ * See `docs/backup.md#retention-and-pruning`.
  *
  * @throws {@link InvalidInputError} if a count is not a non-negative integer, or if no rule keeps anything.
  *

@@ -28,7 +28,12 @@ const silentMs = 8 * 86_400_000;
 const concurrentMs = 60_000;
 
 /**
- * Groups backups by cluster id and prefix, and then by source, by the rules in `docs/reference/backup.md#sources`.
+ * Groups backups by cluster id and prefix, and then by source, which is the set of machines that they came from.
+ * The cluster id is not enough, because a restored copy has the original's. A backup continues a source if they have a
+ * raft member in common, and its term and index are not lower.
+ *
+ * Once source A has stopped, the order `A A B B` shows that B replaced it, so A's backups are pruned as B's own. The
+ * order `A B A B` shows that one is a copy of the other, so A's backups are kept while B is writing.
  *
  * @param nowMs - The current time, unless the caller has set aside the backups that are dated in the future.
  * @param isOwn - Whether a source may be the caller's own. By default, any may.

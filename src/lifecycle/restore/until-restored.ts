@@ -96,6 +96,7 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
     // The cluster has the snapshot once the leader has it, even if a follower is still behind.
     if (last?.leader?.data === 'new') return { outcome: 'applied', view: last, leaderFailure };
     if (last?.leader?.data === 'unknown') return { outcome: 'unknown', view: last, leaderFailure };
+    // Short autopilot intervals make a deadlock likely on Vault, and an expiring lease can cause one on OpenBao.
     // A leader also commits entries just before it deadlocks, so only the second half of the wait counts.
     const isAdvancing = clock.monotonicMs() - advancedAtMs <= timeoutMs / 2;
     const advice = isAdvancing

@@ -27,7 +27,7 @@ import { printableLines, severities, Verdict } from './verdict.ts';
  * path, reports `unknown` and never `pass`. It sends no requests, and uses the time of the survey as the
  * current time.
  *
- * See `docs/survey.md`.
+ * See `docs/monitoring.md#health-checks-and-security-audit`.
  *
  * @throws {@link InvalidInputError} for an entry of `ignore` without a known id, a reason or an end date.
  *

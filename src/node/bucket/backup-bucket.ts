@@ -20,7 +20,7 @@ import { sweepUploads } from './sweep-uploads.ts';
  * Do not let the cluster that you back up issue the bucket's credentials or act as its KMS, or you lose the
  * backups together with the cluster.
  *
- * See `docs/buckets.md`.
+ * See `docs/backup.md#back-up-to-s3`.
  *
  * Retries: each request and each part, up to 4 times.
  *

@@ -7,6 +7,8 @@ import type { BlockAccess } from '../read-policy.ts';
 /**
  * Reports a `deny` that a pattern with higher priority overrides. A pattern that lies entirely inside the
  * denied one is an intended exception.
+ *
+ * The time is quadratic if many denies each overlap many such patterns, which yet other blocks override.
  */
 export function denyOverridden(
   { path, capabilities }: BlockAccess,

@@ -89,7 +89,7 @@ export class KeysNotStoredError extends VaultError {
  * `onProblem` reports each store that fails. Take care where you log it, because a store's error may quote
  * keys. `save` warns if one store has the shares in plaintext, while another encrypts them for their holders.
  *
- * See `docs/reference/keys.md#keystores`.
+ * See `docs/reference/recovery-steps.md#a-copy-of-the-keys-is-missing`.
  *
  * @throws {@link InvalidInputError} when two stores have the same location, or are set up for different
  *   schemes.

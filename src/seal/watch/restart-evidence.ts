@@ -88,6 +88,7 @@ export class RestartEvidence implements ConnectionWatch {
     this.#close = undefined;
     if (close !== 'unexpected') return close === 'exit';
     // A proxy that is reloaded, or limits the age of connections, also closes those of a running node.
+    // A restarted server cannot resume a TLS session, so a resumed one shows that the peer has kept running.
     if (!isSealed || this.#connection === 'resumed') this.#distrustedUntilMs = nowMs + distrustMs;
     return nowMs >= this.#distrustedUntilMs;
   }

@@ -20,7 +20,7 @@ import type { DirectoryStatus } from './password-retry.ts';
  * `login` may rethrow the errors of `vault`, or throw {@link CredentialsError} if it has no credentials, or
  * only rejected ones. The session treats every other error as transient.
  *
- * See `docs/reference/sessions.md#custom-login-methods` for an example.
+ * See `examples/recipes/custom-login.ts` for an example.
  */
 export interface AuthMethod {
   /** The name in events and errors, for example `approle`. */

@@ -12,6 +12,9 @@ export interface Drawn {
 /**
  * Keeps the seeded IDs independent of the steps in which time passes. Work that runs between two requests takes as
  * much from the seeded sequence as it would if the second request ran it.
+ *
+ * With an `onDatabaseUser` listener, the steps still matter if a rotation fails, or if static roles have different
+ * password policies.
  */
 export class EarlyDraws {
   readonly #seeded: SeededRandom;

@@ -5,7 +5,11 @@ import { UnsupportedByFake } from '../wire/unsupported.ts';
 
 type Change = 'put' | 'delete';
 
-/** Serves a request while a disk fault is set. The outcome of its first write applies to all of its writes. */
+/**
+ * Serves a request while a disk fault is set. The outcome of its first write applies to all of its writes.
+ *
+ * Raft storage behaves like OpenBao 2.7.2 and Vault 1.21.0, and file storage like OpenBao 2.6.2.
+ */
 export function onFaultyStorage<T>(node: FakeNode, serve: () => T): T {
   const { world, group } = node;
   if (!world.faults.onStorage) return serve();

@@ -200,8 +200,12 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         await root.delete('sys/audit/file');
       } else {
         const device = /^audit .*?^}/ms;
-        const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.url), 'utf8');
-        await run({ change: edit(device, device.exec(page)?.[0].replace('/var/log/openbao/', '') ?? '') });
+        const page = readFileSync(
+          new URL('../../../docs/reference/recovery-steps.md', import.meta.url),
+          'utf8',
+        );
+        const [temporary = ''] = /^audit "file" "moving".*?^}/ms.exec(page) ?? [];
+        await run({ change: edit(device, temporary.replace('/var/log/openbao/', '')) });
         await expectLoggedIn('moving.log');
         await run({ change: edit(/audit\.log/, 'moved.log') });
       }

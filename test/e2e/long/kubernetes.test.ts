@@ -15,7 +15,7 @@ import { startCluster, waitUntil } from '../../servers/index.ts';
 import { type Kubernetes, startKubernetes } from '../../servers/start-kubernetes.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { keyStoreSuite, keysOf } from '../../unit/node/keys/kubernetes/suite.ts';
-import { programOf, runProgram } from '../../unit/node/keys/manual-program.ts';
+import { runProgram } from '../../unit/node/keys/manual-program.ts';
 
 let kubernetes: Kubernetes;
 beforeAll(async () => {
@@ -102,8 +102,8 @@ it('kubernetesKeyStore creates an immutable Secret without an owner, which an ad
 it("the Job of the Kubernetes guide is valid, and its account may do what the guide's programs do", async () => {
   const namespace = randomUUID();
   const { core, roles } = await newNamespace(namespace);
-  const page = readFileSync(new URL('../../../docs/kubernetes.md', import.meta.url), 'utf8');
-  const documents = /^```yaml\n(apiVersion.*?)^```$/ms.exec(page)?.[1]?.split('---\n') ?? [];
+  const manifest = new URL('../../../examples/recipes/kubernetes-job.yaml', import.meta.url);
+  const documents = readFileSync(manifest, 'utf8').split('---\n');
   const create = (path: string) => post(`${path}?fieldValidation=Strict`, documents.shift() ?? '');
   for (const path of [`${core}/serviceaccounts`, `${roles}/roles`, `${roles}/rolebindings`])
     await create(path);
@@ -130,7 +130,8 @@ describeOnServers('a cluster whose unseal keys are in a Kubernetes Secret', flav
     timeout: 600_000,
   }, async () => {
     const { core, roles, tokenOf, allowing } = await newNamespace();
-    const [account = '', role = '', binding = ''] = programOf('kind: Role').split('---\n');
+    const rbac = new URL('../../../examples/recipes/key-store-rbac.yaml', import.meta.url);
+    const [account = '', role = '', binding = ''] = readFileSync(rbac, 'utf8').split('---\n');
     await post(`${core}/serviceaccounts`, account);
     await post(`${roles}/roles`, role);
     await post(`${roles}/rolebindings`, binding);

@@ -3,15 +3,9 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import {
-  blockOf,
-  migrationPages,
-  outputOf,
-  type Place,
-  prepare,
-  textOf,
-} from '../../package/examples/migration-pages.ts';
+import { outputOf, type Place, prepare, textOf } from '../../package/examples/migration-pages.ts';
 import { editedPrograms } from '../../package/examples/node-vault-edits.ts';
+import { portedPrograms } from '../../package/examples/ported-programs.ts';
 import { serverBinary } from '../../servers/flavors.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
@@ -20,17 +14,14 @@ import { installPeers, peers } from '../../support/other-clients.ts';
 beforeAll(installPeers);
 
 describeOnServers('migrating from another client', ({ id: flavor }) => {
-  it('the "Before" and "After" programs of each migration guide print the same output', async () => {
+  it('each program prints the same output before and after its migration', async () => {
     await using server = await startCluster({ flavor, storage: 'inmem' });
     const place = await prepare(server.first.address, (await initAndUnseal(server)).rootToken, server.folder);
     symlinkSync(peers, join(place.folder, 'node_modules'));
     symlinkSync(serverBinary(flavor), join(place.folder, 'vault'));
-    for (const page of migrationPages) {
-      for (const heading of ['## After', '## Before']) {
-        expect
-          .soft(await outputOf(blockOf(page, heading), place), `${page} ${heading}`)
-          .toBe(blockOf(page, 'Both print').code);
-      }
+    for (const { from, before, after, prints } of portedPrograms) {
+      expect.soft(await outputOf(after, place), `ported from ${from}`).toBe(prints);
+      expect.soft(await outputOf(before, place), `with ${from}`).toBe(prints);
     }
   });
 
@@ -55,19 +46,30 @@ describeOnServers('migrating from another client', ({ id: flavor }) => {
   });
 });
 
-async function runEdited(index: number, place: Place): Promise<void> {
+it('the migration guide says how many lines of node-vault’s README change', () => {
+  const isChanged = editedPrograms.flatMap((_, index) => {
+    const { before, after } = linesOf(index);
+    return after.map((line, at) => line !== before[at]);
+  });
+  expect(textOf('migration.md')).toContain(
+    `changes ${isChanged.filter(Boolean).length} of ${isChanged.length} lines`,
+  );
+});
+
+function linesOf(index: number): { before: string[]; after: string[] } {
   const [usage = ''] =
     /^## Usage.*?^## /ms.exec(readFileSync(join(peers, 'node-vault/README.md'), 'utf8')) ?? [];
   const programs = [...usage.matchAll(/^```javascript\n(.*?)^```/gms)];
   expect(programs).toHaveLength(editedPrograms.length);
-  const { name, edits, probe = `''`, prints } = editedPrograms[index]!;
+  const { edits } = editedPrograms[index]!;
   const before = programs[index]![1]!.split('\n').filter(line => !/^\s*(?:\/\/|$)/.test(line));
   const after = before.map(line => edits.reduce((text, [from, to]) => text.replace(from, to), line));
-  const changed = after.filter((line, at) => line !== before[at]).length;
-  expect
-    .soft(textOf('from-node-vault.md').match(/^\|.* \d+ of \d+/gm))
-    .toContain(`| ${name} | ${changed} of ${before.length}`);
+  return { before, after };
+}
 
+async function runEdited(index: number, place: Place): Promise<void> {
+  const { name, probe = `''`, prints } = editedPrograms[index]!;
+  const { after } = linesOf(index);
   const code = `
     import { VaultClient } from '@org/vault-lifecycle';
     import { fromEnv } from '@org/vault-lifecycle/node';

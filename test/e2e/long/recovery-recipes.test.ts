@@ -4,7 +4,7 @@ import { describeOnServers } from '../../servers/vitest/index.ts';
 import { startHardenedCluster } from '../live/hardened-cluster.ts';
 import { startTransitSeal } from '../live/transit-seal.ts';
 
-describeOnServers('the recipe "Nobody can log in" in docs/recovery.md', flavor => {
+describeOnServers('the recipe "Nobody can log in" in docs/reference/recovery-steps.md', flavor => {
   it('enables generate-root without a token on three nodes, uses it, and disables it again', {
     timeout: 600_000,
   }, async () => {

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { rehearseShares, takeBackup } from '../../../src/lifecycle/index.ts';
 import { backupFolder } from '../../../src/node/index.ts';
-import { restorePageIn } from '../../package/examples/run-restore-page.ts';
+import { type RestoreProgram, restorePageIn } from '../../package/examples/run-restore-page.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { restartCommand } from '../../support/restart-command.ts';
 import { type HardenedCluster, startHardenedCluster } from '../live/hardened-cluster.ts';
@@ -18,10 +18,14 @@ interface Run {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Runs the page's program that has these words, and returns its output. */
-async function run(words: string, { cluster, cwd, input, env }: Run, ...args: string[]): Promise<string> {
+/** Runs one of the page's programs, and returns its output. */
+async function run(
+  name: RestoreProgram,
+  { cluster, cwd, input, env }: Run,
+  ...args: string[]
+): Promise<string> {
   await using restarts = await restartCommand(id => cluster.node(id).restart());
-  const program = restorePageIn(cwd, words, {
+  const program = restorePageIn(cwd, name, {
     addresses: cluster.vault.nodes,
     ca: cluster.caPem,
     restartUrl: restarts.url,
@@ -72,8 +76,8 @@ describeOnServers('the programs of docs/restore.md', flavor => {
       await takeBackup(vault, store);
 
       const production = { cluster, cwd, input, env: { VAULT_TOKEN: token } };
-      expect(await run('listBackups', production)).toContain(night.takenAt);
-      expect(await run('listBackups', production, night.snapshot)).toMatch(/^To undo, .*\n$/);
+      expect(await run('rollback recipe', production)).toContain(night.takenAt);
+      expect(await run('rollback recipe', production, night.snapshot)).toMatch(/^To undo, .*\n$/);
       await expectServed(vault, 'good');
 
       await vault.write('kv/app', { word: 'newest' });
@@ -85,7 +89,7 @@ describeOnServers('the programs of docs/restore.md', flavor => {
         mkdirSync(node.dataDir);
       }
       await cluster.first.start();
-      await run('temporary', { ...production, env: login });
+      await run('every disk is lost', { ...production, env: login });
       await expectServed(vault, 'newest');
       expect((await rehearseShares(vault, (recovery_keys ?? keys).slice(0, 3))).proven).toHaveLength(3);
 
@@ -93,7 +97,7 @@ describeOnServers('the programs of docs/restore.md', flavor => {
       for (const node of cluster.nodes) await node.kill();
       await using staging = await start();
       const env = { VAULT_TOKEN: (await staging.bootstrap(plan)).root_token };
-      expect(await run('findGoodBackup', { cluster: staging, cwd, input, env })).toContain(newest.snapshot);
+      expect(await run('staging recipe', { cluster: staging, cwd, input, env })).toContain(newest.snapshot);
       await expectServed(staging.vault.withToken(token), 'newest');
     },
   );
@@ -116,7 +120,7 @@ describeOnServers('the programs of docs/restore.md', flavor => {
 
     let child: ChildProcess | undefined;
     await using ctrlC = await restartCommand(() => child?.kill('SIGINT'));
-    const program = restorePageIn(cwd, 'listBackups', {
+    const program = restorePageIn(cwd, 'rollback recipe', {
       addresses: vault.nodes,
       ca: cluster.caPem,
       restartUrl: ctrlC.url,
@@ -124,9 +128,9 @@ describeOnServers('the programs of docs/restore.md', flavor => {
     const first = await program.run([snapshot], { ...production, onStart: started => (child = started) });
     expect(first.code, first.err).toBe('SIGINT');
 
-    const rerun = await run('listBackups', production, snapshot);
+    const rerun = await run('rollback recipe', production, snapshot);
     await expectServed(vault, 'last night');
-    await run('listBackups', production, /To undo, restore (\S+)/.exec(rerun)![1]!);
+    await run('rollback recipe', production, /To undo, restore (\S+)/.exec(rerun)![1]!);
     await expectServed(vault, 'today');
   });
 });

@@ -1,4 +1,5 @@
 /** Runs agents and proxies behind the load balancers of docs/failover.md, with and without the rule for redirects. */
+import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { transit } from '../../../src/engines/index.ts';
@@ -11,18 +12,17 @@ import {
   startCluster,
   waitUntil,
 } from '../../servers/index.ts';
-import { documentedConfig, startAgent, startHaproxy, startNginx } from './start-proxies.ts';
+import { startAgent, startHaproxy, startNginx } from './start-proxies.ts';
 
-const heading = '### Vault Agent and Vault Proxy';
+const recipe = (name: string): string =>
+  readFileSync(new URL(`../../../examples/recipes/${name}`, import.meta.url), 'utf8');
 const commands = ['agent', 'proxy'] as const;
 
 const safeBalancers = Object.entries({
   HAProxy: (cluster: ServerCluster) =>
-    startHaproxy(cluster, 'http', text => text + documentedConfig('haproxy', heading)),
+    startHaproxy(cluster, 'http', text => text + recipe('agent-haproxy.cfg')),
   nginx: (cluster: ServerCluster) =>
-    startNginx(cluster, text =>
-      text.replace('server {\n', line => line + documentedConfig('nginx', heading)),
-    ),
+    startNginx(cluster, text => text.replace('server {\n', line => line + recipe('agent-nginx.conf'))),
 });
 
 /** With this header a standby always redirects, as it otherwise does only for a moment of an election. */

@@ -109,15 +109,13 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         keep: '{ manifest }',
       });
       const restore = (options = '') =>
-        runProgram('restore', 'listBackups', {
+        runProgram('restore', 'restoreSnapshot', {
           given: {
             vault,
-            process: { argv: ['', '', manifest.snapshot] },
             restart: node => cluster.node(node.id).restart(),
-            report: undefined,
           },
           edits: [
-            [/const report/, 'report'],
+            [/raft\.snap/, `backups/${manifest.snapshot}`],
             [/restart,/, `$& ${options}`],
           ],
           typed: [first.open],

@@ -25,8 +25,8 @@ describeBucket('a bucket of MinIO', () => server, { pageSize: 1000, checksRegion
 
 /** Returns temporary keys with those statements of the manual's IAM policy. */
 async function keysFor({ bucket, endpoint, region, credentials }, sids: RegExp) {
-  const manual = readFileSync(new URL('../../../docs/buckets.md', import.meta.url), 'utf8');
-  const policy = JSON.parse(/```json\n(.*?)```/s.exec(manual)[1].replaceAll('example-backups', bucket));
+  const file = new URL('../../../examples/recipes/backup-iam-policy.json', import.meta.url);
+  const policy = JSON.parse(readFileSync(file, 'utf8').replaceAll('example-backups', bucket));
   const Policy = JSON.stringify({
     ...policy,
     Statement: policy.Statement.filter(({ Sid }) => sids.test(Sid)),
@@ -95,15 +95,15 @@ describeOnServer('openbao-2.7.2', 'the programs of the manual', ({ id: flavor })
     const options = { ...(await server.createBucket({ objectLock: true })), partBytes };
     const file = join(cluster.folder, 'copy.snap');
     const given = { vault, environment, file, inMinio: own => backupBucket({ ...own, ...options }) };
-    const run = (page, words, keep, ...edits) =>
-      runProgram(page, words, { given, keep, edits: [[/backupBucket\(/, 'inMinio('], ...edits] });
+    const run = (words, keep, ...edits) =>
+      runProgram('backup', words, { given, keep, edits: [[/backupBucket\(/, 'inMinio('], ...edits] });
 
-    const timed = await run('buckets', 'pruneBackups', 'store', [/Env\(\)/g, 'Env(environment)']);
+    const timed = await run('pruneBackups', 'store', [/Env\(\)/g, 'Env(environment)']);
     expect((await findGoodBackup(timed)).manifest.bytes).toBeGreaterThan(partBytes);
-    const both = await run('backup', 'bucket.put', 'bucket', [/fileSink\(name\)/, 'fileSink(file)']);
+    const both = await run('bucket.put', 'bucket', [/fileSink\(name\)/, 'fileSink(file)']);
     expect(await holds(both, 'before-upgrade.snap', readFileSync(file))).toBe(true);
 
-    const store = await run('buckets', 'COMPLIANCE', 'store');
+    const store = await run('COMPLIANCE', 'store');
     for (const name of await store.list()) await byHand(options, { method: 'DELETE', name });
     await vault.kv1('kv').delete('app-0');
     const source = await runProgram('backup', 'findGoodBackup', {

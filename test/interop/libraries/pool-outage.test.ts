@@ -93,7 +93,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       const ours = pgPool(pg.Pool, user, config);
       const quiet = pgPool(pg.Pool, user, config);
 
-      // The recipe of docs/database.md for other pools.
+      // The recipe of examples/recipes/database/other-pool.js.
       const other = await new LeaseSet(session, { revokeAfterMs: 120_000 }).issue(
         database(session).leased('other'),
       );

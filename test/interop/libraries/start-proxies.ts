@@ -84,10 +84,10 @@ export function startAgent(
   });
 }
 
-/** Returns the manual's first configuration in this language, on the whole page or after a heading. */
-export function documentedConfig(language: string, heading = ''): string {
+/** Returns the manual's configuration in this language. */
+export function documentedConfig(language: string): string {
   const page = readFileSync(new URL('../../../docs/failover.md', import.meta.url), 'utf8');
-  const block = page.slice(page.indexOf(heading)).split(`\`\`\`${language}\n`)[1]?.split('```')[0];
+  const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
   if (block === undefined) throw new Error(`docs/failover.md has no ${language} block`);
   return block;
 }

@@ -20,7 +20,7 @@ import { type Login, prepareService } from './service.ts';
 export interface OldCluster {
   readonly cluster: ServerCluster;
   readonly root: VaultClient;
-  /** Has the policy of docs/upgrade.md. */
+  /** Has the manual's policy for upgrades. */
   readonly upgrader: VaultClient;
   readonly keys: readonly string[];
   readonly login: Login;

@@ -30,7 +30,8 @@ it('the table of inspections and dry runs has a row for each export that is not 
 });
 
 it('the reference says what each inspection and dry run writes', () => {
-  const page = readFileSync(new URL('../../../docs/reference/inspections.md', import.meta.url), 'utf8');
-  const firstColumn = page.match(/^\|[^|]+/gm)?.join() ?? '';
+  const page = readFileSync(new URL('../../../docs/reference/limits.md', import.meta.url), 'utf8');
+  const section = page.split(/^## /m).find(text => text.startsWith('Side effects of inspections'));
+  const firstColumn = section?.match(/^\|[^|]+/gm)?.join() ?? '';
   expect(exportsOf(inspections).filter(name => !firstColumn.includes(`\`${name}\``))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Runs the program of docs/testing.md that starts a dev server, with the command `vault-fake` as its `bao`. */
+/** Runs the recipe that starts a dev server, with the command `vault-fake` as its `bao`. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,14 +6,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../snippets.ts';
-import { codeBlocksOf } from './signal-handlers.ts';
 
-const page = readFileSync(join(root, 'docs/testing.md'), 'utf8');
+const program = readFileSync(join(root, 'examples/recipes/dev-server.ts'), 'utf8');
 
 /** Runs the program in a new home folder, with this shell command as the only `bao` that it can find. */
 function runWith(command: string) {
-  const program = codeBlocksOf(page).find(code => code.includes('-dev-no-store-token'));
-  if (program === undefined) throw new Error('the page has no program that starts a dev server');
   const home = mkdtempSync(join(tmpdir(), 'dev-server-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
@@ -25,7 +22,7 @@ function runWith(command: string) {
   return { home, finished };
 }
 
-test('the dev server example of docs/testing.md runs, stops its server, and leaves no .vault-token', async () => {
+test('the dev server recipe runs, stops its server, and leaves no .vault-token', async () => {
   const vaultFake = join(root, 'src/testing/launcher/vault-fake.ts');
   const { home, finished } = runWith(`exec "${process.execPath}" --import tsx "${vaultFake}" "$@"`);
   await finished;
@@ -34,6 +31,6 @@ test('the dev server example of docs/testing.md runs, stops its server, and leav
   expect(existsSync(join(home, '.vault-token'))).toBe(false);
 });
 
-test('the dev server example of docs/testing.md fails if the server exits at startup', async () => {
+test('the dev server recipe fails if the server exits at startup', async () => {
   await expect(runWith('exit 1').finished).rejects.toThrow('the server did not start');
 });

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { loopback } from '../../unit/node/loopback.ts';
 import { blockOf, outputOf } from './migration-pages.ts';
 
-it("the program of docs/gateways.md sends the gateway's current token", async () => {
+it("the gateway recipe in docs/connections.md sends the gateway's current token", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'gateways-page-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const seen: string[] = [];
@@ -13,7 +13,7 @@ it("the program of docs/gateways.md sends the gateway's current token", async ()
     seen.push(`${url} ${headers.authorization}`);
     response.end('{"data":{}}');
   });
-  const code = `${blockOf('gateways.md', 'The client works through').code.replace('https://gateway.example', origin)}
+  const code = `${blockOf('connections.md', '## Gateways').code.replace('https://gateway.example', origin)}
     for (const token of ['first', 'second']) {
       process.getBuiltinModule('fs').writeFileSync('gateway-token', token);
       await vault.read('kv/a');

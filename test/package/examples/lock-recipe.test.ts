@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { needsProgram } from '../../support/needs-program.ts';
 
-const page = readFileSync(new URL('../../../docs/calls.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/api.md', import.meta.url), 'utf8');
 const recipe = (/^flock [^`]+/m.exec(page)?.[0] ?? '').replace('/var/lock/', '');
 
 it("the manual's flock command says that a run is blocked, with another exit code than the program's", context => {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -7,10 +7,11 @@ import { createFakeVault } from '../../../src/testing/index.ts';
 import { startGithubActions } from '../../support/logins/github-actions-stand-in.ts';
 import { blockOf, outputOf } from './migration-pages.ts';
 
-it('the GitHub Actions login of docs/logins.md gets the policy of its role', async () => {
+it('the GitHub Actions login of fake-jwt-login.ts gets the policy of its role', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'logins-page-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const output = await outputOf(blockOf('logins.md', '## Test a login'), { folder, env: {} });
+  const code = readFileSync('examples/recipes/fake-jwt-login.ts', 'utf8');
+  const output = await outputOf({ language: 'ts', code }, { folder, env: {} });
   expect(output.trim()).toBe("[ 'default', 'deploy' ]");
 });
 
@@ -34,7 +35,10 @@ it.for(['GitHub Actions', 'GitLab CI/CD'])('the recipe for %s in docs/logins.md 
     sub: 'repo:acme/shop:ref:refs/heads/main',
   });
   const env = { VAULT_ADDR: url, ...(heading === 'GitHub Actions' ? environment : { VAULT_ID_TOKEN }) };
-  expect(await outputOf(blockOf('logins.md', `## ${heading}`), { folder, env })).toBe(
-    "[ 'default', 'deploy' ]",
-  );
+  const github = blockOf('logins.md', '## GitHub Actions').code;
+  const gitlab = github
+    .replaceAll('githubActionsIdToken', 'envCredential')
+    .replace("{ audience: 'vault' }", "'VAULT_ID_TOKEN'");
+  const code = heading === 'GitHub Actions' ? github : gitlab;
+  expect(await outputOf({ language: 'ts', code }, { folder, env })).toBe("[ 'default', 'deploy' ]");
 });

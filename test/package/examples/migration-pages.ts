@@ -1,6 +1,6 @@
-/** Runs the programs of `docs/from-*.md` as the pages have them, each in a process of its own. */
+/** Runs the programs of the manual as the pages have them, each in a process of its own. */
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -9,10 +9,6 @@ import { VaultClient } from '../../../src/index.ts';
 import { waitUntil } from '../../servers/wait-until.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-
-export const migrationPages: readonly string[] = readdirSync(join(root, 'docs')).filter(name =>
-  name.startsWith('from-'),
-);
 
 export interface Place {
   readonly folder: string;
@@ -44,8 +40,8 @@ export async function prepare(address: string, token: string, folder: string): P
   await vault.write('auth/approle/role/app/custom-secret-id', { secret_id: SECRET_ID });
 
   const place = { folder, env: { VAULT_ADDR: address, VAULT_TOKEN: token, ROLE_ID, SECRET_ID } };
-  writeFileSync(join(folder, '.env'), `${blockOf('from-dotenv.md', 'Given this').code}\n`);
-  await outputOf(blockOf('from-dotenv.md', 'Run this once'), place);
+  writeFileSync(join(folder, '.env'), 'DATABASE_USER=orders\nGREETING="hello # world" # a comment\n');
+  await outputOf(blockOf('migration.md', 'Run this once'), place);
   return place;
 }
 

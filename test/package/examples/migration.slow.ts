@@ -5,7 +5,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { errorsOf } from '../snippets.ts';
-import { blockOf, migrationPages, outputOf, type Place, prepare, textOf } from './migration-pages.ts';
+import { blockOf, outputOf, type Place, prepare, textOf } from './migration-pages.ts';
+import { portedPrograms } from './ported-programs.ts';
 
 const fake = createFakeVault({ rootToken: 'root' });
 const folder = mkdtempSync(join(tmpdir(), 'migration-'));
@@ -19,22 +20,22 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test.each(migrationPages)(
-  'the "After" program of the migration guide %s prints the documented output, and leaves no token',
-  async page => {
+test.each(portedPrograms)(
+  'the program ported from $from prints the expected output, and leaves no token',
+  async ({ after, prints }) => {
     const tokens = fake.inspect.tokens().length;
-    expect(await outputOf(blockOf(page, '## After'), place)).toBe(blockOf(page, 'Both print').code);
+    expect(await outputOf(after, place)).toBe(prints);
     expect(fake.inspect.tokens().length).toBe(tokens);
   },
 );
 
-test('the import script of from-dotenv.md stores a UTF-16 .env file in KV, and rejects a Latin-1 file', async () => {
+test('the import script of migration.md stores a UTF-16 .env file in KV, and rejects a Latin-1 file', async () => {
   await using own = createFakeVault({ rootToken: 'root' });
   const address = (await own.listen()).url;
   const kv = new VaultClient({ address, token: 'root' }).kv('secret');
   const store = (file: Buffer) => {
     writeFileSync(join(folder, '.env'), file);
-    return outputOf(blockOf('from-dotenv.md', 'Run this once'), {
+    return outputOf(blockOf('migration.md', 'Run this once'), {
       folder,
       env: { ...place.env, VAULT_ADDR: address },
     });
@@ -54,7 +55,7 @@ test('the calls in the comparison tables of the migration guides compile', () =>
     declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
     declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
     declare const [timeoutMs, data, request, version, versions, error, method, listener]: any;`;
-  const calls = migrationPages.flatMap(page =>
+  const calls = ['migration.md', 'from-cli.md'].flatMap(page =>
     [...textOf(page).matchAll(/^\|[^|]*\|([^|]*)\|$/gm)]
       .flatMap(([, here = '']) => here.split('`').filter((code, at) => at % 2 === 1 && code.endsWith(')')))
       .map(code => ({ place: `${page}: ${code}`, code, given })),

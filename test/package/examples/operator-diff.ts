@@ -6,20 +6,34 @@ import { bootstrapCluster } from '../../../src/lifecycle/index.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
 import { operatorIn } from './run-operator.ts';
 
-const manual = readFileSync(new URL('../../../docs/bootstrap.md', import.meta.url), 'utf8');
-const shown = (language: string): string =>
-  manual.split('## Check for drift')[1]?.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
+/** Returns the first code block after a heading of a reference page. */
+function shown(page: string, heading: string): string {
+  const text = readFileSync(new URL(`../../../docs/reference/${page}`, import.meta.url), 'utf8');
+  const code = text.split(`## ${heading}\n`)[1]?.match(/^```\w+\n(.*?)^```$/ms)?.[1];
+  if (code === undefined) throw new Error(`${page} has no code block under "${heading}"`);
+  return code;
+}
 
-/** Runs `diff` with the plan and the policy of the manual, and compares the output with the manual's. */
+const drift = `2 to change, 0 in conflict, 1 not in the plan.
+~ policy app
+    - path "secret/*" { capabilities = ["read"] }
+    + path "secret/data/app/*" { capabilities = ["read"] }
+~ role approle/app
+    - token_ttl = 86400
+    + token_ttl = 1200
+? policy debug
+`;
+
+/** Runs `diff` with the plan and the policy of the manual. */
 export async function checkDrift(id: string, address: string, token: string): Promise<void> {
   const root = new VaultClient({ address, token });
   const { n, t } = await root.sys.sealStatus();
   const plan = {
-    ...JSON.parse(shown('json')),
+    ...JSON.parse(shown('formats.md', 'The plan file of a drift check')),
     nodes: { [id]: address },
     init: { secret_shares: n, secret_threshold: t },
   };
-  plan.policies.drift = shown('hcl');
+  plan.policies.drift = shown('permissions.md', 'Drift checks');
   const apply = () =>
     bootstrapCluster([{ id, vault: root }], { ...plan, onKeys() {}, deliver() {} }, { token });
   await apply();
@@ -35,7 +49,7 @@ export async function checkDrift(id: string, address: string, token: string): Pr
   await root.sys.policies.write('app', 'path "secret/*" { capabilities = ["read"] }');
   await root.sys.policies.write('debug', '# by hand');
   await root.auth.approle().writeRole('app', { token_ttl: '24h' });
-  expect(await diff('diff plan.json')).toEqual({ code: 1, out: shown('text'), err: '' });
+  expect(await diff('diff plan.json')).toEqual({ code: 1, out: drift, err: '' });
   await apply();
   expect(await diff('diff plan.json')).toMatchObject({ code: 1 });
   expect(await diff('diff plan.json --allow-unplanned')).toMatchObject({ code: 0 });

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findUnfinished, markUnfinished } from '../../../examples/07-operator/restore-undo.ts';
 import { VaultClient } from '../../../src/client.ts';
-import { openSnapshot, pruneBackups, takeBackup } from '../../../src/lifecycle/index.ts';
+import { listBackups, openSnapshot, pruneBackups, takeBackup } from '../../../src/lifecycle/index.ts';
 import { backupFolder, fileSource } from '../../../src/node/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
@@ -132,14 +132,14 @@ it('the restore command prints the undo and the remaining steps if a restart fai
   });
 });
 
-/** Restores with the example or with the manual's program, and sends a signal in place of the first restart. */
+/** Restores with the example or with the rollback recipe, and sends a signal in place of the first restart. */
 async function interruptible(program: string) {
   const setup = await damagedCluster();
   const { cluster, folder, vault, input, env } = setup;
   let interrupt: (() => void) | undefined;
   const restarts = await restartCommand(id => (interrupt ? interrupt() : cluster.restart(id)));
   onTestFinished(async () => await restarts[Symbol.asyncDispose]());
-  const page = restorePageIn(folder, 'listBackups', { addresses: vault.nodes, restartUrl: restarts.url });
+  const page = restorePageIn(folder, 'rollback recipe', { addresses: vault.nodes, restartUrl: restarts.url });
 
   /** `name` and the returned `undo` are relative to the folder of backups. */
   async function restore(
@@ -180,7 +180,7 @@ async function interruptible(program: string) {
   return { ...setup, restore, wordIn };
 }
 
-describe.each(['the example', 'docs/restore.md'])('the undo of %s', program => {
+describe.each(['the example', 'the recipe'])('the undo of %s', program => {
   it('has the data from before the first upload after a kill, a failed rerun, pruning and a rerun with another backup', async () => {
     const { vault, store, snapshot, input, restore, wordIn } = await interruptible(program);
     await vault.write('kv/app', { word: 'yesterday' });
@@ -275,8 +275,8 @@ it("the restore command warns before it restores another cluster's backup", asyn
   expect(err).toMatch(/A copy must reach nothing.*audit devices are NOT compared/s);
 });
 
-it("the restore command and the manual's rollback reject another cluster's backup, and --other-cluster refreshes a copy", async () => {
-  const [production, staging] = [await damagedCluster(), await interruptible('docs/restore.md')];
+it("the restore command and the rollback recipe reject another cluster's backup, and --other-cluster refreshes a copy", async () => {
+  const [production, staging] = [await damagedCluster(), await interruptible('the recipe')];
   await using restarts = await restartCommand(id => staging.cluster.restart(id));
   const backups = join(production.folder, 'backups');
   copyFileSync(join(backups, production.snapshot), join(staging.folder, 'backups/foreign.snap'));
@@ -291,6 +291,46 @@ it("the restore command and the manual's rollback reject another cluster's backu
   expect(await staging.word()).toBe('today');
   const { out } = await staging.run([...words, '--other-cluster'], { input });
   expect(out).toMatch(/Restored .*To undo.*--other-cluster/s);
+});
+
+it('the first call of docs/restore.md rejects a foreign snapshot and wrong shares, rolls back, and can be undone', async () => {
+  const { cluster, folder, vault, env, snapshot, input, word } = await damagedCluster();
+  const other = await damagedCluster();
+  await using restarts = await restartCommand(id => cluster.restart(id));
+  const page = restorePageIn(folder, 'first call', { addresses: vault.nodes, restartUrl: restarts.url });
+  const restore = (file: string, typed = input) => {
+    copyFileSync(file, join(folder, 'raft.snap'));
+    return page.run([], { input: typed, env: { VAULT_TOKEN: env.VAULT_TOKEN } });
+  };
+  const own = join(folder, 'backups', snapshot);
+  expect((await restore(join(other.folder, 'backups', other.snapshot))).err).toContain('CLUSTER_MISMATCH');
+  expect((await restore(own, mistyped(input))).err).toContain('SHARES_REJECTED');
+  expect(await word()).toBe('damaged');
+
+  expect(await restore(own)).toMatchObject({ code: 0, out: 'applied []\n' });
+  expect(await word()).toBe('good');
+
+  const { backups } = await listBackups(backupFolder(join(folder, 'backups/undo')));
+  expect(await restore(join(folder, 'backups/undo', backups[0]!.snapshot))).toMatchObject({ code: 0 });
+  expect(await word()).toBe('damaged');
+});
+
+it("the staging recipe restores production's newest backup, or the one that is named", async () => {
+  const [production, { cluster, vault, env }] = [await damagedCluster(), await damagedCluster()];
+  await using restarts = await restartCommand(id => cluster.restart(id));
+  const { folder, input, snapshot } = production;
+  const recipe = restorePageIn(folder, 'staging recipe', {
+    addresses: vault.nodes,
+    restartUrl: restarts.url,
+  });
+  const copy = vault.withToken(production.env.VAULT_TOKEN);
+  for (const [args, { VAULT_TOKEN }, word] of [
+    [[snapshot], env, 'good'],
+    [[], production.env, 'damaged'],
+  ] as const) {
+    expect(await recipe.run(args, { input, env: { VAULT_TOKEN } })).toMatchObject({ code: 0 });
+    expect((await copy.read('kv/app'))?.data).toEqual({ word });
+  }
 });
 
 it('the prompt of unseal --one-share mentions no other holder', async context => {

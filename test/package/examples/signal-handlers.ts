@@ -12,7 +12,7 @@ export const signalHandlers = [
 ] as const;
 
 /** `test/interop/libraries/recipes/recipes.test.ts` sends SIGTERM to these. */
-export const recipeHandlers = ['docs/database-libraries.md'] as const;
+export const recipeHandlers = ['docs/database.md'] as const;
 
 /** `test/interop/libraries/command-line.test.ts` sends SIGINT to these. */
 export const interruptHandlers = ['docs/logins.md'] as const;

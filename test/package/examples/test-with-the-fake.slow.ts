@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -45,18 +45,17 @@ test('the test of service.md passes without Vault or PostgreSQL', { timeout: 240
 });
 
 test.for([
-  { page: 'testing.md', section: 'Test a lasting outage', tests: 1, timeoutMs: 5000 },
+  { recipe: 'outage.test.ts', tests: 1, timeoutMs: 5000 },
   // The restore needs a second of CPU time, which a busy machine stretches. On real timers it takes 20 s.
-  { page: 'testing-clusters.md', section: 'Testing a procedure', tests: 3, timeoutMs: 18_000 },
+  { recipe: 'procedures.test.ts', tests: 3, timeoutMs: 18_000 },
 ])(
-  '$section of $page passes without waiting in real time',
+  'the recipe $recipe passes without waiting in real time',
   { timeout: 240_000 },
-  ({ page, section, tests, timeoutMs }) => {
+  ({ recipe, tests, timeoutMs }) => {
     const folder = mkdtempSync(join(tmpdir(), 'testing-page-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const { code } = blockOf(page, `## ${section}`);
     buildSync({
-      stdin: { contents: code, loader: 'ts', resolveDir: root },
+      entryPoints: [join(root, 'examples/recipes', recipe)],
       outfile: join(folder, 'page.test.mjs'),
       external: ['vitest'],
       bundle: true,
@@ -87,7 +86,7 @@ const credentials = "fake.fetch('/v1/database/creds/app', { headers: { 'X-Vault-
 test.each(['await', 'void'])(
   'the fixture of docs/testing.md serves credentials after "%s fake.seed"',
   async keyword => {
-    const { code: json } = blockOf('testing.md', '## Seed a server from a fixture');
+    const json = readFileSync(join(root, 'examples/recipes/fixture.json'), 'utf8');
     const output = runWithFixture(
       json,
       code => `${code.replace('await', keyword)} console.log((await ${credentials}).status);`,

@@ -6,53 +6,51 @@ import { problemsOf, type Release } from '../../../scripts/release/problems.ts';
 import { flavorIds, knownFlavorIds } from '../../servers/flavors.ts';
 import { needsProgram } from '../../support/needs-program.ts';
 import { shell, userEnv } from './command.ts';
-import { matrix } from './matrix.ts';
 import { root } from './pack.ts';
 import { packages } from './tools.ts';
 
 const textOf = (file: string): string => readFileSync(join(root, file), 'utf8');
 
-/** The cells of the table under a heading of docs/releases.md. */
-function rowsOf(heading: string): string[][] {
-  const section = textOf('docs/releases.md')
-    .split('\n## ')
-    .find(text => text.startsWith(heading));
-  return (section?.match(/(?<=^\| ).*(?= \|$)/gm) ?? []).slice(2).map(row => row.split(' | '));
+const page = textOf('docs/install.md');
+
+/** Returns the servers in a row of the table "Tested servers", such as `vault-2.0.1`. */
+function testedServers(when: string): string[] {
+  const row = page.split('\n').find(line => line.startsWith(`| ${when} |`)) ?? '';
+  const cells = row.split('|').slice(2);
+  return ['openbao', 'vault'].flatMap((product, column) =>
+    (cells[column]?.match(/[\d.]+/g) ?? []).map(version => `${product}-${version}`),
+  );
+}
+
+/** Returns each version under "Tested runtimes and tools", such as `node 20.19.0`. */
+function testedTools(): string[] {
+  const [, section = ''] = page.split('\n## Tested runtimes');
+  return [...section.matchAll(/(?:\*\*|;) (\w+)\D*([\d., ]+)/g)].flatMap(([, name = '', versions = '']) =>
+    versions.split(', ').map(version => `${name.toLowerCase()} ${version}`),
+  );
 }
 
 describe('the manual', () => {
-  it('lists each tested server version with the CI script that tests it', () => {
-    const listed = (when: string) =>
-      rowsOf('Tested servers')
-        .filter(row => row[2] === when)
-        .map(([name]) => name?.toLowerCase().replace(' ', '-'));
+  it('lists each tested server version with how often it is tested', () => {
     const further = knownFlavorIds.filter(id => !flavorIds.includes(id));
-    const [newest, previous] = [listed('`.ci/run`'), listed('`.ci/nightly`')];
+    const [newest, previous] = [testedServers('with every change'), testedServers('before a release')];
     expect(textOf('.ci/stages.sh')).toContain(
       `newest_servers=${newest}\nexport previous_servers=${previous}\n`,
     );
     expect(new Set([...newest, ...previous])).toEqual(new Set(flavorIds));
-    expect(listed('by name')).toEqual(further);
+    expect(testedServers('only on request')).toEqual(further);
     expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
 
   it('lists under "Tested runtimes" every runtime and tool of the install tests, with its version', () => {
-    const rows = rowsOf('Tested runtimes');
-    const cases = rows.flatMap(row => row[2]?.match(/[\w-]+/g) ?? []);
-    expect(cases.sort()).toEqual(Object.keys(matrix).sort());
-    const listed = rows.flatMap(([name = '', versions]) =>
-      (versions?.match(/[\d.]+/g) ?? []).map(
-        version => `${name.toLowerCase().replace('.js', '')} ${version}`,
-      ),
-    );
     const installed = Object.entries(packages)
       .filter(([tool]) => tool !== 'playwright')
       .map(([tool, [first]]) => `${tool.split('-')[0]} ${first?.split('@').at(-1)}`);
-    expect(listed.sort()).toEqual(installed.sort());
+    expect(testedTools().sort()).toEqual(installed.sort());
   });
 
-  it('starts its "Tested runtimes" table with the oldest Node version that package.json allows', () => {
-    const oldest = rowsOf('Tested runtimes')[0]?.[1]?.split('.0,')[0];
+  it('starts its "Tested runtimes" list with the oldest Node version that package.json allows', () => {
+    const oldest = /^node (.*)\.0$/.exec(testedTools()[0] ?? '')?.[1];
     expect(JSON.parse(textOf('package.json')).engines.node).toBe(`>=${oldest}`);
   });
 });

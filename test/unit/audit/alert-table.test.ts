@@ -4,9 +4,10 @@ import { alertTypeInfo } from '../../../src/audit/alert.ts';
 import { type AuditLogEntry, auditAlerts } from '../../../src/audit/index.ts';
 import { all, entryOf } from './logs.ts';
 
-const manual = readFileSync(new URL('../../../docs/audit-log.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../../docs/reference/events.md', import.meta.url), 'utf8');
 const [table = ''] =
-  /(?<=^\| `type` \| Severity .*\n.*\n)(?:\|.*\n)+/m.exec(manual.replaceAll('\r', '')) ?? [];
+  /(?<=^\| `type` \| Severity \| A request that .*\n.*\n)(?:\|.*\n)+/m.exec(manual.replaceAll('\r', '')) ??
+  [];
 /** A row lists its rules with semicolons between them. */
 const rules = table
   .trim()

@@ -27,13 +27,14 @@ async function afterBusyDay() {
   return { fake, vault, folder, text };
 }
 
-it('every example in docs/audit-log.md runs and prints the expected output', async () => {
+it('every audit log example in docs/monitoring.md runs and prints the expected output', async () => {
   const { vault, folder } = await afterBusyDay();
   fs.copyFileSync(join(folder, 'audit.log'), join(folder, 'node1.log'));
   fs.writeFileSync(join(folder, 'node2.log'), '');
-  const manual = fs.readFileSync(new URL('../../../docs/audit-log.md', import.meta.url), 'utf8');
+  const manual = fs.readFileSync(new URL('../../../docs/monitoring.md', import.meta.url), 'utf8');
+  const [, section = ''] = manual.split('\n## Analyze the audit log');
   const outputs: string[] = [];
-  for (const [, code = ''] of manual.matchAll(/^```ts\n(.*?)^```$/gms)) {
+  for (const [, code = ''] of section.matchAll(/^```ts\n(.*?)^```$/gms)) {
     const lines: string[] = [];
     const stop = new AbortController();
     const scope = {
@@ -58,11 +59,10 @@ it('every example in docs/audit-log.md runs and prints the expected output', asy
   }
   const expected = [
     /"type":"sensitive-read"/,
-    /^token \S+ 0 25$/m,
+    /pay\/card.*skipped: 0/s,
+    / 1 0$.*^token \S+ 0 25$/ms,
     /sys\/mounts/,
     /^path "shop\/data\/config"/,
-    /pay\/card.*skipped: 0/s,
-    /reads: 1,.*denied: 25/s,
   ];
   expect(outputs).toEqual(expected.map(words => expect.stringMatching(words)));
 });

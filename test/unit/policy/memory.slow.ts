@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 const policy = new URL('../../../src/policy/index.ts', import.meta.url);
 
-// The heaps have room for tsx, beside what docs/reference/policies.md states.
+// The heaps have room for tsx, beside what src/policy/size-limit.ts states.
 it.each([
   ['40 million characters of comments', 128, 40_000_000, '"# ".padEnd(79, "-")'],
   [

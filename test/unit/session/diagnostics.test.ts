@@ -62,7 +62,7 @@ it('diagnostics channels report requests, retries, logins, renewals and the cach
   expect(inspect(messages, { depth: 9 }) + JSON.stringify(messages)).not.toContain('canary-');
 });
 
-/** The fields of each message, as docs/reference/sessions.md names them. */
+/** The fields of each message, as docs/reference/events.md names them. */
 const fields: Readonly<Record<string, readonly string[]>> = {
   'request response': ['type', 'at', 'route', 'node', 'attempt', 'durationMs', 'status', 'warnings'],
   'request failure': ['type', 'at', 'route', 'node', 'attempt', 'durationMs', 'code'],
@@ -203,6 +203,6 @@ it('every diagnostics message has exactly its documented fields, and no secret t
   }
   expect(Object.keys(fields).filter(kind => !seen.has(kind))).toEqual([]);
   expect(inspect(messages, { depth: 9 }) + JSON.stringify(messages)).not.toContain('canary-');
-  const docs = await readFile(new URL('../../../docs/reference/sessions.md', import.meta.url), 'utf8');
+  const docs = await readFile(new URL('../../../docs/reference/events.md', import.meta.url), 'utf8');
   for (const name of new Set(Object.values(fields).flat())) expect(docs).toContain(`\`${name}\``);
 });

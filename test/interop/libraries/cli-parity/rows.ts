@@ -36,7 +36,7 @@ const onlyCommand = (difference: string, error: RegExp): Expected => ({
 });
 const rejected = (name: string): Expected =>
   onlyCommand(`\`VAULT_${name}\``, new RegExp(`INVALID_INPUT.*_${name}`));
-const ignored = (name: string): Expected => ({ ...works, difference: `\`VAULT_${name}\`` });
+const ignored: Expected = { ...works, difference: "the command's output or a server are ignored" };
 const untrusted: Expected = fails(/certificate/);
 /** A login is the one operation that needs no token. */
 const onlyLogin: Outcomes = {
@@ -141,15 +141,15 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       'VAULT_DISABLE_REDIRECTS=true': rejected('DISABLE_REDIRECTS'),
     },
     'ignored variables': {
-      'VAULT_FORMAT=yaml': ignored('FORMAT'),
-      'VAULT_DETAILED=true': ignored('DETAILED'),
-      'VAULT_CLI_NO_COLOR=1': ignored('CLI_NO_COLOR'),
-      'VAULT_LOG_LEVEL=trace': ignored('LOG_LEVEL'),
-      'VAULT_LOG_FORMAT=json': ignored('LOG_FORMAT'),
-      'VAULT_CLUSTER_ADDR=https://$dead': ignored('CLUSTER_ADDR'),
-      'VAULT_REDIRECT_ADDR=https://$dead': ignored('REDIRECT_ADDR'),
-      'VAULT_LICENSE=none': ignored('LICENSE'),
-      'VAULT_LICENSE_PATH=missing': ignored('LICENSE_PATH'),
+      'VAULT_FORMAT=yaml': ignored,
+      'VAULT_DETAILED=true': ignored,
+      'VAULT_CLI_NO_COLOR=1': ignored,
+      'VAULT_LOG_LEVEL=trace': ignored,
+      'VAULT_LOG_FORMAT=json': ignored,
+      'VAULT_CLUSTER_ADDR=https://$dead': ignored,
+      'VAULT_REDIRECT_ADDR=https://$dead': ignored,
+      'VAULT_LICENSE=none': ignored,
+      'VAULT_LICENSE_PATH=missing': ignored,
     },
     CAs: {
       [tls]: untrusted,
@@ -283,7 +283,7 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
         : untrusted,
       [`${tls} VAULT_CACERT=missing.pem -ca-cert=root.pem`]: {
         ...onlyPackage,
-        difference: 'does not need that file',
+        difference: "a variable's file is missing",
       },
       [`${tls} VAULT_SKIP_VERIFY=true -ca-cert=sibling.pem`]: works,
       [`${tls} VAULT_SKIP_VERIFY=true -tls-skip-verify=false`]: onlyCommand(

@@ -1,7 +1,7 @@
 import type { MariaDb } from '../../../servers/start-mariadb.ts';
 import type { PgBouncer } from '../../../servers/start-pgbouncer.ts';
 import type { Postgres } from '../../../servers/start-postgres.ts';
-import { block } from './programs.ts';
+import { block, recipe } from './programs.ts';
 
 const at = (port: number): Record<string, string> => ({
   "'db.internal'": `'127.0.0.1', port: ${port}`,
@@ -15,31 +15,25 @@ export function programsFor(
   pgBouncer: PgBouncer,
 ): Record<string, string[]> {
   const onPostgres = { ...at(portOf(postgres)), "'shop'": "'postgres'" };
-  const lease = block('const user = await new LeaseSet');
-  const ownPool = [block('setInterval'), block('onQueryError')];
   const pool = (edits: Record<string, string>): string => block('of broken connections', edits);
   const select = 'SELECT session_user::text AS name, pg_sleep(0.3)::text FROM orders';
-  const throughKnex = (end: string): string => `import knex from 'knex';
-    serve({ user, end: () => ${end},
+  const throughKnex = (end: string): string => `serve({ user, end: () => ${end},
       transaction: () => db.transaction(async tx => (await tx.raw('${select}')).rows[0].name) });`;
   return {
     prisma: [
-      lease,
-      block('PrismaPg', onPostgres),
+      recipe('prisma.js', onPostgres),
       `serve({ user, end: () => prisma.$disconnect(), transaction: () => prisma.$transaction(async tx => {
         await tx.orders.findFirstOrThrow();
         return (await tx.$queryRaw\`${select}\`)[0].name;
       }, { maxWait: 60_000, timeout: 60_000 }) });`,
     ],
     typeorm: [
-      lease,
-      block('DataSource', onPostgres),
+      recipe('typeorm.js', onPostgres),
       `serve({ user, end: () => dataSource.destroy(),
         transaction: () => dataSource.transaction(async tx => (await tx.query('${select}'))[0].name) });`,
     ],
     kysely: [
-      lease,
-      block('PostgresDialect', { ...onPostgres, "'orders'": "'slow_orders'" }),
+      recipe('kysely.js', { ...onPostgres, "'orders'": "'slow_orders'" }),
       `import { sql } from 'kysely';
       const slow = new AbortController();
       serve({ user, end: () => db.destroy(),
@@ -56,13 +50,12 @@ export function programsFor(
     ],
     knex: [
       pool(onPostgres),
-      `const db = knex({ client: 'pg', connectionPool: pool });`,
+      `import knex from 'knex';
+      const db = knex({ client: 'pg', connectionPool: pool });`,
       throughKnex('pool.end()'),
     ],
     knexOwnPool: [
-      `import { database } from '@org/vault-lifecycle/engines';
-      import { LeaseSet } from '@org/vault-lifecycle/secrets';`,
-      block('expirationChecker', { ...onPostgres, '120_000': '5000' }),
+      recipe('other-pool.js', { ...onPostgres, '120_000': '5000' }),
       block('onQueryError'),
       throughKnex('db.destroy(), onQueryError'),
     ],
@@ -78,25 +71,24 @@ export function programsFor(
       } });`,
     ],
     sequelize: [
-      block('new Sequelize', {
+      recipe('sequelize.js', {
         ...onPostgres,
         '60_000': '5000',
         'const options = {': 'const options = { logging: false,',
       }),
-      ...ownPool,
+      block('onQueryError'),
       `serve({ user, onQueryError, end: () => sequelize.close(), transaction: () =>
         sequelize.transaction(async transaction => (await sequelize.query('${select}', { transaction }))[0][0].name) });`,
     ],
     postgres: [
-      lease,
-      block("from 'postgres'", onPostgres),
-      ...ownPool,
+      recipe('postgres.js', onPostgres),
+      block('onQueryError'),
       `serve({ user, onQueryError, end: () => sql.end(),
         transaction: () => sql.begin(async tx => (await tx\`${select}\`)[0].name) });`,
     ],
     mysql2: [
-      block('mysql2/promise', { ...at(mariaDb.port), '60_000': '3000' }),
-      ...ownPool,
+      recipe('mysql2.js', { ...at(mariaDb.port), '60_000': '3000' }),
+      block('onQueryError'),
       `serve({ user, onQueryError, end: () => pool.end(), async transaction() {
         const connection = await pool.getConnection();
         try {

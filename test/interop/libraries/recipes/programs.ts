@@ -1,4 +1,4 @@
-/** Builds programs from the blocks of docs/database-libraries.md and docs/database.md, and starts them. */
+/** Builds programs from docs/database.md and examples/recipes/database, and starts them. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -9,18 +9,37 @@ import { run } from '../../../servers/run-command.ts';
 import { StopPolling, waitUntil } from '../../../servers/wait-until.ts';
 import type { Report } from './service.ts';
 
-const page = ['database-libraries', 'database'].map(name => readFileSync(`docs/${name}.md`, 'utf8')).join('');
+const page = readFileSync('docs/database.md', 'utf8');
 const libraries = resolve('test/interop/libraries/node_modules');
 
-/** The first block of the pages that contains `words`, with the reader's edits. Each edit must apply. */
-export function block(words: string, edits: Readonly<Record<string, string>> = {}): string {
-  let code = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].find(([all]) => all.includes(words))?.[1];
+type Edits = Readonly<Record<string, string>>;
+
+/** The first block of the page that contains `words`, with the reader's edits. */
+export function block(words: string, edits: Edits = {}): string {
+  const code = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].find(([all]) => all.includes(words))?.[1];
   if (code === undefined) throw new Error(`the page has no block with ${words}`);
-  for (const [from, to] of Object.entries(edits)) {
-    if (!code.includes(from)) throw new Error(`the block with ${words} has no ${from}`);
-    code = code.replace(from, to);
-  }
-  return code;
+  return edited(`the block with ${words}`, code, edits);
+}
+
+export const recipeFile = (name: string): string => readFileSync(`examples/recipes/database/${name}`, 'utf8');
+
+/** A recipe with the reader's edits. It uses the session of `service.ts` in place of its own. */
+export function recipe(name: string, edits: Edits): string {
+  return edited(name, recipeFile(name), { "import { session } from './session.js';": '', ...edits });
+}
+
+/** The SQL statement that the comment of a recipe requires. */
+export function grantOf(name: string): string {
+  const [grant] = /GRANT .*;/.exec(recipeFile(name)) ?? [];
+  if (grant === undefined) throw new Error(`${name} has no GRANT`);
+  return grant;
+}
+
+function edited(name: string, code: string, edits: Edits): string {
+  return Object.entries(edits).reduce((text, [from, to]) => {
+    if (!text.includes(from)) throw new Error(`${name} has no ${from}`);
+    return text.replace(from, to);
+  }, code);
 }
 
 export interface Program {

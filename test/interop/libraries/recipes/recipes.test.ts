@@ -1,4 +1,4 @@
-/** Runs the blocks of docs/database-libraries.md against OpenBao, PostgreSQL and MariaDB. */
+/** Runs docs/database.md and its recipes against OpenBao, PostgreSQL and MariaDB. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import mariadb from 'mariadb';
@@ -15,7 +15,7 @@ import { startPgBouncer } from '../../../servers/start-pgbouncer.ts';
 import { type Postgres, startPostgres } from '../../../servers/start-postgres.ts';
 import { describeOnServer } from '../../../servers/vitest/index.ts';
 import { portOf, programsFor } from './libraries.ts';
-import { block, createProject, moreQueries, type Program, until } from './programs.ts';
+import { block, createProject, grantOf, moreQueries, type Program, recipeFile, until } from './programs.ts';
 
 const patience = { timeout: 60_000, interval: 250 };
 const postgresUsers = `SELECT rolname FROM pg_roles WHERE rolname LIKE 'v-%'`;
@@ -40,7 +40,7 @@ async function setUp(
     CREATE VIEW slow_orders AS SELECT pg_sleep(600)::text;
     CREATE ROLE shop_users;
     GRANT SELECT ON orders, slow_orders TO shop_users;
-    ${block('pg_signal_backend')}`);
+    ${grantOf('kysely.js')}`);
   await root.sys.mounts.enable('database', { type: 'database' });
   await database(root).writeConnection('shop', { ...postgres.connection, allowed_roles: ['app'] });
   await database(root).writeRole('app', {
@@ -89,8 +89,8 @@ async function startServices(flavor: FlavorId, ttl: number, without?: string) {
   const postgres = disposeAfterTest(await startPostgres());
   await postgres.sql('ALTER SYSTEM SET max_connections = 300');
   await postgres.restart('fast');
-  const pgBouncer = disposeAfterTest(await startPgBouncer(postgres, block('[pgbouncer]')));
-  await postgres.sql(block('GRANT SELECT ON pg_shadow'));
+  const pgBouncer = disposeAfterTest(await startPgBouncer(postgres, recipeFile('pgbouncer.ini')));
+  await postgres.sql(grantOf('pgbouncer.ini'));
   const mariaDb = disposeAfterTest(await startMariaDb());
   const server = disposeAfterTest(await startSessionServer({ flavor, nodes: 1 }));
   const project = createProject();
@@ -333,8 +333,8 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
   }, async () => {
     await using postgres = await startPostgres();
     await using server = await startSessionServer({ flavor, nodes: 1 });
-    await using pgBouncer = await startPgBouncer(postgres, block('[pgbouncer]'));
-    await postgres.sql(block('GRANT SELECT ON pg_shadow'));
+    await using pgBouncer = await startPgBouncer(postgres, recipeFile('pgbouncer.ini'));
+    await postgres.sql(grantOf('pgbouncer.ini'));
     await setUp(server, postgres, 3600);
     await using leases = new LeaseSet(server.root);
     const user = await leases.issue(database(server.root).leased('app'));
@@ -361,11 +361,11 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     const { child } = await project.start(
       'nest',
       [
-        block('const user = await new LeaseSet'),
-        `import pg from 'pg';
-        import { Controller, Get } from '@nestjs/common';
-        import { pgPool } from '@org/vault-lifecycle/engines';
-        const pool = pgPool(pg.Pool, user, { host: '127.0.0.1', port: ${portOf(postgres)}, database: 'postgres' });
+        block('of broken connections', {
+          "'db.internal'": `'127.0.0.1', port: ${portOf(postgres)}`,
+          "'shop'": "'postgres'",
+        }),
+        `import { Controller, Get } from '@nestjs/common';
         @Controller() class OrdersController {
           @Get('stuck') stuck() { return new Promise(() => process.send('stuck')); }
           @Get('orders') async list() {

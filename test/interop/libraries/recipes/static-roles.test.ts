@@ -7,7 +7,7 @@ import { startPgBouncer } from '../../../servers/start-pgbouncer.ts';
 import { startPostgres } from '../../../servers/start-postgres.ts';
 import { describeOnServer } from '../../../servers/vitest/index.ts';
 import { programsFor } from './libraries.ts';
-import { block, createProject, moreQueries, type Program, until } from './programs.ts';
+import { block, createProject, grantOf, moreQueries, type Program, recipeFile, until } from './programs.ts';
 
 interface Rotation {
   /** From the server's `last_vault_rotation` until `onChange`. */
@@ -71,7 +71,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       { timeout: 600_000 },
       async (group, { annotate }) => {
         await using postgres = await startPostgres();
-        await using pgBouncer = await startPgBouncer(postgres, block('[pgbouncer]'));
+        await using pgBouncer = await startPgBouncer(postgres, recipeFile('pgbouncer.ini'));
         await using mariaDb = await startMariaDb();
         await using server = await startSessionServer({ flavor, nodes: 1 });
         using project = createProject();
@@ -85,7 +85,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         };
 
         await postgres.sql(`CREATE TABLE orders AS SELECT 1 AS id; GRANT SELECT ON orders TO PUBLIC;
-          ${block('GRANT SELECT ON pg_shadow')} ${names.map(name => `CREATE USER ${roleOf(name)};`).join('')}`);
+          ${grantOf('pgbouncer.ini')} ${names.map(name => `CREATE USER ${roleOf(name)};`).join('')}`);
         await mariaDb.sql(`CREATE DATABASE shop; CREATE TABLE shop.orders AS SELECT 1 AS id;
           CREATE USER static_mysql2; GRANT SELECT ON shop.orders TO static_mysql2`);
         for (const [mount, { connection }] of Object.entries({ database: postgres, mysql: mariaDb })) {

@@ -60,7 +60,8 @@ export async function changeMembers(
 }
 
 /**
- * Follows "Standbys after a restore" in docs/restore.md. `nextSteps` advises this restart only if the mounts differ,
+ * Follows "Standbys after a restore" in docs/reference/recovery-steps.md.
+ * `nextSteps` advises this restart only if the mounts differ,
  * not the policies.
  */
 export async function restartJoined(model: Model, id: string): Promise<void> {

@@ -169,7 +169,7 @@ async function followReport(model: Model, report: RestoreReport): Promise<void> 
   );
 }
 
-/** There is no report, so this follows "A restore was interrupted" in docs/restore.md. */
+/** There is no report, so this follows "A restore was interrupted" in docs/reference/recovery-steps.md. */
 async function afterInterruption(model: Model, backup: Backup, force: boolean): Promise<void> {
   await model.site.pass(10_000);
   const statuses = await Promise.all(running(model).map(id => request(model, id, 'sys/seal-status')));

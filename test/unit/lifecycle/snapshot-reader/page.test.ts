@@ -6,20 +6,21 @@ import { recoverSecrets } from '../../../../src/lifecycle/secret-recovery/recove
 import { openSnapshot } from '../../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { fakeWithSecrets } from './fake-with-secrets.ts';
 
-const page = readFileSync(new URL('../../../../docs/recover-secrets.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/recovery.md', import.meta.url), 'utf8');
+const section = page.slice(page.indexOf('## Recover deleted secrets'));
 
-it('the programs of docs/recover-secrets.md print the output shown in their comments', async () => {
+it('the programs of "Recover deleted secrets" in docs/recovery.md print the output shown in their comments', async () => {
   const { vault, shares, file } = await fakeWithSecrets();
   await vault.kv('secret').deleteMetadata('app/db');
   await vault.kv('secret').write('app/mail', { word: 'newer' });
   const printed: string[] = [];
   const log = (...values: unknown[]) => printed.push(format(...values));
   const scope = { vault, shares, openSnapshot, recoverSecrets, fileSource: () => file, console: { log } };
-  for (const [, block = ''] of page.matchAll(/^```ts\n(.*?)^```$/gms)) {
+  for (const [, block = ''] of section.matchAll(/^```ts\n(.*?)^```$/gms)) {
     const { code } = transformSync(`async function run() {${block.replace(/^import .*/gm, '')}}`, {
       target: 'node20',
     });
     await new Function(...Object.keys(scope), `${code}; return run()`)(...Object.values(scope));
   }
-  expect(printed).toEqual(page.match(/(?<=^\/\/ ).*/gm));
+  expect(printed).toEqual(section.match(/(?<=^\/\/ ).*/gm));
 });

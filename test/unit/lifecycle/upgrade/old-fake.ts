@@ -33,7 +33,7 @@ export interface OldFake {
   readonly plan: UpgradePlan & { readonly admin: NonNullable<UpgradePlan['admin']> };
   /** The ids that `plan.restart` got. */
   readonly restarted: string[];
-  /** Returns a client with the policy of docs/upgrade.md. */
+  /** Returns a client with the manual's policy for upgrades. */
   connect(transport?: Transport): VaultClient;
   upgrade(
     changes?: Partial<UpgradePlan>,

@@ -1,14 +1,15 @@
 import { readFileSync } from 'node:fs';
 import type { VaultClient } from '../../../../src/index.ts';
 
-const page = readFileSync(new URL('../../../../docs/upgrade.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/reference/permissions.md', import.meta.url), 'utf8');
+const policy = /^## Upgrades$.*?```hcl\n(.*?)```/ms.exec(page)?.[1] ?? '';
 
-/** Returns a token with the policy of docs/upgrade.md, and the AppRole login of an administrator. */
+/** Returns a token with the manual's policy for upgrades, and the AppRole login of an administrator. */
 export async function prepareUpgrader(root: VaultClient): Promise<{
   readonly token: string;
   readonly admin: { readonly roleId: string; readonly secretId: string; readonly mount: string };
 }> {
-  await root.sys.policies.write('upgrade', /```hcl\n(.*?)```/s.exec(page)?.[1] ?? '');
+  await root.sys.policies.write('upgrade', policy);
   await root.sys.policies.write('admin', 'path "sys/policies/acl/*" { capabilities = ["update"] }');
   const mount = 'people';
   await root.sys.auth.enable(mount, { type: 'approle' });

@@ -94,10 +94,12 @@ describe('formatPrometheus', () => {
     expect(() => formatPrometheus(full, { labels: { [name]: 'x' } })).toThrow(`labels["${name}"]: the name`);
   });
 
-  it('writes exactly the metrics in docs/watch.md, and promtool accepts the alert rules on that page', context => {
-    const manual = readFileSync(new URL('../../../../docs/watch.md', import.meta.url), 'utf8');
+  it("writes exactly the metrics in the manual, and promtool accepts the manual's alert rules", context => {
+    const manual = readFileSync(new URL('../../../../docs/monitoring.md', import.meta.url), 'utf8');
+    const reference = readFileSync(new URL('../../../../docs/reference/events.md', import.meta.url), 'utf8');
+    const metrics = reference.split('\n## ').find(section => section.startsWith('Cluster metrics'));
     const names = (text: string): Set<string> => new Set(text.match(/vault_watch_\w+/g));
-    expect(names(manual)).toEqual(names(formatPrometheus(full)));
+    expect(names(`${manual} ${metrics}`)).toEqual(names(formatPrometheus(full)));
     const folder = mkdtempSync(join(tmpdir(), 'alerts-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'alerts.yml');

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import * as keys from '../../../../src/node/keys/index.ts';
 
-/** The first block of `docs/key-stores.md` that contains these words. It imports from the sources. */
+/** The first block of `docs/keys.md` that contains these words. It imports from the sources. */
 export function programOf(words: string): string {
-  const page = readFileSync(new URL('../../../../docs/key-stores.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/keys.md', import.meta.url), 'utf8');
   const code = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].find(([block]) => block.includes(words))?.[1];
   if (code === undefined) throw new Error(`the page has no block with "${words}"`);
   return code.replaceAll(

@@ -6,7 +6,6 @@ import { storedShares, unsealNode } from '../../../../src/lifecycle/index.ts';
 import { keyFile, shareFiles } from '../../../../src/node/keys/index.ts';
 import { needsSymlinks } from '../../../support/needs-program.ts';
 import { openCluster } from '../../seal/open-cluster.ts';
-import { runProgram } from './manual-program.ts';
 
 function sealedNode() {
   const { fake, vault, keys } = openCluster();
@@ -16,14 +15,11 @@ function sealedNode() {
   return { vault: vault.withNode(fake.node('node2').url), keys, folder };
 }
 
-it('the unseal example in the manual unseals a node with share files mounted as Docker secrets', async () => {
+it('shareFiles unseals a node with files mounted as Docker secrets', async () => {
   const { vault, keys, folder } = sealedNode();
   for (const [at, end] of ['', '\n', '\r\n'].entries())
     writeFileSync(join(folder, `share-${at + 1}`), keys[at] + end, { mode: 0o444 });
-  await runProgram('/run/secrets/', {
-    vault,
-    shareFiles: (paths: string[]) => shareFiles(paths.map(path => path.replace('/run/secrets', folder))),
-  });
+  await unsealNode(vault, shareFiles([1, 2, 3].map(number => join(folder, `share-${number}`))));
   expect((await vault.sys.sealStatus()).sealed).toBe(false);
 });
 
