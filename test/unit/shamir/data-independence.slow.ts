@@ -33,7 +33,7 @@ const shapes = [
   { shares: 5, threshold: 3, length: 32 },
   { shares: 9, threshold: 4, length: 101 },
   { shares: 20, threshold: 7, length: 1 },
-  { shares: 40, threshold: 3, length: 6 }, // enough sums for the tables
+  { shares: 40, threshold: 3, length: 18 }, // enough sums for the tables, and two blocks
   { shares: 4, threshold: 2, length: 5_003 },
 ];
 type Shape = (typeof shapes)[number];
@@ -49,7 +49,7 @@ function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: st
     bytes.set(coordinates.subarray(0, bytes.length - material.drawn.length), material.drawn.length);
   };
   watch('split');
-  const shares = shamir.split(material.secret, shape, { random });
+  const shares = shamir.split(material.secret, { shares: shape.shares, threshold }, { random });
   watch('combine');
   shamir.combine(shares.slice(-threshold));
   watch('combine with surplus');

@@ -91,7 +91,7 @@ describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240
         seed,
         (length, count, sums, start) => {
           const dice = new Dice(start);
-          const rows = Array.from({ length: count }, () => dice.bytes(length + dice.below(3)));
+          const rows = Array.from({ length: count }, () => dice.bytes(length + dice.below(20)));
           const weights = dice.bytes(sums * count).map(weight => (weight < 40 ? weight % 2 : weight));
           const outputs = Array.from({ length: sums }, () => dice.bytes(length + 1));
           const untouched = outputs.map(output => output[length]);
