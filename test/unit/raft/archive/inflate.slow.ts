@@ -26,11 +26,23 @@ const strategies = [
   constants.Z_FIXED,
 ];
 
-/** Bytes of many kinds: noise, runs, words, few symbols, and mixtures of them. */
+/**
+ * Records of a repeated key and a random value, as in a snapshot. The keys make zlib compress them, and nearly all
+ * literals get codes of eight bits.
+ */
+function encryptedRecords(seed: number, count: number, valueBytes: number): Buffer {
+  const next = randomNumbers(seed);
+  const key = Buffer.from('logical/'.repeat(25));
+  const value = (): Uint8Array => Uint8Array.from({ length: valueBytes + next(8) }, () => next(256));
+  return Buffer.concat(Array.from({ length: count }, () => [key, value()]).flat());
+}
+
+/** Bytes of many kinds: noise, runs, words, few symbols, encrypted records, and mixtures of them. */
 const contents = fc
   .array(
     fc.oneof(
       fc.uint8Array({ maxLength: 2000 }),
+      fc.nat().map(seed => encryptedRecords(seed, 3, 5000)),
       fc.tuple(fc.nat(255), fc.nat(3000)).map(([byte, length]) => new Uint8Array(length).fill(byte)),
       fc.tuple(fc.string({ minLength: 1, maxLength: 40 }), fc.nat(200)).map(([word, times]) => {
         return new TextEncoder().encode(word.repeat(times));
@@ -80,6 +92,35 @@ describe('inflateRaw', () => {
     }
   });
 
+  it.each([16, 700, 1 << 20])('inflates encrypted records in chunks of %i bytes', length => {
+    const bytes = encryptedRecords(length, 50, 8000);
+    const unpacked = unpack(Buffer.concat([deflateRawSync(bytes), Buffer.from('what follows')]), length);
+    expect([unpacked.bytes.equals(bytes), unpacked.done, unpacked.rest]).toEqual([true, true, 12]);
+  });
+
+  it('inflates a run of eight-bit codes that is longer than the window, up to an end code of eight bits', () => {
+    const literals = Array.from({ length: 200_000 }, (_, at) => at % 255);
+    const data = Buffer.concat([eightBitBlock(literals), Buffer.alloc(20)]);
+    const { bytes, rest } = unpack(data, data.length);
+    expect([bytes.length, bytes.equals(inflateRawSync(data)), rest]).toEqual([literals.length, true, 20]);
+  });
+
+  it('shares no tables between two streams that are inflated in turns', () => {
+    const streams = [1, 2].map(seed => {
+      const bytes = encryptedRecords(seed, 20, 3000);
+      const parts: Uint8Array[] = [];
+      return {
+        bytes,
+        parts,
+        data: deflateRawSync(bytes),
+        inflate: inflateRaw(part => parts.push(part.slice())),
+      };
+    });
+    for (let at = 0; at < 70_000; at += 20)
+      for (const { data, inflate } of streams) inflate.push(data.subarray(at, at + 20));
+    for (const { bytes, parts } of streams) expect(Buffer.concat(parts).equals(bytes)).toBe(true);
+  });
+
   it('accepts and rejects the same corrupted streams as zlib', () => {
     fc.assert(
       fc.property(contents, fc.integer({ min: 0, max: 9 }), fc.nat(), fc.nat(), (bytes, level, one, two) => {
@@ -109,6 +150,21 @@ describe('inflateRaw', () => {
     expect(push).toThrow(new InflateError(message));
   });
 });
+
+/** A last block in which the literals 0 to 254 and the end code all have eight bits. zlib would store such data. */
+function eightBitBlock(literals: readonly number[]): Uint8Array {
+  const bits = [
+    '1 01 00000 00000 1000', // It is dynamic, with 257 literal codes, 1 distance code and 5 code length codes.
+    '000 000 000 100 100', // The code lengths 0 and 8 have one bit each.
+    `${'1'.repeat(255)} 0 1 0`,
+    ...[...literals, 255].map(code => code.toString(2).padStart(8, '0')),
+  ]
+    .join('')
+    .replaceAll(' ', '');
+  const block = new Uint8Array(Math.ceil(bits.length / 8));
+  for (let at = 0; at < bits.length; at++) (block[at >> 3] as number) |= Number(bits[at]) << (at & 7);
+  return block;
+}
 
 /** The one point in which ours is stricter: bits that pad a stored block. */
 const strictness = 'padding bits that are not zero';
