@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { waitFor } from '../../core/wait.ts';
-import { BatchedFile, diskError } from './disk-file.ts';
+import { BatchedFile, diskError, readBytes } from './disk-file.ts';
 import { redactPath, withoutPath } from './redact-path.ts';
 
 export interface SpoolOptions {
@@ -28,8 +28,6 @@ export interface Spooled extends AsyncDisposable {
   /** Closes the temporary file and frees its disk space. */
   close(): Promise<void>;
 }
-
-const readBytes = 1 << 16;
 
 /**
  * Saves a one-shot stream to a temporary file, for functions that must read it twice, such as

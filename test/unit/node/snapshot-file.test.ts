@@ -310,6 +310,60 @@ describe('fileSink', () => {
   });
 });
 
+describe('fileSink, which flushes a large file while it grows,', () => {
+  const mebibyte = new Uint8Array(1 << 20);
+
+  /** Opens a sink whose writes and flushes do not reach the disk. */
+  async function openMocked() {
+    const writing = await fileSink(join(folder, 'raft.snap')).open();
+    const handle = await open(join(folder, 'other'), 'w');
+    const prototype = Object.getPrototypeOf(handle) as { writev: Writev; sync(): Promise<void> };
+    await handle.close();
+    const sync = vi.spyOn(prototype, 'sync').mockResolvedValue();
+    const writev = vi.spyOn(prototype, 'writev').mockResolvedValue({ bytesWritten: mebibyte.length });
+    onTestFinished(() => {
+      sync.mockRestore();
+      writev.mockRestore();
+    });
+    const write = async (mebibytes: number): Promise<void> => {
+      for (let at = 0; at < mebibytes; at++) await writing.write(mebibyte);
+    };
+    return { writing, write, sync };
+  }
+
+  it('flushes every 16 MiB, and again before the file gets its name', async () => {
+    const { writing, write, sync } = await openMocked();
+    await write(40);
+    expect(sync).toHaveBeenCalledTimes(2);
+    const wasNamed: boolean[] = [];
+    sync.mockImplementation(async () => void wasNamed.push(readdirSync(folder).includes('raft.snap')));
+    await writing.commit(facts);
+    expect(wasNamed).toEqual([false, true]);
+  });
+
+  it.each(['download', 'commit'])(
+    'keeps no file if an early flush fails during the %s, although later flushes would succeed',
+    async during => {
+      const { writing, write, sync } = await openMocked();
+      let fail = (): void => {};
+      const broken = Object.assign(new Error('EIO: i/o error, fsync'), { code: 'EIO' });
+      sync.mockReturnValueOnce(
+        new Promise((_, reject) => {
+          fail = () => reject(broken);
+        }),
+      );
+      await write(20);
+      if (during === 'download') fail();
+      await write(40);
+      setImmediate(fail);
+      const error = await failure(writing.commit(facts));
+      expect(error).toMatchObject({ code: 'SNAPSHOT_NOT_TAKEN', cause: { code: 'EIO' } });
+      await writing.discard(error);
+      expect(readdirSync(folder)).toEqual(['other']);
+    },
+  );
+});
+
 type Writev = (this: unknown, buffers: readonly Uint8Array[]) => Promise<{ bytesWritten: number }>;
 
 describe('fileSource', () => {
