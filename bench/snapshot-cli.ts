@@ -1,20 +1,21 @@
 // Snapshots of real servers, as whole processes beside `vault operator raft snapshot`. Needs GNU time.
-// Goals: verify 1.5 times as fast as the command's inspect, inspect 1.2 times, and save 1.2 times as fast as its save.
+// Goals: verify and inspect 2 times as fast as the command's inspect for Vault's files, and 1.2 times for OpenBao's;
+// save from Vault 1.2 times as fast as its save.
 //
 //   npm run servers && npm run build && npx tsx bench/snapshot-cli.ts [SECRETSxBYTES …]
-//     --server openbao-2.7.2   who writes the snapshots; the first run creates them, in .servers/bench-snapshots
+//     --server openbao-2.7.2   who writes the snapshots, by default both products; they are kept in .servers/bench-snapshots
 //     --rounds 5               how often each command runs; the table has the medians
-//     --save                   also restores each snapshot into a server, and saves it from there
+//     --save                   also restores each snapshot into a server, and saves it beside that server's own command
 import { execFile } from 'node:child_process';
 import { rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { VaultClient } from '../src/index.ts';
 import { findLeader, restoreSnapshot, unsealNode } from '../src/lifecycle/index.ts';
 import { fileSource } from '../src/node/index.ts';
 import { serverBinary } from '../test/servers/flavors.ts';
-import { flavorIdOf, initAndUnseal, startCluster } from '../test/servers/index.ts';
+import { type FlavorId, flavorIdOf, initAndUnseal, startCluster } from '../test/servers/index.ts';
 import { inTurns, medians, printRow } from './http/table.ts';
 import { type BenchFile, benchFile } from './open-snapshot-file.ts';
 
@@ -24,16 +25,18 @@ type Env = Readonly<Record<string, string>>;
 const { values: options, positionals: sizes } = parseArgs({
   allowPositionals: true,
   options: {
-    server: { type: 'string', default: 'openbao-2.7.2' },
+    server: { type: 'string', multiple: true, default: ['vault-2.0.1', 'openbao-2.7.2'] },
     rounds: { type: 'string', default: '5' },
     save: { type: 'boolean', default: false },
   },
 });
-const flavor = flavorIdOf(options.server);
-const peer = [serverBinary('vault-2.0.1'), 'operator', 'raft', 'snapshot'];
+const peer = (flavor: FlavorId): string[] => [serverBinary(flavor), 'operator', 'raft', 'snapshot'];
 const ours = [process.execPath, fileURLToPath(new URL('snapshot-cli-program.mjs', import.meta.url))];
 
-for (const size of sizes.length > 0 ? sizes : ['155000x200', '14000x8000']) {
+for (const flavor of options.server.map(flavorIdOf))
+  for (const size of sizes.length > 0 ? sizes : ['100000x200', '14000x8000']) await measure(flavor, size);
+
+async function measure(flavor: FlavorId, size: string): Promise<void> {
   const [secrets = 0, valueBytes = 200] = size.split('x').map(Number);
   const snapshot = await benchFile({ flavor, secrets, valueBytes });
   const megabytes = (statSync(snapshot.file).size / 1e6).toFixed(0);
@@ -46,15 +49,16 @@ for (const size of sizes.length > 0 ? sizes : ['155000x200', '14000x8000']) {
   ]);
   printRow(['---', '--:', '--:', '--:']);
   await compare({
-    'vault operator raft snapshot inspect': () => run([...peer, 'inspect', snapshot.file]),
+    // `bao` has no such command.
+    'vault operator raft snapshot inspect': () => run([...peer('vault-2.0.1'), 'inspect', snapshot.file]),
     verifySnapshot: () => run([...ours, 'verify', snapshot.file]),
     'verifySnapshot, reads of 64 KiB': () => run([...ours, 'verify', snapshot.file, '65536']),
     inspectSnapshot: () => run([...ours, 'inspect', snapshot.file]),
   });
-  if (options.save) await compareSaving(snapshot);
+  if (options.save) await compareSaving(flavor, snapshot);
 }
 
-async function compareSaving({ file, shares, token }: BenchFile): Promise<void> {
+async function compareSaving(flavor: FlavorId, { file, shares, token }: BenchFile): Promise<void> {
   await using server = await startCluster({ flavor, timing: 'restore' });
   const { address } = server.first;
   const vault = new VaultClient({ address, token: (await initAndUnseal(server)).rootToken });
@@ -66,7 +70,10 @@ async function compareSaving({ file, shares, token }: BenchFile): Promise<void> 
     run([...command, 'save', saved], { VAULT_ADDR: address, VAULT_TOKEN: token }).finally(() =>
       rmSync(saved, { force: true }),
     );
-  await compare({ 'vault operator raft snapshot save': () => save(peer), saveSnapshot: () => save(ours) });
+  await compare({
+    [`${basename(serverBinary(flavor))} operator raft snapshot save`]: () => save(peer(flavor)),
+    saveSnapshot: () => save(ours),
+  });
 }
 
 /** Prints a row for each command, with how many times as fast as the first it is. */
