@@ -6,8 +6,8 @@ export type Crc32 = (bytes: Uint8Array, previous?: number) => number;
 
 const lanes = 8;
 
-/** `tables[n][byte]` is the remainder of `byte` followed by `n` zero bytes. */
-const tables: readonly Int32Array[] = /* @__PURE__ */ buildTables();
+/** `tables[n][byte]` is the remainder of `byte` followed by `n` zero bytes. Node has its own CRC, and needs none. */
+let tables: readonly Int32Array[] | undefined;
 
 function buildTables(): Int32Array[] {
   const first = new Int32Array(256);
@@ -26,6 +26,7 @@ function buildTables(): Int32Array[] {
 
 /** CRC-32 as gzip uses it (RFC 1952, section 8), computed eight bytes at a time. */
 export const crc32: Crc32 = (bytes, previous = 0) => {
+  tables ??= buildTables();
   const t0 = tables[0] as Int32Array;
   const t1 = tables[1] as Int32Array;
   const t2 = tables[2] as Int32Array;

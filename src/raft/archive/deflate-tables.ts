@@ -21,16 +21,19 @@ export const codeLengthOrder: Uint8Array = new Uint8Array([
   16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15,
 ]);
 
-/** The fixed Huffman codes, for blocks that do not define their own (RFC 1951, 3.2.6). */
-export const fixedLiterals: HuffmanCode = /* @__PURE__ */ requireCode(
-  huffmanCode(
-    Uint8Array.from({ length: 288 }, (_, at) => (at < 144 ? 8 : at < 256 ? 9 : at < 280 ? 7 : 8)),
-    false,
-  ),
-);
-export const fixedDistances: HuffmanCode = /* @__PURE__ */ requireCode(
-  huffmanCode(new Uint8Array(32).fill(5), false),
-);
+let fixed: readonly [HuffmanCode, HuffmanCode] | undefined;
+
+/**
+ * Returns the fixed Huffman codes, for blocks that do not define their own (RFC 1951, 3.2.6). They are built on first
+ * use, because every script that imports `./node` loads this file.
+ */
+export function fixedCodes(): readonly [literals: HuffmanCode, distances: HuffmanCode] {
+  fixed ??= [
+    requireCode(huffmanCode(new Uint8Array(288).fill(8).fill(9, 144, 256).fill(7, 256, 280), false)),
+    requireCode(huffmanCode(new Uint8Array(32).fill(5), false)),
+  ];
+  return fixed;
+}
 
 function requireCode(code: HuffmanCode | undefined): HuffmanCode {
   if (code === undefined) throw new Error('internal error: the fixed Huffman codes are invalid');
