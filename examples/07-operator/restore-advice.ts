@@ -18,7 +18,10 @@ export function withFlags(advice: string): string {
     .replace('call removeNode, and call addNode', 'remove it, and join it again (docs/members.md)')
     .replace('with addNode', 'as in docs/members.md')
     .replace('call planRecovery', 'follow docs/recovery.md')
-    .replace(/call "raft\.(promote|demote)" for ([^:]+?)(?=, (and|unless) )/, '$1 $2 (docs/restore.md)');
+    .replace(
+      /call "raft\.(promote|demote)" for ([^:]+?)(?=, (and|unless) )/,
+      '$1 $2 (docs/reference/recovery-steps.md#non-voters-after-a-restore)',
+    );
 }
 
 /** Returns a command of this program for the same nodes, quoted for a shell. */

@@ -167,7 +167,7 @@ audit file was moved since the backup, OpenBao stops. See docs/restore.md#audit-
         '',
         `${isUnconfirmed ? 'If it was, finish' : 'Finish'} the restore, also before an undo:`,
         ...numbered(steps),
-        `If you do without the rerun (docs/restore.md), delete ${markerPath(undoDir, point)}`,
+        `If you do without the rerun (docs/reference/recovery-steps.md#a-restore-was-interrupted), delete ${markerPath(undoDir, point)}`,
         ...undoLines,
       ],
     };

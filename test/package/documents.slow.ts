@@ -52,7 +52,7 @@ const given: Readonly<Record<string, string>> = {
   'docs/restore.md': `
     import type { ClusterNode } from '@org/vault-lifecycle/lifecycle';
     declare const nodes: [ClusterNode, ...ClusterNode[]];
-    declare const restart: (node: ClusterNode) => Promise<void>;`,
+    declare const restart: (node: ClusterNode) => Promise<void>, start: typeof restart;`,
   'docs/shamir.md': `
     declare const shares: readonly string[], holders: readonly string[];`,
   'docs/testing.md': `

@@ -18,4 +18,4 @@ export async function memberIdOf(
 /** A missing ID proves nothing about a node's data, because the caller may have passed the wrong one. */
 export const unlistedNodeAdvice: string =
   'Leave its data alone until you know its node_id, which is in its configuration or environment, or else in the file node-id of its data directory. ' +
-  'If the cluster lists that id at this server\'s address, run this again with it as "id". If not, see docs/reference/recovery-steps.md#a-duplicate-or-wrong-node_id';
+  'If the cluster lists that id at this server\'s address, run this again with it as "id". If not, see docs/reference/recovery-steps.md#an-unsealed-node-is-not-a-member';

@@ -307,7 +307,10 @@ it('the first call of docs/restore.md rejects a foreign snapshot and wrong share
   expect((await restore(own, mistyped(input))).err).toContain('SHARES_REJECTED');
   expect(await word()).toBe('damaged');
 
-  expect(await restore(own)).toMatchObject({ code: 0, out: 'applied []\n' });
+  expect(await restore(own)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/\.snap\napplied \[\]\n$/),
+  });
   expect(await word()).toBe('good');
 
   const { backups } = await listBackups(backupFolder(join(folder, 'backups/undo')));

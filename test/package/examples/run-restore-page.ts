@@ -33,6 +33,7 @@ export function restorePageIn(
     const vault = new VaultClient({ ...${JSON.stringify(options)}, token: process.env.VAULT_TOKEN });
     const nodes = vault.nodes.map((address, at) => ({ id: 'node' + (at + 1), vault: vault.withNode(address) }));
     const restart = ({ id }) => fetch('${restartUrl}/' + id);
+    const start = restart;
     ${programs[name]}`;
   return programIn(folder, contents);
 }

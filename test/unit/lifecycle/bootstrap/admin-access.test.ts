@@ -62,7 +62,7 @@ it('bootstrapCluster without a token for an initialized auto-unseal cluster sugg
   for (const plan of [{}, administrator()(everything)]) {
     expect(await messageFor(plan)).toMatch(/Only if the first run was killed.*never used.*data directory/);
     const keyStore = { ...envelopes, load: async () => ({ ...keys, root_token: '' }) };
-    expect(await messageFor({ ...plan, keyStore })).toMatch(/make-a-root-token$/);
+    expect(await messageFor({ ...plan, keyStore })).toMatch(/nobody-can-log-in$/);
   }
 });
 
