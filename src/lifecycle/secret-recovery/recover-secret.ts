@@ -5,6 +5,7 @@ import { readLive } from '../../secrets/folders/open-folder.ts';
 import { lifetimeOf } from '../../secrets/folders/write-copy.ts';
 import type { AnyKvSecret } from '../../secrets/kv/any-kv.ts';
 import { Kv2 } from '../../secrets/kv/kv2.ts';
+import { withOptionalCas } from '../../secrets/kv/kv2-settings.ts';
 import type { Kv2Metadata } from '../../secrets/routes.ts';
 import { unlessMissing } from '../../secrets/unless-missing.ts';
 import { bytesOf } from '../snapshot-reader/record-parsers.ts';
@@ -184,7 +185,7 @@ async function writeSettings(
   await kv.writeMetadata(
     to,
     { ...values, metadata_cas: metadata ? metadata.current_metadata_version : 0 },
-    { ...call, isCasOptional: true },
+    withOptionalCas(call),
   );
   return true;
 }

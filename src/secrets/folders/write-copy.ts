@@ -2,6 +2,7 @@ import { isVaultError } from '../../core/errors.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import type { Kv2 } from '../kv/kv2.ts';
+import { withOptionalCas } from '../kv/kv2-settings.ts';
 import type { Kv2Metadata } from '../routes.ts';
 
 /** The newest version of a secret, with the secret's metadata if its engine has version 2. */
@@ -38,7 +39,7 @@ export async function writeCopy(
   };
   // Nothing is sent for default settings, so that most copies need no permission to write metadata.
   if (Object.values(settings).some(Boolean))
-    await kv.writeMetadata(path, { ...settings, metadata_cas: 0 }, { ...call, isCasOptional: true });
+    await kv.writeMetadata(path, { ...settings, metadata_cas: 0 }, withOptionalCas(call));
   try {
     await kv.write(path, secret.data, { ...call, cas: before?.current_version ?? 0 });
   } catch (error) {
