@@ -3,6 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import type { SkippedLine } from '../../audit/log-parser.ts';
 import { ignoreMissing } from '../files/disk-file.ts';
+import { fileVersion } from '../files/file-version.ts';
 import { type FileIdentity, LogFile } from './log-file.ts';
 
 interface FoundFile {
@@ -65,7 +66,7 @@ export class RotatedFiles {
     const known: KnownFile[] = [];
     this.skipped = undefined;
     for (const file of found) {
-      const key = `${file.path} ${file.stats.ino} ${file.stats.size} ${file.stats.ctimeMs}`;
+      const key = `${file.path} ${fileVersion(file.stats)}`;
       const identity =
         !file.isLive && this.#identities.has(key) ? this.#identities.get(key) : await this.#identityOf(file);
       identities.set(key, identity);

@@ -1,5 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { fileVersion } from '../files/file-version.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
 import { decodePem, pemBlocks, readCertificate } from '../transport/pem.ts';
 import type { TrustedCertificate } from '../transport/tls-settings.ts';
@@ -81,7 +82,7 @@ function filesIn(folder: string): string[] {
 
 function versionOf(path: string): string {
   const stats = ifReadable(() => statSync(path, { throwIfNoEntry: false }));
-  return stats ? `${stats.ino} ${stats.size} ${stats.ctimeMs}` : '';
+  return stats ? fileVersion(stats) : '';
 }
 
 /** Returns `undefined` after a failure that may pass. */
