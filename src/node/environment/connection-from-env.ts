@@ -15,7 +15,7 @@ import type { ServerAddress } from './address-from-env.ts';
 import { type Environment, readSetting, type Setting } from './environment.ts';
 import { type FromEnvOptions, givenTls } from './given-options.ts';
 import { proxyFromEnv } from './proxy-from-env.ts';
-import { systemTrustField, withSystemTrust } from './system-trust.ts';
+import { systemCasOption, withSystemTrust } from './system-trust.ts';
 import { reloadableTls } from './tls-files.ts';
 
 /**
@@ -48,7 +48,7 @@ export function connectionFromEnv(
   const proxyOf = proxyFromEnv(environment);
   const proxies = origins.flatMap(origin => (origin.startsWith('unix:') ? [] : (proxyOf(origin) ?? [])));
   for (const { value, variable } of proxies) parseProxy(value, variable);
-  const trust = secure && tls?.ca === undefined && systemTrustField(environment);
+  const trust = secure && tls?.ca === undefined && systemCasOption(environment);
   if ((proxies[0] ?? headers ?? userinfo ?? useNodeHttp ?? maxSockets) === undefined)
     return { ...(tls && { tls }), ...trust };
   const open: OpenTransport = tls =>

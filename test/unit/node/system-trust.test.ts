@@ -15,6 +15,7 @@ import { findSystemCas } from '../../../src/node/environment/system-cas.ts';
 import { withSystemTrust } from '../../../src/node/environment/system-trust.ts';
 import { type OpenTransport, tlsReloaders } from '../../../src/node/transport/tls-reloaders.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { packageCopy } from '../../support/package-copy.ts';
 import { testFolder } from '../audit/logs.ts';
 import { bodyOf, loopback, whileTimePasses } from './loopback.ts';
 
@@ -80,6 +81,7 @@ test.each<[string, (options: VaultClientOptions) => VaultClientOptions]>([
   ['a spread', options => ({ ...options, timeoutMs: 10_000 })],
   ['Object.entries', options => Object.fromEntries(Object.entries(options)) as VaultClientOptions],
   ['structuredClone', structuredClone],
+  ['JSON', options => JSON.parse(JSON.stringify(options))],
 ])("a copy by %s trusts the system's CAs of its own environment", async (_, copy) => {
   const { environment, origin } = await serve();
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -89,10 +91,61 @@ test.each<[string, (options: VaultClientOptions) => VaultClientOptions]>([
     fromEnv({ ...environment, SSL_CERT_FILE: missing }),
   ];
   for (const options of trusting) {
-    expect(options).toEqual({ address: origin });
+    expect(options).toStrictEqual({ address: origin, systemCas: store });
     await new VaultClient(copy(options)).read('a');
   }
   await expect(new VaultClient(copy(doubting)).read('a')).rejects.toThrow('is not trusted');
+});
+
+test.each([
+  ['unset', {}],
+  ['empty', { SSL_CERT_FILE: '', SSL_CERT_DIR: '' }],
+  [
+    'denied by the runtime',
+    {
+      get SSL_CERT_FILE(): string {
+        throw new Error('Requires env access');
+      },
+    },
+  ],
+])('systemCas is undefined if its variables are %s', (_, environment) => {
+  const address = 'https://vault.test';
+  expect(fromEnv(environment, { address })).toStrictEqual({ address, systemCas: undefined });
+});
+
+test("an environment without variables trusts the system's store, and no CA of another environment", async () => {
+  const [inFile, inStore] = [await serve(), await serve(other.issue())];
+  replace(process, 'platform', 'darwin');
+  replace(tls, 'getCACertificates', () => [other.caPem]);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('SSL_CERT_FILE', bundle);
+  const options = fromEnv({ VAULT_ADDR: inStore.origin });
+  for (const copy of [options, structuredClone(options), { ...fromEnv(inFile.environment), ...options }]) {
+    expect((await new VaultClient(copy).read('a')).data).toEqual({});
+    await expect(new VaultClient({ ...copy, address: inFile.origin }).read('a')).rejects.toThrow(
+      'not trusted',
+    );
+  }
+});
+
+test("a client of another copy of the package trusts the system's CAs", async () => {
+  const copy = await packageCopy<typeof import('../../../src/index.ts')>('index.ts');
+  const vault = new copy.VaultClient({ ...fromEnv((await serve()).environment) });
+  expect((await vault.read('a')).data).toEqual({});
+});
+
+test('the systemCas of fromEnv causes no warning, and a flag in its place warns and adds no CA', async () => {
+  const { environment } = await serve();
+  replace(process, 'platform', 'darwin');
+  replace(tls, 'getCACertificates', () => [company.caPem]);
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => emitWarning.mockRestore());
+  const options = fromEnv(environment, fromEnv(environment));
+  await new VaultClient(options).read('a');
+  expect(emitWarning).not.toHaveBeenCalled();
+  const withFlag = { ...options, systemCas: false };
+  await expect(new VaultClient(withFlag).read('a')).rejects.toThrow('not trusted');
+  expect(String(emitWarning.mock.lastCall)).toContain('"systemCas" has no effect');
 });
 
 test("an https address from an option gets the system's CAs, although VAULT_ADDR needs none", async () => {
