@@ -1,11 +1,9 @@
 import { propertiesOf } from '../core/properties-of.ts';
-import { addedCheck } from '../http/request/added-check.ts';
+import { readForWarning } from '../http/ignore-failure.ts';
 import type { Call } from '../http/request/call.ts';
 import { isMeantToBeLimited } from '../http/response/inherited-policies.ts';
 import type { CallOptions, Requester } from '../routes.ts';
 import type { TokenCreateRequest } from './routes.ts';
-
-const maxLookupMs = 2000;
 
 /** Each client checks a role once, because a service may create many tokens, and a denied lookup is audited. */
 const checkedRoles = new WeakMap<Requester, Set<string | undefined>>();
@@ -19,19 +17,14 @@ export async function inheritedIdentityPolicies(
   request: Pick<TokenCreateRequest, 'policies' | 'no_parent'> | undefined,
   options: CallOptions & { readonly role?: string | undefined; readonly orphan?: boolean | undefined },
 ): Promise<unknown> {
-  const { role, orphan, signal } = options;
+  const { role, orphan, signal, timeoutMs } = options;
   const isOrphan = role === undefined && (orphan || request?.no_parent);
   if (isOrphan || !isMeantToBeLimited(request, role !== undefined)) return undefined;
   const checked = checkedRoles.get(vault) ?? new Set();
   if (checked.has(role)) return undefined;
   checkedRoles.set(vault, checked.add(role));
-  const timeoutMs = Math.min(options.timeoutMs ?? maxLookupMs, maxLookupMs);
-  const read = async (call: Call): Promise<Readonly<Record<string, unknown>>> => {
-    const reply = await vault
-      .send(addedCheck({ ...call, signal, timeoutMs, repeat: 'never' }))
-      .catch(() => undefined);
-    return propertiesOf(propertiesOf(reply?.body).data);
-  };
+  const read = async (call: Call): Promise<Readonly<Record<string, unknown>>> =>
+    propertiesOf((await readForWarning(vault, { ...call, signal, timeoutMs })).data);
   const { identity_policies } = await read({ route: 'GET /auth/token/lookup-self' });
   if (!identity_policies || role === undefined) return identity_policies;
   const settings = await read({ route: 'GET /auth/token/roles/{role}', params: { role } });

@@ -1,8 +1,9 @@
 import type { VaultClient } from '../client.ts';
-import { isVaultError, VaultError } from '../core/errors.ts';
+import { VaultError } from '../core/errors.ts';
 import { loginFailure } from '../core/login-failure.ts';
 import { sessionOf } from '../core/session-link.ts';
 import { runAtMost } from '../core/wait.ts';
+import { isNodeFailure } from '../http/ignore-failure.ts';
 
 /** The response of one node, or the error that its request failed with. */
 export type NodeResult<Value> =
@@ -74,9 +75,18 @@ export async function queryNode<Value>(
     const message = `${address}: no complete response within ${Math.round(timeoutMs)} ms`;
     return { address, error: explainTimeout(new VaultError('TIMEOUT', message, { retryable: true }), node) };
   } catch (error) {
-    if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
+    if (!isNodeFailure(error)) throw error;
     return { address, error };
   }
+}
+
+/** Like {@link queryNode}, for a response that a procedure can do without. Returns `undefined` if the node fails. */
+export async function optionalRequest<Value>(
+  node: VaultClient,
+  query: (node: VaultClient, call: NodeCall) => Promise<Value>,
+  signal: AbortSignal | undefined,
+): Promise<Value | undefined> {
+  return (await queryNode(node, query, { signal, nodeTimeoutMs: slowNodeTimeoutMs })).response;
 }
 
 /** A request that times out while it waits for a token says nothing about the node, unless logins hang too. */

@@ -2,12 +2,11 @@ import type { VaultClient } from '../client.ts';
 import { isVaultError, type VaultError } from '../core/errors.ts';
 import { sleep } from '../core/wait.ts';
 import type { ResponseError } from '../http/errors/error-from-response.ts';
-import { isBlocked } from '../http/errors/intermediary.ts';
+import { isBlocked } from '../http/ignore-failure.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 import { transportErrorCode } from '../http/transport.ts';
 import type { CallOptions } from '../routes.ts';
-import { optionalRequest } from './optional-request.ts';
-import { type NodeCall, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
+import { type NodeCall, optionalRequest, queryNode, slowNodeTimeoutMs } from './query-nodes.ts';
 
 /** The result of a check, or the error that blocked it. */
 export type CheckResult<Value> =

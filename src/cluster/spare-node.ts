@@ -10,7 +10,7 @@ import { addedCheck } from '../http/request/added-check.ts';
 import type { CallOptions } from '../routes.ts';
 import { mainFailure } from './node-failure.ts';
 import { describeNode, type NodeState } from './node-state.ts';
-import { optionalRequest } from './optional-request.ts';
+import { optionalRequest } from './query-nodes.ts';
 import { type CheckResult, runWithRetries, whyBlocked } from './run-check.ts';
 import {
   latestIndex,

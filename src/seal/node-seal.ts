@@ -1,6 +1,6 @@
 import type { VaultClient } from '../client.ts';
 import { type NodeState, readNode, roleOf } from '../cluster/node-state.ts';
-import { optionalRequest } from '../cluster/optional-request.ts';
+import { optionalRequest } from '../cluster/query-nodes.ts';
 import { isVaultError } from '../core/errors.ts';
 import type { SealStatus } from '../sys/routes.ts';
 

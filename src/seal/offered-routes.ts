@@ -1,5 +1,5 @@
 import { VaultError } from '../core/errors.ts';
-import { isBlocked } from '../http/errors/intermediary.ts';
+import { isBlocked } from '../http/ignore-failure.ts';
 import type { CallOptions } from '../routes.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { describeRequest } from '../../http/errors/describe-request.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import { uncached } from '../../http/request/uncached.ts';
 import type { ElapsedTime } from '../../renewal/elapsed-time.ts';
 import type { CertificateVersion } from './certificate-types.ts';

@@ -1,5 +1,5 @@
 /** Distinguishes the responses of proxies, gateways and load balancers from those of Vault. */
-import { isVaultError, type VaultError, type VaultErrorCode } from '../../core/errors.ts';
+import type { VaultError } from '../../core/errors.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { type TransportResponse, transportErrorCode } from '../transport.ts';
 
@@ -168,25 +168,4 @@ export function isUnmocked(
   if (error.code !== 'NETWORK') return error.status === 501 && error.errors?.length === 0; // nock 15
   const reason = transportErrorCode(error.cause) ?? String(propertiesOf(error.cause).message);
   return /^ERR_NOCK_NO_MATCH$|^UND_MOCK_ERR_MOCK_NOT_MATCHED$|\[MSW\]/.test(reason);
-}
-
-const blockedCodes: ReadonlySet<VaultErrorCode> = new Set<VaultErrorCode>([
-  'PERMISSION_DENIED',
-  'NOT_FOUND',
-  'UNSUPPORTED_BY_SERVER',
-  'PROTOCOL',
-  'REDIRECT_REFUSED',
-]);
-
-/** Returns whether a policy, a gateway or a mock blocks this path, so that retrying cannot help. */
-export function isBlocked(error: unknown): boolean {
-  return isVaultError(error) && (blockedCodes.has(error.code) ? !isGatewayFailure(error) : isUnmocked(error));
-}
-
-/**
- * A `catch` handler for an optional request: returns `undefined` if the path is blocked, and rethrows other
- * errors.
- */
-export function unlessBlocked(error: unknown): undefined {
-  if (!isBlocked(error)) throw error;
 }

@@ -3,7 +3,8 @@ import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
-import { isBlocked, isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
+import { isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
+import { isBlocked } from '../ignore-failure.ts';
 import { transportErrorCode } from '../transport.ts';
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;

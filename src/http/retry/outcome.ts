@@ -2,7 +2,7 @@
 
 import { amendError, withFailure } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { isBlocked } from '../errors/intermediary.ts';
+import { isBlocked } from '../ignore-failure.ts';
 import type { Call } from '../request/call.ts';
 import type { PreparedRequest } from '../request/prepare.ts';
 import { type Attempt, type AttemptError, mayHaveLostResponse } from './attempt.ts';

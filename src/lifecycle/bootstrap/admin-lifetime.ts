@@ -1,7 +1,7 @@
 import type { AppRoleApi } from '../../auth/approle.ts';
 import type { SecretIdInfo } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { howToGetRootToken } from './root-token-advice.ts';
 

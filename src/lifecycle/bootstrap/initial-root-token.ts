@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import { findRootTokens } from '../../seal/root-token/find-root-tokens.ts';
 import { revokedWithIt } from '../../seal/root-token/revoked-with-it.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';

@@ -1,7 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
-import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
+import { optionalRequest, queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { sleep } from '../../core/wait.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';

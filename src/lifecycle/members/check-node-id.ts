@@ -7,7 +7,7 @@ import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { hostAndPort } from '../../cluster/host-and-port.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
-import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { HaNode } from '../../sys/routes.ts';
 import { discardChallenge } from './join-challenge.ts';
@@ -41,7 +41,7 @@ export async function isRunningElsewhere(
 ): Promise<boolean> {
   if (member.leader) return true;
   const lastHeartbeat = async (): Promise<HaNode | undefined> =>
-    (await leader.sys.haStatus({ signal }).catch(unlessBlocked))?.find(
+    (await leader.sys.haStatus({ signal }).catch(undefinedIf(isBlocked)))?.find(
       one => one.cluster_address === `https://${member.address}`,
     );
   const first = await lastHeartbeat();

@@ -5,7 +5,7 @@ import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
-import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
@@ -149,7 +149,7 @@ export class JoinTracker {
     const nowMs = this.#node.vault.clock.monotonicMs();
     this.#unsealedSinceMs ??= nowMs;
     const waitedMs = nowMs - this.#unsealedSinceMs;
-    const state = await leader.raft.autopilot.state({ signal }).catch(unlessBlocked);
+    const state = await leader.raft.autopilot.state({ signal }).catch(undefinedIf(isBlocked));
     if (state === undefined) return true;
     const server = state.servers[id];
     // A new leader counts from its election until a member has reported its term.

@@ -3,7 +3,7 @@
  * a rekey, that keyring is an old one, so the node drops the shares and stays sealed.
  */
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { OnFailure } from '../../core/poll.ts';

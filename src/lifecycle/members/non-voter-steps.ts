@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { pollAtMost } from '../../core/poll.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 

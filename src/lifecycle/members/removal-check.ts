@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
 import type { AutopilotState, RaftConfiguration } from '../../raft/routes.ts';
 import type { CallOptions } from '../../routes.ts';
 
@@ -30,7 +30,7 @@ export function removalCheck(
     // A node that has just become a voter is still a non-voter in the state.
     promotable ||= state.servers[id]?.status === 'non-voter';
     if (!promotable) return status;
-    const configuration = await leader.raft.configuration(call).catch(unlessBlocked);
+    const configuration = await leader.raft.configuration(call).catch(undefinedIf(isBlocked));
     if (configuration === undefined) return status;
     if (configuration.servers.some(server => server.node_id === id && server.voter && !server.leader))
       await leader.raft.removePeer(id, call);

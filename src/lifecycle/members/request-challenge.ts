@@ -3,7 +3,7 @@ import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
 import type { WithSecrets } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
 
 /** Vault's `retry_join` fetches a new challenge every two seconds. */

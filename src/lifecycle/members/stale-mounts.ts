@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { sleep } from '../../core/wait.ts';
 
 type List = 'mounts' | 'auth';

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { toHex } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { leaderPrefix, rootKeyCopies } from '../../seal/key-generation/key-records.ts';

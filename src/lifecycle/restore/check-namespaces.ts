@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { forceWarning } from './key-change.ts';

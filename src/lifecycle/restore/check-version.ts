@@ -1,8 +1,9 @@
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest, undefinedIfRejected } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
+import { isRejection, undefinedIf } from '../../http/ignore-failure.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
 import { forceWarning } from './key-change.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
@@ -31,7 +32,7 @@ export async function checkVersion(
 ): Promise<VersionCheck> {
   const snapshotVersion = [...origin.versions].sort((one, other) => compareVersions(one, other, 3)).at(-1);
   if (snapshotVersion === undefined) return { product: origin.product };
-  const health = await leader.sys.health({ signal }).catch(undefinedIfRejected);
+  const health = await leader.sys.health({ signal }).catch(undefinedIf(isRejection));
   if (!health?.version) return { product: origin.product };
   const product = productOf(health);
   const { product: snapshotProduct = product } = origin;

@@ -1,6 +1,6 @@
 /** Some secrets engines keep state in other systems, which a restore does not roll back. */
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { readIfAllowed } from '../../cluster/read-if-allowed.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import type { MountTable } from '../../sys/routes.ts';

@@ -1,8 +1,8 @@
 import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
-import { undefinedIfRejected } from '../../cluster/optional-request.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { sleep } from '../../core/wait.ts';
+import { isRejection } from '../../http/ignore-failure.ts';
 import { chunksOf } from '../../raft/archive/byte-source.ts';
 import { parseSnapshotMeta, type SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
@@ -40,9 +40,10 @@ async function readOnce(
   leader: VaultClient,
   { signal, timeoutMs }: RestoreSnapshotOptions,
 ): Promise<ClusterState> {
-  const status = await leader.sys
-    .sealStatus({ signal })
-    .catch((error: VaultError) => undefinedIfRejected(error) ?? error);
+  const status = await leader.sys.sealStatus({ signal }).catch((error: unknown): VaultError => {
+    if (isRejection(error)) return error;
+    throw error;
+  });
   if (isVaultError(status)) return { failure: status };
   const { cluster_id: clusterId, type, n, t, storage_type } = status;
   let state = storage_type === 'raft' ? await download(leader, signal) : {};

@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
-import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { openFolder } from '../../secrets/folders/open-folder.ts';
 import { Kv1 } from '../../secrets/kv/kv1.ts';
@@ -40,12 +40,12 @@ export async function findEngine(
       ...location,
       kv,
       uuid,
-      config: kv instanceof Kv2 ? await kv.readConfig(call).catch(unlessBlocked) : undefined,
+      config: kv instanceof Kv2 ? await kv.readConfig(call).catch(undefinedIf(isBlocked)) : undefined,
     };
   } catch (error) {
     // Servers send the same response for a missing engine as for one that the token may not use.
     unlessDenied(error);
-    const mounts = await new MountsApi(vault).list(call).catch(unlessBlocked);
+    const mounts = await new MountsApi(vault).list(call).catch(undefinedIf(isBlocked));
     if (mounts === undefined || mount in mounts) throw error;
     for (const [path, { uuid }] of Object.entries(mounts)) {
       if (uuid === original.uuid && !isChosen)

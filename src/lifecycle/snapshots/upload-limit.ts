@@ -1,7 +1,7 @@
 /** A server reads an upload only for its listener's `http_read_timeout`, so a snapshot can outgrow its own restore. */
 
 import type { VaultClient } from '../../client.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { readIfAllowed } from '../../cluster/read-if-allowed.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { isVaultError } from '../../core/errors.ts';

@@ -1,6 +1,6 @@
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { VaultError } from '../../core/errors.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { type UpgradeRun, where } from './upgrade-run.ts';
 import { isEnterprise, isEnterpriseVariant } from './versions.ts';

@@ -3,7 +3,7 @@ import { onActiveNode } from '../../cluster/active-node.ts';
 import { longWait } from '../../cluster/long-wait.ts';
 import type { MemberState } from '../../cluster/match-members.ts';
 import { describeNode } from '../../cluster/node-state.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { expectSpare } from '../../cluster/spare-node.ts';
 import { VaultError } from '../../core/errors.ts';
 import { addedCheck } from '../../http/request/added-check.ts';

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
-import { optionalRequest } from '../../cluster/optional-request.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { pollUntil, type RecordFailure } from '../../core/poll.ts';
 import { addedCheck } from '../../http/request/added-check.ts';

@@ -2,7 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import { parseMark } from '../key-generation/key-mark.ts';
 import { compareKeys } from './compare-keys.ts';
 import { type ClusterKeys, type KeyStore, KeysExistError, keysExist } from './key-store.ts';

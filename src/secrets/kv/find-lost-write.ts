@@ -1,6 +1,6 @@
 import { VaultError } from '../../core/errors.ts';
 import { isSame, parseJson } from '../../core/json.ts';
-import { unlessBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
 import type { Kv2Secret, Kv2VersionInfo, SecretInput } from '../routes.ts';
 import type { CallTimer } from './call-timer.ts';
 import { isPatched } from './compare-data.ts';
@@ -91,7 +91,7 @@ async function hasOurData(
   // A later patch of other fields by another client also contains our values. Only the previous version shows
   // which patch created this one.
   const { version } = stored.metadata;
-  const previous = version > 1 ? await read(version - 1).catch(unlessBlocked) : undefined;
+  const previous = version > 1 ? await read(version - 1).catch(undefinedIf(isBlocked)) : undefined;
   return isPatched(previous?.secret.data ?? stored.data, sent, stored.data);
 }
 

@@ -1,7 +1,8 @@
 import { compareVersions } from '../../core/compare-versions.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
-import { isBlocked, isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { isGatewayFailure } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import { transportErrorCode } from '../../http/transport.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { isBlocked } from '../../http/errors/intermediary.ts';
+import { isBlocked } from '../../http/ignore-failure.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
 import { AnyKv } from '../kv/any-kv.ts';
 import { kvVersion } from '../kv/kv-version.ts';

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../../client.ts';
 import { isVaultError } from '../../../core/errors.ts';
 import { productOf } from '../../../core/product.ts';
-import { isBlocked } from '../../../http/errors/intermediary.ts';
+import { isBlocked } from '../../../http/ignore-failure.ts';
 import type { AuditDevice, AuditRequest } from '../../../sys/routes.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
 import { type BootstrapChange, slashed } from './change.ts';

@@ -1,5 +1,5 @@
 import { isVaultError } from '../../../core/errors.ts';
-import { isBlocked } from '../../../http/errors/intermediary.ts';
+import { isBlocked } from '../../../http/ignore-failure.ts';
 import { NotConvergedError } from '../../../seal/errors.ts';
 import type { BootstrapChange, Conflict, Subject } from './change.ts';
 

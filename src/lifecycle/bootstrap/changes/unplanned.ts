@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../../client.ts';
-import { isBlocked } from '../../../http/errors/intermediary.ts';
+import { isBlocked } from '../../../http/ignore-failure.ts';
 import type { RaftConfiguration } from '../../../raft/routes.ts';
 import { readShareDate } from '../../../seal/shares/share-date.ts';
 import type { MountTable } from '../../../sys/routes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { optionalRequest, undefinedIfRejected } from '../../../../src/cluster/optional-request.ts';
-import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
+import { optionalRequest } from '../../../../src/cluster/query-nodes.ts';
+import { InvalidInputError } from '../../../../src/core/errors.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { failure } from '../../../support/failure.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
@@ -60,10 +60,8 @@ it('a snapshot of Vault 1.x restores into OpenBao with force, and the report war
   expect(nextSteps.at(-1)).toContain('written by the other product');
 });
 
-it('undefinedIfRejected turns PERMISSION_DENIED into undefined, but neither it nor optionalRequest swallows an InvalidInputError', async () => {
+it('optionalRequest rethrows an InvalidInputError', async () => {
   const invalidInput = new InvalidInputError('query', 'is wrong');
-  expect(undefinedIfRejected(new VaultError('PERMISSION_DENIED', 'denied'))).toBeUndefined();
-  expect(() => undefinedIfRejected(invalidInput)).toThrow(invalidInput);
   const node = new ScriptedCluster('leader').client();
   await expect(optionalRequest(node, () => Promise.reject(invalidInput), undefined)).rejects.toBe(
     invalidInput,
