@@ -1,9 +1,9 @@
-import type { Clock } from '../../core/clock.ts';
-import { waitAtMost } from '../../core/wait.ts';
-import type { StoredKeys } from './choose-keys.ts';
-import type { ClusterKeys, KeyStore } from './key-store.ts';
-import { redactKeys } from './redact-keys.ts';
-import type { KeyStoreProblem } from './store-problem.ts';
+import type { Clock } from '../../../core/clock.ts';
+import { waitAtMost } from '../../../core/wait.ts';
+import type { StoredKeys } from '../choose-keys.ts';
+import type { ClusterKeys, KeyStore } from '../key-store.ts';
+import { redactKeys } from '../redact-keys.ts';
+import type { KeyStoreProblem } from '../store-problem.ts';
 
 /** The result of calling one store. */
 export interface StoreResult<Value> {
@@ -48,6 +48,11 @@ export function problemsOf(
       store,
       problem: timedOut ? 'did not respond in time' : redactKeys(error, ...keys),
     }));
+}
+
+/** Lists the stores that failed without their errors, which may quote keys that are unknown here. */
+export function failuresOf(results: readonly StoreResult<unknown>[], problem: string): KeyStoreProblem[] {
+  return results.filter(result => 'error' in result).map(({ store }) => ({ store, problem }));
 }
 
 export function foundIn(results: readonly StoreResult<ClusterKeys | undefined>[]): StoredKeys[] {
