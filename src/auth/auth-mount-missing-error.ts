@@ -6,8 +6,8 @@ export class AuthMountMissingError extends PermissionDeniedError {
   static override readonly vaultBrand: string = 'AuthMountMissingError';
   override readonly name: string = 'AuthMountMissingError';
 
-  constructor(refusal: ResponseErrorFields) {
+  constructor(denial: ResponseErrorFields) {
     const advice = 'there is no auth method at this mount; check "mount" and the namespace';
-    super('PERMISSION_DENIED', refusal, advice);
+    super('PERMISSION_DENIED', denial, advice);
   }
 }

@@ -60,8 +60,8 @@ export async function expectSilence<Result>(
   work: () => Promise<Result>,
 ): Promise<Result> {
   const watch = watchOf<SilenceWatch>(signal);
-  watch?.excuse(address, true);
-  return await work().finally(() => watch?.excuse(address, false));
+  watch?.expectSilence(address, true);
+  return await work().finally(() => watch?.expectSilence(address, false));
 }
 
 /** Runs `work`, during which it is normal for nodes not to respond for some seconds. */

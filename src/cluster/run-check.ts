@@ -51,7 +51,7 @@ export async function runCheck<Value>(
     } catch (error) {
       if (!isVaultError(error)) throw error;
       if (isBlocked(error)) return { blockedBy: error };
-      if (!isTurnedAway(error, node.clock.monotonicMs() - startedMs)) throw error;
+      if (!mayBeGatewayRejection(error, node.clock.monotonicMs() - startedMs)) throw error;
       control ??= await findServedRead(node, signal);
       if (control === undefined) throw error;
       // The number of reads varies, or a round-robin load balancer could send just the checks to a dead node.
@@ -100,7 +100,7 @@ export async function queryCheck<Value>(
 }
 
 /** Returns whether something in front of the server may have rejected the request. */
-function isTurnedAway(error: VaultError, elapsedMs: number): boolean {
+function mayBeGatewayRejection(error: VaultError, elapsedMs: number): boolean {
   const { unsent, hasServerEncoding } = error as Partial<ResponseError>;
   if (error.code === 'INVALID_REQUEST') return !hasServerEncoding;
   if (error.code !== 'NETWORK' || transportErrorCode(error.cause) === 'ETIMEDOUT') return false;

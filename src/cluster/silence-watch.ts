@@ -19,7 +19,7 @@ interface Silence {
   waits: number;
   /** It adds up over the requests that time out, because polls have shorter limits than `firstReportMs`. */
   elapsedMs: number;
-  isExcused: boolean;
+  isSilenceExpected: boolean;
   cancel?: () => void;
 }
 
@@ -56,8 +56,8 @@ export class SilenceWatch implements RequestWatch {
   }
 
   /** Sets whether the silence of a node is expected, as while its machine reboots. */
-  excuse(address: string, isExcused: boolean): void {
-    this.#node(address).isExcused = isExcused;
+  expectSilence(address: string, isSilenceExpected: boolean): void {
+    this.#node(address).isSilenceExpected = isSilenceExpected;
   }
 
   stop(): void {
@@ -72,15 +72,15 @@ export class SilenceWatch implements RequestWatch {
   ): AsyncGenerator<Uint8Array> {
     const node = this.#node(origin);
     try {
-      node.isExcused = true;
+      node.isSilenceExpected = true;
       for await (const chunk of chunks) {
-        node.isExcused = false;
+        node.isSilenceExpected = false;
         yield chunk;
-        node.isExcused = true;
+        node.isSilenceExpected = true;
         node.elapsedMs = 0;
       }
     } finally {
-      node.isExcused = false;
+      node.isSilenceExpected = false;
     }
   }
 
@@ -103,7 +103,7 @@ export class SilenceWatch implements RequestWatch {
   #tick(address: string, node: Silence): void {
     if (this.#isStopped) return;
     node.cancel = systemClock.schedule(tickMs, () => {
-      node.elapsedMs = node.isExcused ? 0 : node.elapsedMs + tickMs;
+      node.elapsedMs = node.isSilenceExpected ? 0 : node.elapsedMs + tickMs;
       this.#tick(address, node);
       if (this.expectsPause && node.elapsedMs === firstReportMs) return;
       if (node.elapsedMs % reportIntervalMs === firstReportMs)
@@ -112,7 +112,7 @@ export class SilenceWatch implements RequestWatch {
   }
 
   #node(address: string): Silence {
-    const node = this.#nodes.get(address) ?? { waits: 0, elapsedMs: 0, isExcused: false };
+    const node = this.#nodes.get(address) ?? { waits: 0, elapsedMs: 0, isSilenceExpected: false };
     this.#nodes.set(address, node);
     return node;
   }

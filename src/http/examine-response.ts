@@ -3,7 +3,7 @@ import type { Received } from './errors/intermediary.ts';
 import { addedCheck } from './request/added-check.ts';
 import { mergeHeaders } from './request/headers.ts';
 import { receive } from './response/receive.ts';
-import type { Inquiry } from './routing/gateway-routes.ts';
+import type { SuspectAttempt } from './routing/gateway-routes.ts';
 import { probeTimeoutMs } from './routing/probe.ts';
 
 /**
@@ -13,7 +13,7 @@ import { probeTimeoutMs } from './routing/probe.ts';
  */
 export async function examineResponse(
   { options, router }: Context,
-  attempt: Pick<Inquiry, 'request' | 'origin' | 'received' | 'outage'>,
+  attempt: Pick<SuspectAttempt, 'request' | 'origin' | 'received' | 'outage'>,
   clientHeaders: Readonly<Record<string, string>> | undefined,
 ): Promise<Received> {
   const { request, origin, received } = attempt;

@@ -18,7 +18,7 @@ export interface Hedge {
  */
 export function startHedge(
   request: PreparedRequest,
-  makeAttempts: (request: PreparedRequest) => Promise<Reply>,
+  runAttempts: (request: PreparedRequest) => Promise<Reply>,
   abandon: () => void,
   reachesLeader: boolean,
 ): Hedge {
@@ -26,7 +26,7 @@ export function startHedge(
   const controller = controllerLike(signal);
   const unsubscribe = signal && onAbort(signal, () => controller.abort(signal.reason));
   const call = { ...request.call, signal: controller.signal };
-  const reply = makeAttempts({ ...request, call }).finally(unsubscribe);
+  const reply = runAttempts({ ...request, call }).finally(unsubscribe);
   const hedge: Hedge = { reply, hasFailed: false, cancel: () => controller.abort() };
   reply.then(abandon, (error: unknown) => {
     // After any other failure, the overdue attempt may still succeed. It may have taken the last use of the token.

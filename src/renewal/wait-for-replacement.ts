@@ -4,7 +4,7 @@ import { never, type RenewalState } from './state.ts';
 export const useMs = 60_000;
 
 /** After this time, a replacement is presumed stuck, and callers get the credentials that still work. */
-const patienceMs = 5000;
+const waitLimitMs = 5000;
 
 /** Two readings of one expiry differ by less than this, although they come from different clocks. */
 const toleranceMs = 1000;
@@ -26,7 +26,7 @@ export class ReplacementWait {
     }
     if (Math.abs(expiresMs - this.#expiresMs) > toleranceMs) {
       this.#expiresMs = expiresMs;
-      this.#untilMs = nowMs + patienceMs;
+      this.#untilMs = nowMs + waitLimitMs;
     }
     return Math.max(0, this.#untilMs - nowMs);
   }

@@ -16,7 +16,7 @@ interface Caller {
 export type Send = <Result>(request: (asCaller?: InContext) => Promise<Result>) => Promise<Result>;
 
 /** How long `ready` waits for a request with its caller's token, if it could return the last credentials instead. */
-export const fallbackPatienceMs = 2000;
+export const fallbackWaitMs = 2000;
 
 /** After this time, which is also the default timeout of `ready`, the retries of a `reissue` are background work. */
 const reissueOfferMs = 30_000;

@@ -18,7 +18,7 @@ const maxDelayMs = 5000;
 /** A process that ends within this time leaves a wrapping token that it did not need for the next one. */
 const unreadDelayMs = 5000;
 
-interface Surroundings {
+interface FollowerContext {
   /** The client for logins. */
   readonly vault: Requester;
   readonly clock: Clock;
@@ -37,12 +37,12 @@ type Step = 'unwrapNew' | 'unwrapPending';
  */
 export class DeliveryFollower {
   readonly #source: WrappedSource;
-  readonly #session: Surroundings;
+  readonly #session: FollowerContext;
   /** Cancels the attempt that is scheduled or running. */
   readonly #cancel: { [Name in Step]?: (() => void) | undefined } = {};
   #lastMessage: string | undefined;
 
-  constructor(source: WrappedSource, session: Surroundings) {
+  constructor(source: WrappedSource, session: FollowerContext) {
     this.#source = source;
     this.#session = session;
   }

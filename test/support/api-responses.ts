@@ -15,12 +15,12 @@ export function responseSchemas(): Schemas {
     const { engine, verb, path } = partsOf(name);
     const operation = `Engines['${engine}']['${verb}']['${path}']['gives'], '${path}'`;
     return [
-      `'${name}': AnswerWith<${operation}, undefined>;`,
-      `'${name} wrapped': AnswerWith<${operation}, string>;`,
+      `'${name}': ResponseWith<${operation}, undefined>;`,
+      `'${name} wrapped': ResponseWith<${operation}, string>;`,
     ];
   });
   return deriveSchemas(`
-    import type { AnswerWith } from './src/api/wrapped-answer.ts';
+    import type { ResponseWith } from './src/api/wrapped-response.ts';
     import type { Engines } from './src/api/index.ts';
     declare module './src/api/index.ts' { interface TypeOptions { exact: true } }
     export interface Subject { ${members.join('\n')} }`);

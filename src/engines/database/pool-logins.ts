@@ -20,8 +20,8 @@ export interface PoolLogin {
 
 const firstDelayMs = 50;
 const maxDelayMs = 1000;
-const firstPatienceMs = 60_000;
-const maxPatienceMs = 480_000;
+const firstWaitLimitMs = 60_000;
+const maxWaitLimitMs = 480_000;
 
 /**
  * Decides which credentials a pool uses. New ones replace the old ones only when the database has accepted
@@ -127,9 +127,9 @@ export class PoolLogins {
     login.rejectedMs ??= nowMs;
     // If several users in a row never log in, each gets twice as long, so that a replica that lags by minutes
     // catches up with one of them.
-    const patienceMs =
-      this.#failedReplacements === 0 ? 0 : firstPatienceMs * 2 ** (this.#failedReplacements - 1);
-    if (nowMs - login.rejectedMs < Math.min(patienceMs, maxPatienceMs)) return;
+    const waitLimitMs =
+      this.#failedReplacements === 0 ? 0 : firstWaitLimitMs * 2 ** (this.#failedReplacements - 1);
+    if (nowMs - login.rejectedMs < Math.min(waitLimitMs, maxWaitLimitMs)) return;
     if (this.source.reissue() && login !== old) this.#failedReplacements++;
   }
 

@@ -9,7 +9,7 @@ import {
 import type { PreparedRequest } from '../request/prepare.ts';
 
 /** An attempt whose response may have come from a gateway, with the means to find out. */
-export interface Inquiry {
+export interface SuspectAttempt {
   readonly request: PreparedRequest;
   readonly origin: string;
   readonly received: Received;
@@ -69,21 +69,21 @@ export class GatewayRoutes {
   }
 
   /** Settles a response that is `unclear` or `no-route`. */
-  async examine(inquiry: Inquiry): Promise<Responder> {
-    const { request, origin, received, outage } = inquiry;
+  async examine(suspect: SuspectAttempt): Promise<Responder> {
+    const { request, origin, received, outage } = suspect;
     const key = keyOf(request, origin);
     const shape = shapeOf(received);
     if (this.#blocked.get(key) === shape) return 'no-route';
     const isClear = received.responder === 'no-route';
     const hasWorked = request.isPinned ? this.#servers.has(origin) : this.#servers.size > 0;
-    const status = isClear && !hasWorked ? undefined : await inquiry.get(sealStatus);
+    const status = isClear && !hasWorked ? undefined : await suspect.get(sealStatus);
     // The route may have come back since the response, which would mislead the checks below.
     const isKnownOutage = outage === shape;
-    if (!isClear && !isKnownOutage && !(await isGatewaysOwn(inquiry, status, this.#servers.has(origin))))
+    if (!isClear && !isKnownOutage && !(await isGatewaysOwn(suspect, status, this.#servers.has(origin))))
       return 'vault';
 
-    let isLost = hasWorked ? await this.#isLost(inquiry, status) : undefined;
-    if (isLost === undefined && (await inquiry.isOnlyOneUnrouted())) isLost = true;
+    let isLost = hasWorked ? await this.#isLost(suspect, status) : undefined;
+    if (isLost === undefined && (await suspect.isOnlyOneUnrouted())) isLost = true;
     if (isLost) this.#outages.set(origin, shape);
     else this.#outages.delete(origin);
     if (isLost || isKnownOutage) return 'lost-route';
@@ -95,7 +95,10 @@ export class GatewayRoutes {
   }
 
   /** Returns whether a path that has worked fails too, or `undefined` if that cannot be tested. */
-  async #isLost({ request, get }: Inquiry, status: Received | undefined): Promise<boolean | undefined> {
+  async #isLost(
+    { request, get }: SuspectAttempt,
+    status: Received | undefined,
+  ): Promise<boolean | undefined> {
     if (status === undefined) return undefined;
     if (status.responder === 'vault') return false;
     const [path, served] =
@@ -115,7 +118,7 @@ export class GatewayRoutes {
 
 /** Returns whether an address gives the same 2xx to requests that Vault would respond to differently. */
 async function isGatewaysOwn(
-  { request, received, get }: Inquiry,
+  { request, received, get }: SuspectAttempt,
   status: Received | undefined,
   hasServed: boolean,
 ): Promise<boolean> {

@@ -4,7 +4,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
 import { isBlocked } from '../../http/ignore-failure.ts';
 import { findRootTokens } from '../../seal/root-token/find-root-tokens.ts';
-import { revokedWithIt } from '../../seal/root-token/revoked-with-it.ts';
+import { revocationWarning } from '../../seal/root-token/revocation-warning.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import type { KnownKeys } from './known-keys.ts';
 
@@ -49,7 +49,7 @@ export async function checkInitialToken(run: BootstrapRun, vault: VaultClient): 
       rootTokenRevoked: left.length === 0,
       nextSteps: left.map(
         ({ accessor, createdAt }) =>
-          `a root token of ${createdAt.toISOString()} is still valid, and may be the one that init created. Revoke it with auth.token.revokeAccessor('${accessor}'). ${revokedWithIt}`,
+          `a root token of ${createdAt.toISOString()} is still valid, and may be the one that init created. Revoke it with auth.token.revokeAccessor('${accessor}'). ${revocationWarning}`,
       ),
     };
   } catch (error) {

@@ -231,8 +231,8 @@ export class StepRunner {
       const following = await this.#following(others, limitMs);
       // Restarted nodes that are locked out form the next quorum, and only further restarts get them there. Halfway
       // through an even number of voters, neither side has a leader.
-      const excused = following.length === 0 && this.#restarted.length > 0 ? others : this.#restarted;
-      const lockedOut = result.replaced.raftTls ? await readNodes(this.#context, excused) : [];
+      const expectedSilent = following.length === 0 && this.#restarted.length > 0 ? others : this.#restarted;
+      const lockedOut = result.replaced.raftTls ? await readNodes(this.#context, expectedSilent) : [];
       const working = [address, ...following, ...addressesOf(lockedOut.filter(isUnsealed))];
       return quorumRisk({ ...members, servers }, working, address, 'It was not restarted');
     };

@@ -6,7 +6,7 @@ import { prefixOf } from './index-snapshot.ts';
 import { decryptRecord } from './keyring.ts';
 import type { Namespaces } from './namespaces.ts';
 import type { RecordReader } from './record-reader.ts';
-import type { ProveOptions, ShutRecords, SnapshotProof } from './snapshot-types.ts';
+import type { ProveOptions, SnapshotProof, UnreadableRecords } from './snapshot-types.ts';
 import { rootKeyRecord } from './unlock.ts';
 
 /** The records that a server may store without encrypting them with its keyring. */
@@ -19,7 +19,7 @@ export async function prove(
   { onProgress }: ProveOptions,
 ): Promise<SnapshotProof> {
   const counts = { records: 0, opened: 0, outsideKeyring: 0 };
-  const byName = new Map<string, ShutRecords>();
+  const byName = new Map<string, UnreadableRecords>();
   for await (const entries of reader.scan('')) {
     for (const outcome of await Promise.all(entries.map(entry => tryRecord(entry, namespaces)))) {
       counts.records++;
@@ -45,7 +45,7 @@ export async function prove(
 async function tryRecord(
   { key, value }: SnapshotEntry,
   { all }: Namespaces,
-): Promise<'opened' | 'outsideKeyring' | Omit<ShutRecords, 'records'>> {
+): Promise<'opened' | 'outsideKeyring' | Omit<UnreadableRecords, 'records'>> {
   const prefix = prefixOf(key);
   const name = key.slice(prefix.length);
   const { path: namespace, keyring, parentKeyring } = all.get(prefix) ?? {};
@@ -68,7 +68,7 @@ async function tryRecord(
   return outsideKeyring.test(name) ? 'outsideKeyring' : { name: key, namespace, reason: 'unknown-layout' };
 }
 
-function stepFor({ reason, namespace }: ShutRecords): string {
+function stepFor({ reason, namespace }: UnreadableRecords): string {
   switch (reason) {
     case 'sealed-namespace':
       return `the namespace ${namespace} has a seal of its own: pass its shares in "namespaceShares"`;

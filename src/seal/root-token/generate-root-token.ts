@@ -11,7 +11,7 @@ import { findWorkingShares } from '../shares/find-working-shares.ts';
 import type { ShareIntake } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
-import { revokedWithIt } from './revoked-with-it.ts';
+import { revocationWarning } from './revocation-warning.ts';
 import { type GenerateRootOptions, generateRootOptions, RootAttempt } from './root-attempt.ts';
 
 const where = 'generateRootToken';
@@ -89,7 +89,7 @@ export async function generateRootToken(
   notify(onEvent, {
     type: 'step',
     step: 'root-token-made',
-    detail: `revoke it when the job is done. ${revokedWithIt}`,
+    detail: `revoke it when the job is done. ${revocationWarning}`,
   });
   return token;
 }

@@ -7,7 +7,7 @@ import { abortedError } from '../../core/on-abort.ts';
 import { Deadline } from '../../core/poll.ts';
 import { timeoutClock } from '../../core/timeout-clock.ts';
 import { sleep, type WaitOptions, waitAtMost, waitFor } from '../../core/wait.ts';
-import { revokedWithIt } from './revoked-with-it.ts';
+import { revocationWarning } from './revocation-warning.ts';
 import { TokenCount } from './token-count.ts';
 
 export interface RevocationOptions {
@@ -152,15 +152,15 @@ class Revocation {
   #unfinished(code: 'ABORTED' | 'NOT_CONVERGED', error: unknown, cause: unknown): VaultError {
     const accessor = this.#accessor || this.#tokens.ownAccessor;
     const token = `the root token${accessor === '' ? '' : ` (accessor ${accessor})`}`;
-    const hasFallen = this.#tokens.progress.done > 0;
-    const outlook = hasFallen
+    const hasProgressed = this.#tokens.progress.done > 0;
+    const outlook = hasProgressed
       ? 'Its revocation appears to be in progress, and goes on without this call'
       : 'If the server has received the request, the revocation goes on';
     const state =
       this.#isSlow || (code === 'ABORTED' && this.#requests.length > 0)
         ? `${token} may still be valid. ${outlook}. Check with findRootTokens, and revoke it again if it is left`
         : `${token} could not be revoked and is still valid; find it with findRootTokens and revoke it`;
-    const message = `${this.#where}: ${state} (${messageOf(error)})${hasFallen ? '' : `. ${revokedWithIt}`}`;
+    const message = `${this.#where}: ${state} (${messageOf(error)})${hasProgressed ? '' : `. ${revocationWarning}`}`;
     return new VaultError(code, message, { cause: this.#options.earlier ?? cause });
   }
 }

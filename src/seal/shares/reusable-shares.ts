@@ -11,7 +11,7 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
   readonly #taken: KeyShare[] = [];
   #pendingRead: Promise<void> | undefined;
   #ended = false;
-  #isAskingAgain = false;
+  #isPromptingAgain = false;
   #readers = 0;
 
   constructor(source: AsyncIterable<KeyShare>) {
@@ -45,25 +45,25 @@ export class ReusableShares implements AsyncIterable<KeyShare> {
 
   async close(): Promise<void> {
     this.#taken.length = 0;
-    if (this.#ended && !this.#isAskingAgain) return;
+    if (this.#ended && !this.#isPromptingAgain) return;
     this.#ended = true;
     const closed = Promise.resolve(this.#iterator.return?.()).catch(() => {});
     // A source that is waiting for input closes only after it gets some, so its closing is not awaited.
-    if (this.#pendingRead === undefined && !this.#isAskingAgain) await closed;
+    if (this.#pendingRead === undefined && !this.#isPromptingAgain) await closed;
   }
 
   async #askSkipped(taken: readonly TakenShare[]): Promise<HeldShare | undefined> {
-    this.#isAskingAgain = true;
+    this.#isPromptingAgain = true;
     const held = await prompterOf(this.#iterator)?.askSkipped(taken);
-    this.#isAskingAgain = false;
+    this.#isPromptingAgain = false;
     if (held !== undefined) this.#taken.push(held);
     return held;
   }
 
   async #retype(retype: Retype): Promise<readonly HeldShare[]> {
-    this.#isAskingAgain = true;
+    this.#isPromptingAgain = true;
     const entered = (await prompterOf(this.#iterator)?.retype(retype)) ?? [];
-    this.#isAskingAgain = false;
+    this.#isPromptingAgain = false;
     for (const [at, earlier] of (this.#taken as HeldShare[]).entries())
       this.#taken[at] = entered.find(({ holder }) => holder === earlier.holder) ?? earlier;
     return entered;

@@ -36,11 +36,11 @@ export class NodeWatcher {
     responded: connection => this.#evidence.responded(connection),
     closed: cause => {
       this.#evidence.closed(cause);
-      this.#hurry.abort();
+      this.#pollNow.abort();
     },
   };
   /** Aborted when the next poll should not wait for the interval. */
-  #hurry = new AbortController();
+  #pollNow = new AbortController();
   #polledMs = 0;
   /** True from an unsealed state until a sealed process has shown that it is not shutting down. */
   #mayBeShuttingDown = false;
@@ -55,12 +55,12 @@ export class NodeWatcher {
   async poll(signal: AbortSignal | undefined): Promise<Observation> {
     const clock = this.#clock;
     const evidence = this.#evidence;
-    this.#hurry = new AbortController();
+    this.#pollNow = new AbortController();
     this.#polledMs = clock.monotonicMs();
     const poll = await pollNode(this.#node, { signal, connectionWatch: this.#connectionWatch });
     const wasDown = evidence.record(poll, this.#polledMs, clock.monotonicMs());
     // A timeout closes the connection, and a restart leaves no trace until there is a new one.
-    if (evidence.needsConfirmation || poll.outcome === 'unresponsive') this.#hurry.abort();
+    if (evidence.needsConfirmation || poll.outcome === 'unresponsive') this.#pollNow.abort();
     let state: Observation['state'] = wasDown ? 'down' : 'unknown';
     if (poll.outcome === 'unsealed') {
       state = 'unsealed';
@@ -74,7 +74,7 @@ export class NodeWatcher {
   markUnsealed(): void {
     this.#recordUnsealed();
     // Unsealing took time. After a full interval more, a restart's close would pass for an idle timeout.
-    this.#hurry.abort();
+    this.#pollNow.abort();
   }
 
   #recordUnsealed(): void {
@@ -88,8 +88,8 @@ export class NodeWatcher {
    * next poll finds a restarting node down, or opens a new connection to a running one.
    */
   async untilNextPoll(intervalMs: number, signal: AbortSignal): Promise<void> {
-    const hurried = eitherSignal(this.#hurry.signal, signal);
-    const isComplete = await this.#sleep(intervalMs, hurried.signal).finally(hurried.unsubscribe);
+    const wakeUp = eitherSignal(this.#pollNow.signal, signal);
+    const isComplete = await this.#sleep(intervalMs, wakeUp.signal).finally(wakeUp.unsubscribe);
     if (isComplete) return;
     // Without this minimum, a peer that closes every connection would be polled in a busy loop.
     const leftMs = this.#polledMs + Math.min(intervalMs, quickIntervalMs) - this.#clock.monotonicMs();
@@ -106,7 +106,7 @@ export class NodeWatcher {
     // connection.
     const isInDoubt = shuttingDown === 'maybe' || this.#evidence.hasLostConnection;
     if (isInDoubt && clock.monotonicMs() - this.#sealedSinceMs < exitWaitMs) {
-      this.#hurry.abort();
+      this.#pollNow.abort();
       return 'unknown';
     }
     this.#mayBeShuttingDown = false;

@@ -40,7 +40,7 @@ interface Poll {
 }
 
 /** How many versions a watch looks back while the metadata cannot tell it which ones still exist. */
-const maxBlindVersions = 100;
+const maxVersionsWithoutMetadata = 100;
 
 /** Remembers the last state of one secret, and finds the states that came after it. */
 export class SecretChanges {
@@ -89,7 +89,7 @@ export class SecretChanges {
       this.#created = versions.created;
     }
     const top = state?.metadata?.version ?? versions?.current?.version ?? this.#floor;
-    const oldest = versions?.oldest ?? (this.#hasReadMetadata ? top - maxBlindVersions : top);
+    const oldest = versions?.oldest ?? (this.#hasReadMetadata ? top - maxVersionsWithoutMetadata : top);
     for (let version = latestOnly ? top : Math.max(this.#floor + 1, oldest); version < top; version++) {
       const between = await unlessMissing(this.#kv2.get(path, { ...call, version }));
       this.#floor = version;

@@ -17,7 +17,7 @@ const hourMs = 3_600_000;
  * Creates an authority and a certificate for these names, both with P-256 keys and valid for a month. Nothing is
  * written to disk, and the authority signs nothing else.
  */
-export function makeCertificate(names: readonly string[]): GeneratedCertificate {
+export function generateCertificate(names: readonly string[]): GeneratedCertificate {
   const authority = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const server = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const signer = { name: distinguishedName('vault-fake authority'), key: authority.privateKey };

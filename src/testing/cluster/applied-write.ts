@@ -12,12 +12,13 @@ export function appliedWrite(node: FakeNode): number {
   const now = world.clock.now();
   if (state.appliedAt === undefined) {
     const { newest } = changes;
-    const isUnderWay = newest !== undefined && !newest.known && now - newest.atMs < world.timing.standbyLagMs;
-    return isUnderWay && newest.by !== node.id ? newest.from : store.writes;
+    const isReplicating =
+      newest !== undefined && !newest.known && now - newest.atMs < world.timing.standbyLagMs;
+    return isReplicating && newest.by !== node.id ? newest.from : store.writes;
   }
   if (!state.fed) return state.appliedAt;
   const byCount = state.lag > 0 ? changes.endedBy(store.writes - state.lag) : store.writes;
-  const byTime = state.lagMs > 0 ? changes.madeBy(now - state.lagMs) : store.writes;
+  const byTime = state.lagMs > 0 ? changes.lastWriteAt(now - state.lagMs) : store.writes;
   state.appliedAt = Math.max(state.appliedAt, Math.min(byCount, byTime));
   return state.appliedAt;
 }

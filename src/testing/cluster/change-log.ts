@@ -57,7 +57,7 @@ export class ChangeLog {
   }
 
   /** The last write that had been made at this time, or 0. */
-  madeBy(timeMs: number): number {
+  lastWriteAt(timeMs: number): number {
     return this.#batches.findLast(batch => batch.atMs <= timeMs)?.write ?? 0;
   }
 

@@ -31,12 +31,12 @@ export function reportedVersion({ facts, group, id, isActive, state, world }: Fa
 /** Called after a write to a mount. A standby of OpenBao that lacks its plugin panics when it applies the write. */
 export function crashStandbysWithout({ type }: Mount, { facts, group, world }: FakeNode): void {
   if (!hasStandbyReads(world) || facts.lacksPlugins.includes(type)) return;
-  const doomed = world.nodes.filter(
+  const crashing = world.nodes.filter(
     node =>
       node.state.flavor !== facts.flavor &&
       node.group === group &&
       node.state.fed &&
       node.facts.lacksPlugins.includes(type),
   );
-  for (const node of doomed) node.kill();
+  for (const node of crashing) node.kill();
 }

@@ -1,12 +1,12 @@
 import { InvalidInputError } from '../../core/errors.ts';
 
 /** Creates the error for a call to a disposed fake. `where` names the function that was called. */
-export type WhyGone = (where: string) => InvalidInputError;
+export type DisposedErrorFactory = (where: string) => InvalidInputError;
 
 /** Tracks whether a fake was disposed, and notifies everything that is pending when that happens. */
 export class Life {
   #over = false;
-  readonly #listeners = new Set<(why: WhyGone) => void>();
+  readonly #listeners = new Set<(why: DisposedErrorFactory) => void>();
 
   /**
    * Settles when an asynchronous `seed` has finished. Requests wait for it.
@@ -33,12 +33,12 @@ export class Life {
   }
 
   /** Returns the error for a call to a disposed fake, or `undefined` if the fake was not disposed. */
-  refusal(where: string): InvalidInputError | undefined {
+  errorIfDisposed(where: string): InvalidInputError | undefined {
     return this.#over ? disposedError(where) : undefined;
   }
 
   /** Calls `listener` when the fake is disposed. Returns a function that unsubscribes it. */
-  onEnd(listener: (why: WhyGone) => void): () => void {
+  onEnd(listener: (why: DisposedErrorFactory) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }

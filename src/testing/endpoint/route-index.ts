@@ -97,8 +97,8 @@ export class RouteIndex {
     const end = relative.indexOf('/');
     const first = end === -1 ? relative : relative.slice(0, end);
     return (
-      lookIn(this.#byFirst.get(first), relative, operation) ??
-      lookIn(this.#byFirst.get('{'), relative, operation) ?? { kind: 'no-path' }
+      findIn(this.#byFirst.get(first), relative, operation) ??
+      findIn(this.#byFirst.get('{'), relative, operation) ?? { kind: 'no-path' }
     );
   }
 
@@ -148,7 +148,7 @@ function withFieldsOf(endpoint: Endpoint, flavor: FakeFlavor): Endpoint {
   return { ...endpoint, fields: Object.fromEntries(own) };
 }
 
-function lookIn(
+function findIn(
   patterns: readonly Pattern[] | undefined,
   relative: string,
   operation: Operation,

@@ -15,13 +15,13 @@ export function newRsaKey(bits: number, random: Random): string {
   const name = `${bits} ${seed}`;
   const known = cache.get(name);
   if (known !== undefined) return known;
-  const pem = makeKey(bits, seededRandom(name));
+  const pem = generateKeyPem(bits, seededRandom(name));
   if (cache.size >= kept) cache.delete(cache.keys().next().value as string);
   cache.set(name, pem);
   return pem;
 }
 
-function makeKey(bits: number, random: Random): string {
+function generateKeyPem(bits: number, random: Random): string {
   const first = newPrime(bits / 2, random);
   let second = newPrime(bits / 2, random);
   while (second === first) second = newPrime(bits / 2, random);

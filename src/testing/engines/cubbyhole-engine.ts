@@ -24,10 +24,10 @@ function wrappedResponse({
 }: Call<unknown, { path: string }>): LogicalResponse | undefined {
   if (params.path !== 'response') return undefined;
   const wrapped = core.root.get<{ readonly body: string }>(`sys/wrapping/${caller.id}`);
-  return wrapped && { data: { response: wrapped.body }, warnings: [oldWay] };
+  return wrapped && { data: { response: wrapped.body }, warnings: [deprecationWarning] };
 }
 
-const oldWay =
+const deprecationWarning =
   "Reading from 'cubbyhole/response' is deprecated. Please use sys/wrapping/unwrap to unwrap responses, as it provides additional security checks and other benefits.";
 
 const routes = endpoints({

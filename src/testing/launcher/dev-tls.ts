@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeCertificate } from '../adapters/certificate.ts';
+import { generateCertificate } from '../adapters/certificate.ts';
 import type { TlsFiles } from '../adapters/tls-files.ts';
 import { createFolder } from './create-folder.ts';
 
@@ -12,7 +12,7 @@ export interface DevTls {
 }
 
 /** The files of `-dev-tls`: `vault-ca.pem`, `vault-cert.pem`, `vault-key.pem`. */
-export function makeDevTls(folder: string | undefined, names: readonly string[]): DevTls {
+export function createDevTls(folder: string | undefined, names: readonly string[]): DevTls {
   if (folder !== undefined) createFolder(folder);
   const place = folder ?? mkdtempSync(join(tmpdir(), 'vault-tls'));
   const local = [
@@ -24,7 +24,7 @@ export function makeDevTls(folder: string | undefined, names: readonly string[])
     '127.0.0.1',
     '::1',
   ];
-  const { caPem, certPem, keyPem } = makeCertificate([...new Set([...local, ...names])]);
+  const { caPem, certPem, keyPem } = generateCertificate([...new Set([...local, ...names])]);
   const caFile = join(place, 'vault-ca.pem');
   const generated = [
     [caFile, caPem],

@@ -66,7 +66,7 @@ function capabilities(call: Pick<Call, 'core'>, entry: TokenEntry, input: PathsI
   };
   const paths = requestedPaths(input);
   if (paths.includes('')) throw multiErrorResponse('missing path', 400);
-  if (isUsedUp(entry) || core.of(entry.namespace).identity.isBarred(entry.entity_id))
+  if (isUsedUp(entry) || core.of(entry.namespace).identity.isDenied(entry.entity_id))
     throw multiErrorResponse('invalid token', 400);
   const data = anyNames<Json>();
   for (const path of paths) data[path] = capabilitiesAt(path.replace(/^\//, ''));

@@ -64,7 +64,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
   let strings = 0;
   let memory = 0;
 
-  const reckon = (bytes: number): void => {
+  const countMemory = (bytes: number): void => {
     memory += bytes;
     if (memory > estimate.limits && dialect !== 'vault') throw tooMuchMemory;
   };
@@ -129,7 +129,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
     decoded = from === start ? text.slice(start, at) : decoded + text.slice(from, at);
     at++;
     checkLength(decoded, dialect);
-    reckon(estimate.string + decoded.length);
+    countMemory(estimate.string + decoded.length);
     return loneSurrogate.test(decoded) ? decoded.replaceAll(loneSurrogates, '\ufffd') : decoded;
   };
 
@@ -180,7 +180,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
   const readScalar = (isRoot: boolean): Json => {
     const char = text[at];
     if (char === '"') return readString();
-    reckon(char === 't' || char === 'f' || char === 'n' ? estimate.literal : estimate.number);
+    countMemory(char === 't' || char === 'f' || char === 'n' ? estimate.literal : estimate.number);
     if (char === 't') return readLiteral('true', true);
     if (char === 'f') return readLiteral('false', false);
     if (char === 'n') return readLiteral('null', null);
@@ -229,7 +229,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
       const found = dialect === 'v1' ? `invalid character '${text[at]}' ` : '';
       throw new GoSyntaxError(`${found}exceeded max depth`);
     }
-    reckon(isList ? estimate.list : estimate.object);
+    countMemory(isList ? estimate.list : estimate.object);
     at++;
     const top: Open = { list: isList ? [] : undefined, object: {}, name: '', count: 0 };
     skipSpace();

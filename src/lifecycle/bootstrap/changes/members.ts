@@ -25,13 +25,13 @@ export async function compareMembers(
     const subject = { kind: 'member', name: node.id };
     const server = run.memberOf(node, configuration);
     // Only a dry run checks this. A real run waits instead, because the node may still be joining.
-    const obstacle =
-      ledger.planOnly && !ledger.isNewCluster && (await findObstacle(run, vault, node, status, server));
+    const blocker =
+      ledger.planOnly && !ledger.isNewCluster && (await findBlocker(run, vault, node, status, server));
     const version =
       ledger.planOnly && configuration ? await previewVersion(node, vault, run.call.signal) : undefined;
     const refusal = server === undefined || !status.initialized ? version?.refusal : undefined;
     if (refusal === undefined) ledger.notes.push(...(version?.nextSteps ?? []));
-    if (obstacle) ledger.addFatalConflict(subject, {}, `${addressOf(node)} ${obstacle}`);
+    if (blocker) ledger.addFatalConflict(subject, {}, `${addressOf(node)} ${blocker}`);
     else if (refusal !== undefined) ledger.addFatalConflict(subject, {}, refusal);
     else if (!status.initialized || (run.hasRaft && server === undefined)) {
       ledger.record({ action: 'create', ...subject, fields: { address: { to: addressOf(node) } } });
@@ -45,7 +45,7 @@ export async function compareMembers(
 }
 
 /** Returns why a run would wait for this node in vain. */
-async function findObstacle(
+async function findBlocker(
   run: BootstrapRun,
   vault: VaultClient,
   { id }: ClusterNode,

@@ -74,7 +74,7 @@ export function addGenerateRootPart(node: FakeNode, key: string, nonce: string):
   }
   state.generateRoot = { ...attempt, parts: [] };
   checkShares(node, parts, threshold);
-  const encodedToken = makeRootToken(node, attempt);
+  const encodedToken = issueRootToken(node, attempt);
   state.generateRoot = undefined;
   return { nonce, progress: parts.length, encodedToken, pgpFingerprint };
 }
@@ -106,7 +106,7 @@ export function pgpFingerprintOf(attempt: GenerateRootAttempt | undefined): stri
   return attempt?.pgp?.fingerprints[0] ?? '';
 }
 
-function makeRootToken(node: FakeNode, { otp, pgp: keys }: GenerateRootAttempt): string {
+function issueRootToken(node: FakeNode, { otp, pgp: keys }: GenerateRootAttempt): string {
   const entry = node.core.tokens.issueRoot();
   if (entry === undefined) throw new Error('the token store is not mounted');
   if (keys !== undefined) {

@@ -77,10 +77,10 @@ function healthBody(node: FakeNode): JsonObject {
   const { clock, storageType } = world;
   const opened = !state.sealed && group !== undefined ? group.cluster() : undefined;
   const now = clock.now();
-  const informed =
+  const knowsActiveNode =
     !state.sealed &&
     (node.isActive || (state.heardFromActiveMs !== undefined && state.heardFromActiveMs <= now));
-  const performance = !informed
+  const performance = !knowsActiveNode
     ? 'unknown'
     : facts.openbao && storageType === 'raft'
       ? 'primary'
@@ -91,7 +91,7 @@ function healthBody(node: FakeNode): JsonObject {
     standby: !node.isActive,
     performance_standby: facts.openbao ? undefined : false,
     replication_performance_mode: performance,
-    replication_dr_mode: informed ? 'disabled' : 'unknown',
+    replication_dr_mode: knowsActiveNode ? 'disabled' : 'unknown',
     server_time_utc: Math.floor(now / 1000),
     version: facts.version,
     enterprise: facts.openbao ? undefined : false,
@@ -99,7 +99,7 @@ function healthBody(node: FakeNode): JsonObject {
     cluster_id: opened?.id,
   };
   if (facts.openbao) return struct(members);
-  const follows = informed && !node.isActive && state.knows !== undefined;
+  const follows = knowsActiveNode && !node.isActive && state.knows !== undefined;
   return struct({
     ...members,
     echo_duration_ms: 0,

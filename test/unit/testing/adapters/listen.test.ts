@@ -5,7 +5,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
-import { makeCertificate } from '../../../../src/testing/adapters/certificate.ts';
+import { generateCertificate } from '../../../../src/testing/adapters/certificate.ts';
 import { createFakeCluster, createFakeVault, type Listening } from '../../../../src/testing/index.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
 import { sendRaw } from '../http1/raw-connection.ts';
@@ -302,7 +302,10 @@ describe('listen with TLS', () => {
   test.each([
     [
       'a key of another certificate',
-      () => ({ cert: makeCertificate(['localhost']).certPem, key: makeCertificate(['localhost']).keyPem }),
+      () => ({
+        cert: generateCertificate(['localhost']).certPem,
+        key: generateCertificate(['localhost']).keyPem,
+      }),
       'tls: the key does not belong to the certificate',
     ],
     [

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeCertificate } from '../../../../src/testing/adapters/certificate.ts';
+import { generateCertificate } from '../../../../src/testing/adapters/certificate.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { flavors } from '../../../../src/testing/wire/flavor.ts';
 import { launcherIn } from './launched.ts';
@@ -11,13 +11,13 @@ const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const { run } = launcherIn(folder);
 
-const { caPem, certPem, keyPem } = makeCertificate(['127.0.0.1', 'vault.internal']);
+const { caPem, certPem, keyPem } = generateCertificate(['127.0.0.1', 'vault.internal']);
 const at = (name: string) => join(folder, name);
 for (const [name, pem] of Object.entries({
   'nested/good/ca.pem': caPem,
   'mixed/ca.pem': caPem,
   'mixed/key.pem': keyPem,
-  'other.pem': makeCertificate(['other']).caPem,
+  'other.pem': generateCertificate(['other']).caPem,
 })) {
   mkdirSync(dirname(at(name)), { recursive: true });
   writeFileSync(at(name), pem);

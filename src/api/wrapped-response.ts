@@ -8,7 +8,7 @@ export type WrapTtlOf<Given> = Given extends unknown
   : never;
 
 /** The response of an operation that is called with this `wrapTtl`. */
-export type AnswerWith<Gives, Path, WrapTtl> = WrapTtl extends undefined
+export type ResponseWith<Gives, Path, WrapTtl> = WrapTtl extends undefined
   ? OperationAnswer<Gives>
   : [Gives] extends ['bytes']
     ? OperationAnswer<Gives>
