@@ -28,7 +28,7 @@ export function fakeAgent(harness: Harness, options: AgentOptions): Agent {
     const node = nodeAt(harness, url);
     ports = ports === 65_535 ? 49_152 : ports + 1;
     const [client, server] = MemorySocket.pair(ports, Number(url.port));
-    const disposedError = harness.life.errorIfDisposed('agent');
+    const disposedError = harness.life.refusal('agent');
     if (disposedError !== undefined || node === undefined || !node.state.alive) {
       connected?.(disposedError ?? networkError('ECONNREFUSED', url), client);
       return undefined;

@@ -33,7 +33,7 @@ export class Life {
   }
 
   /** Returns the error for a call to a disposed fake, or `undefined` if the fake was not disposed. */
-  errorIfDisposed(where: string): InvalidInputError | undefined {
+  refusal(where: string): InvalidInputError | undefined {
     return this.#over ? disposedError(where) : undefined;
   }
 
