@@ -39,6 +39,6 @@ type OrSecret<Value, Name, Path> =
  * The fields of a request in which each credential may be a `Secret`, or `never` if it has none. The table of
  * operations keeps `string`, because programs read its types.
  */
-export type WithSecretCredentials<Fields, Path> = [keyof Fields & CredentialName<Path>] extends [never]
+export type WithSecrets<Fields, Path> = [keyof Fields & CredentialName<Path>] extends [never]
   ? never
   : { [Name in keyof Fields]: OrSecret<Fields[Name], Name, Path> };
