@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
+import { programOf } from '../../e2e/long/manual-on-terminal.ts';
+import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { testFolder } from '../../unit/audit/logs.ts';
 import { loopback } from '../../unit/node/loopback.ts';
 import { blockOf, outputOf } from './migration-pages.ts';
+import { editedProgram, runOnFake } from './run-on-fake.ts';
 
 it("the recipe for a form in docs/connections.md uses the shell's proxy, and none of its credentials", async () => {
   const seen: string[] = [];
@@ -33,4 +36,27 @@ it('the recipe for flags in docs/connections.md takes an empty flag as absent', 
     { folder: testFolder(), env: { VAULT_ADDR: origin } },
   );
   expect(output).toContain('the shell');
+});
+
+it('the first program of docs/connections.md prints the health of the server at VAULT_ADDR', async () => {
+  expect(await runOnFake(programOf('connections.md', 'sys.health'))).toContain("state: 'active'");
+});
+
+it('the TLS program of docs/connections.md trusts a private CA', async () => {
+  const authority = createCertificateAuthority();
+  const { certificatePem: cert, keyPem: key } = authority.issue();
+  const { origin } = await loopback((_, response) => response.end('{"data":{"over":"TLS"}}'), {
+    tls: { cert, key },
+  });
+  const program = `${editedProgram('connections.md', 'ca.pem', { 'https://vault.example:8200': origin })}
+    console.log((await vault.read('kv/a')).data.over);`;
+  expect(await runOnFake(program, { 'ca.pem': authority.caPem })).toBe('TLS');
+});
+
+it('the MSW program of docs/connections.md gets the mocked secret, and opens no connection', async () => {
+  const { origin, sockets } = await loopback((_, response) => response.end());
+  const code = `${editedProgram('connections.md', 'setupServer', { 'vault.example:8200': new URL(origin).host })}
+    console.log(data.color);`;
+  expect(await outputOf({ language: 'ts', code }, { folder: testFolder(), env: {} })).toBe('blue');
+  expect(sockets).toEqual([]);
 });

@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { programOf } from '../../e2e/long/manual-on-terminal.ts';
 import { startGithubActions } from '../../support/logins/github-actions-stand-in.ts';
+import { startKubernetes } from '../../support/logins/kubernetes-stand-in.ts';
 import { blockOf, outputOf } from './migration-pages.ts';
+import { editedProgram, runOnFake } from './run-on-fake.ts';
 
 it('the GitHub Actions login of fake-jwt-login.ts gets the policy of its role', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'logins-page-'));
@@ -41,4 +44,40 @@ it.for(['GitHub Actions', 'GitLab CI/CD'])('the recipe for %s in docs/logins.md 
     .replace("{ audience: 'vault' }", "'VAULT_ID_TOKEN'");
   const code = heading === 'GitHub Actions' ? github : gitlab;
   expect(await outputOf({ language: 'ts', code }, { folder, env })).toBe("[ 'default', 'deploy' ]");
+});
+
+it("the Kubernetes program of docs/logins.md logs in with the pod's service account", async () => {
+  await using kubernetes = await startKubernetes();
+  const program = `const admin = globalThis.vault;
+    await admin.sys.auth.enable('kubernetes', { type: 'kubernetes' });
+    await admin.write('auth/kubernetes/config', ${JSON.stringify(kubernetes.config)});
+    await admin.write('auth/kubernetes/role/app', {
+      bound_service_account_names: 'shop',
+      bound_service_account_namespaces: 'default',
+    });
+    ${editedProgram('logins.md', 'kubernetes(', { 'serviceAccountToken()': "serviceAccountToken('jwt')" })}
+    console.log((await session.vault.auth.token.lookupSelf()).meta.service_account_name);`;
+  expect(await runOnFake(program, { jwt: kubernetes.token({ name: 'shop' }) })).toBe('shop');
+});
+
+it('the wrapped secret ID of docs/logins.md logs in', async () => {
+  const output = await runOnFake(`${programOf('logins.md', 'wrappedSecretId')}
+    import { appRole, openSession } from '@org/vault-lifecycle';
+    const service = await openSession(vault.withToken(undefined), appRole({ roleId: 'app', secretId }));
+    console.log((await service.vault.auth.token.lookupSelf()).meta.role_name);`);
+  expect(output).toBe('app');
+});
+
+it('the first program of docs/sessions.md reads a secret, and closes its session', async () => {
+  const program = `${programOf('sessions.md', 'appRoleFromEnv')} console.log(data.user, session.health().state);`;
+  expect(await runOnFake(program)).toBe('old closed');
+});
+
+it("the Vault Agent program of docs/sessions.md uses the token in the agent's sink", async () => {
+  const output = await runOnFake(`import { writeFileSync } from 'node:fs';
+    writeFileSync('sink', (await globalThis.vault.auth.token.create({ display_name: 'agent' })).client_token);
+    const vault = globalThis.vault.withToken(undefined);
+    ${editedProgram('sessions.md', 'tokenFile', { '/run/vault/token': 'sink' })}
+    console.log((await session.vault.auth.token.lookupSelf()).display_name);`);
+  expect(output).toBe('token-agent');
 });
