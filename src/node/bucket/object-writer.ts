@@ -1,8 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { abortedError } from '../../core/on-abort.ts';
 import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
 import type { SnapshotWriting } from '../../lifecycle/snapshots/snapshot-sink.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 import { isS3Error } from './bucket-error.ts';
 import type { BucketObjects } from './bucket-objects.ts';
 import type { BackupBucketOptions } from './bucket-options.ts';
@@ -20,7 +20,7 @@ export class ObjectWriter implements SnapshotWriting {
   readonly #objects: BucketObjects;
   readonly #name: string;
   readonly #options: BackupBucketOptions;
-  readonly #id = nodeCrypto().randomUUID();
+  readonly #id = randomUUID();
   readonly #discarded = new AbortController();
   /** The parts in flight. Each resolves with its buffer, which can then be reused. */
   readonly #inFlight: Promise<Uint8Array>[] = [];

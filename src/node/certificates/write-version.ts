@@ -1,3 +1,4 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { chmod, mkdtemp, open, readdir, readlink, rm, symlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
@@ -5,7 +6,6 @@ import type { CertificateVersion } from '../../engines/pki/certificate-types.ts'
 import { createFolder, diskError, findExisting, syncFile, syncFolder } from '../files/disk-file.ts';
 import { renameWithRetry } from '../files/locked-file.ts';
 import { redactPath } from '../files/redact-path.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 
 const prefix = '.certificate-';
 const versionName = /^\.certificate-[A-Za-z0-9]{6}$/;
@@ -37,7 +37,6 @@ export async function writeVersion(folder: string, version: CertificateVersion):
 function checkPair({ cert, key }: CertificateVersion): void {
   let cause: unknown;
   try {
-    const { createPrivateKey, X509Certificate } = nodeCrypto();
     if (new X509Certificate(cert).checkPrivateKey(createPrivateKey(key.reveal()))) return;
   } catch (error) {
     cause = error;

@@ -1,10 +1,10 @@
+import { createHash, randomBytes } from 'node:crypto';
 import { futimes, readFileSync, readlinkSync } from 'node:fs';
 import { type FileHandle, readdir, stat, unlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { startInterval, stopInterval, unrefTimer } from '../../core/timers.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 
 /**
  * How often the modification time of a partial file is updated as a heartbeat, even while no data arrives.
@@ -24,7 +24,7 @@ export function partialPath(path: string): string {
     machineId(),
     process.pid,
     processStartTime(process.pid) ?? 0,
-    nodeCrypto().randomBytes(4).toString('hex'),
+    randomBytes(4).toString('hex'),
   ].join('-');
   return join(dirname(path), `.${basename(path)}.${run}.partial`);
 }
@@ -110,8 +110,7 @@ let cachedMachineId: string | undefined;
  * namespace.
  */
 function machineId(): string {
-  cachedMachineId ??= nodeCrypto()
-    .createHash('sha256')
+  cachedMachineId ??= createHash('sha256')
     .update(hostname())
     .update(tryRead(() => readFileSync('/proc/sys/kernel/random/boot_id', 'latin1')) ?? '')
     .update(tryRead(() => readlinkSync('/proc/self/ns/pid')) ?? '')

@@ -1,6 +1,6 @@
+import { randomBytes } from 'node:crypto';
 import { open, readFile, realpath, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { nodeCrypto } from '../node-crypto.ts';
 import { syncFile, syncFolder } from './disk-file.ts';
 import { renameWithRetry } from './locked-file.ts';
 import { explainDenial } from './permission-model.ts';
@@ -12,7 +12,7 @@ import { explainDenial } from './permission-model.ts';
 export async function replaceFile(path: string, text: string): Promise<void> {
   const target = await realpath(path);
   const { mode, uid, gid, ino, size, mtimeMs } = await stat(target);
-  const partial = `${target}.${nodeCrypto().randomBytes(4).toString('hex')}.partial`;
+  const partial = `${target}.${randomBytes(4).toString('hex')}.partial`;
   const file = await open(partial, 'wx', 0o600);
   try {
     try {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -5,7 +6,6 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { waitFor } from '../../core/wait.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 import { BatchedFile, diskError, readBytes } from './disk-file.ts';
 import { redactPath, withoutPath } from './redact-path.ts';
 
@@ -82,7 +82,7 @@ export async function spool(
 }
 
 async function openUnlinked(folder: string): Promise<FileHandle> {
-  const path = join(folder, `.spool-${nodeCrypto().randomUUID()}.partial`);
+  const path = join(folder, `.spool-${randomUUID()}.partial`);
   try {
     const handle = await open(path, 'wx+', 0o600);
     await unlink(path);

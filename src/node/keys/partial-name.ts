@@ -1,5 +1,5 @@
+import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
-import { nodeCrypto } from '../node-crypto.ts';
 
 /**
  * Returns whether this is the name of a temporary file for `path`. For `keys`, it matches
@@ -12,5 +12,5 @@ export function isPartialOf(path: string, name: string): boolean {
 
 /** Returns an unused name for a temporary key file. On Windows, a deleted name can stay taken while a scanner reads it. */
 export function newPartialName(path: string): string {
-  return `${path}.${process.pid}-${nodeCrypto().randomBytes(6).toString('hex')}.partial`;
+  return `${path}.${process.pid}-${randomBytes(6).toString('hex')}.partial`;
 }

@@ -1,9 +1,9 @@
+import { randomBytes } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptionalText } from '../environment/read-optional-text.ts';
 import { renameWithRetry } from '../files/locked-file.ts';
 import { redactPath, withoutPath } from '../files/redact-path.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 
 /** Where the CLIs keep the user's token. */
 export interface TokenHelper {
@@ -27,7 +27,7 @@ export function fileTokenHelper(path: string): TokenHelper {
     get: async () => readOptionalText(path, name) ?? '',
     async store(token) {
       // Writing in place would keep the mode of an existing file, and let a reader see half a token.
-      const partial = `${path}.${nodeCrypto().randomBytes(4).toString('hex')}.partial`;
+      const partial = `${path}.${randomBytes(4).toString('hex')}.partial`;
       try {
         await writeFile(partial, token, { flag: 'wx', mode: 0o600, flush: true });
         await renameWithRetry(partial, path);

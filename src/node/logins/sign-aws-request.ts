@@ -1,6 +1,5 @@
 import { reveal } from '../../core/secret.ts';
 import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 import type { AwsCredentials } from './aws-options.ts';
 
 export interface AwsRequest {
@@ -21,7 +20,7 @@ export interface AwsRequest {
 
 /** Signs a request with AWS Signature Version 4, and returns all its headers. */
 export function signAwsRequest(request: AwsRequest, credentials: AwsCredentials): Record<string, string> {
-  const { createHash, createHmac } = nodeCrypto();
+  const { createHash, createHmac } = process.getBuiltinModule('node:crypto');
   const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
   const { accessKeyId, secretAccessKey, sessionToken } = credentials;
   const time = new Date(request.nowMs).toISOString().replace(/[-:]|\.\d+/g, '');

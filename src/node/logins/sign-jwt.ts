@@ -1,11 +1,10 @@
 import type { KeyObject } from 'node:crypto';
 import { InvalidInputError } from '../../core/errors.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 
 /** Returns the RSA key in a PEM string. */
 export function rsaKey(where: string, pem: string): KeyObject {
   try {
-    const key = nodeCrypto().createPrivateKey(pem);
+    const key = process.getBuiltinModule('node:crypto').createPrivateKey(pem);
     if (key.asymmetricKeyType === 'rsa') return key;
   } catch {
     // An invalid key is reported below.
@@ -27,7 +26,7 @@ export function signJwt(
 
 /** Returns the signature of a JWT for its encoded header and payload. */
 export function jwsSignature(key: KeyObject, alg: 'RS256' | 'PS256', signed: string): string {
-  const { constants, sign } = nodeCrypto();
+  const { constants, sign } = process.getBuiltinModule('node:crypto');
   const padding = alg === 'PS256' && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: 32 };
   return sign('sha256', Buffer.from(signed), { key, ...padding }).toString('base64url');
 }

@@ -2,11 +2,9 @@
  * VS Code's extension host and global-agent wrap `request` of `node:http(s)`, and replace the agent of every
  * request. This file keeps the protective settings of the client's own agent in force there.
  */
-
 import type { ClientRequest, RequestOptions } from 'node:http';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { annotateError } from '../../core/annotate-error.ts';
-import { nodeCrypto } from '../node-crypto.ts';
 
 /** Removes a context without `ca`, which has only Node's CAs. A host adds its own when Node creates one. */
 export function withHostCas({ secureContext, ...settings }: ConnectionOptions): ConnectionOptions {
@@ -18,7 +16,7 @@ export function requestTls(settings: ConnectionOptions): ConnectionOptions {
   return {
     ...settings,
     // Agents key their connections and TLS sessions by this option, so no other client gets those of this pool.
-    sessionIdContext: nodeCrypto().randomBytes(16).toString('hex'),
+    sessionIdContext: process.getBuiltinModule('node:crypto').randomBytes(16).toString('hex'),
   };
 }
 

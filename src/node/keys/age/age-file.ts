@@ -1,4 +1,4 @@
-import { nodeCrypto } from '../../node-crypto.ts';
+import { randomBytes, scrypt } from 'node:crypto';
 import { writeArmor } from './armor.ts';
 import { encrypt, zeroNonce } from './cipher.ts';
 import { base64Text, type Stanza, writeHeader } from './header.ts';
@@ -23,7 +23,7 @@ export interface FileKey {
  * @param recipient - A public key as `readRecipient` returns it.
  */
 export function sealAge(content: Uint8Array, recipient: Uint8Array): string {
-  const key = nodeCrypto().randomBytes(16);
+  const key = randomBytes(16);
   try {
     return sealWithFileKey(content, { key, stanza: wrapFileKey(key, recipient) });
   } finally {
@@ -35,7 +35,7 @@ export function sealAge(content: Uint8Array, recipient: Uint8Array): string {
  * Runs the slow key derivation for a passphrase, which does not need the content yet. Zero `key` after use.
  */
 export async function passphraseFileKey(passphrase: string): Promise<FileKey> {
-  const key = nodeCrypto().randomBytes(16);
+  const key = randomBytes(16);
   return { key, stanza: await wrapWithPassphrase(key, passphrase) };
 }
 
@@ -47,15 +47,11 @@ export function sealWithFileKey(content: Uint8Array, { key, stanza }: FileKey): 
  * Wraps the file key with a passphrase. Like age, it uses the passphrase as UTF-8 and does not normalize it.
  */
 async function wrapWithPassphrase(fileKey: Uint8Array, passphrase: string): Promise<Stanza> {
-  const salt = nodeCrypto().randomBytes(16);
+  const salt = randomBytes(16);
   const cost = { N: 2 ** workFactor, r: 8, p: 1, maxmem: 257 << 20 };
   const wrapKey = await new Promise<Buffer>((resolve, reject) => {
-    nodeCrypto().scrypt(
-      passphrase,
-      Buffer.concat([Buffer.from(scryptLabel), salt]),
-      32,
-      cost,
-      (error, key) => (error === null ? resolve(key) : reject(error)),
+    scrypt(passphrase, Buffer.concat([Buffer.from(scryptLabel), salt]), 32, cost, (error, key) =>
+      error === null ? resolve(key) : reject(error),
     );
   });
   const body = encrypt(wrapKey, zeroNonce, fileKey);

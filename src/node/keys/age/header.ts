@@ -1,4 +1,4 @@
-import { nodeCrypto } from '../../node-crypto.ts';
+import { createHmac, hkdfSync } from 'node:crypto';
 
 /** The file key, wrapped for one recipient. */
 export interface Stanza {
@@ -28,8 +28,8 @@ export function base64Text(bytes: Uint8Array): string {
 }
 
 export function headerMac(header: Buffer, fileKey: Uint8Array): Buffer {
-  const key = new Uint8Array(nodeCrypto().hkdfSync('sha256', fileKey, '', 'header', 32));
-  const mac = nodeCrypto().createHmac('sha256', key).update(header).digest();
+  const key = new Uint8Array(hkdfSync('sha256', fileKey, '', 'header', 32));
+  const mac = createHmac('sha256', key).update(header).digest();
   key.fill(0);
   return mac;
 }

@@ -1,4 +1,4 @@
-import { nodeCrypto } from '../../node-crypto.ts';
+import { hkdfSync, randomBytes } from 'node:crypto';
 import { encrypt } from './cipher.ts';
 
 export const nonceBytes = 16;
@@ -6,7 +6,7 @@ export const chunkBytes: number = 1 << 16;
 
 /** Encrypts the content of a file in chunks. The last chunk is flagged, so that truncation is detected. */
 export function sealPayload(content: Uint8Array, fileKey: Uint8Array): Buffer {
-  const salt = nodeCrypto().randomBytes(nonceBytes);
+  const salt = randomBytes(nonceBytes);
   const key = payloadKey(fileKey, salt);
   const chunks: Buffer[] = [salt];
   for (let at = 0; at === 0 || at < content.length; at += chunkBytes) {
@@ -18,7 +18,7 @@ export function sealPayload(content: Uint8Array, fileKey: Uint8Array): Buffer {
 }
 
 export function payloadKey(fileKey: Uint8Array, salt: Uint8Array): Uint8Array {
-  return new Uint8Array(nodeCrypto().hkdfSync('sha256', fileKey, salt, 'payload', 32));
+  return new Uint8Array(hkdfSync('sha256', fileKey, salt, 'payload', 32));
 }
 
 /** The nonce is an 11-byte chunk counter, followed by a byte that flags the last chunk. */

@@ -1,6 +1,5 @@
-import type { KeyObject } from 'node:crypto';
+import { createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync, type KeyObject } from 'node:crypto';
 import { InvalidInputError } from '../../../core/errors.ts';
-import { nodeCrypto } from '../../node-crypto.ts';
 import { decodeBech32 } from './bech32.ts';
 import { encrypt, zeroNonce } from './cipher.ts';
 import { base64Text, type Stanza } from './header.ts';
@@ -19,8 +18,7 @@ export function readRecipient(text: string, where: string): Uint8Array {
   const key = typeof text === 'string' ? decodeBech32(bareKey(text)) : undefined;
   if (key?.prefix === 'age' && key.bytes.length === 32) {
     // A low-order point yields a shared secret that anyone can compute.
-    if (sharedSecret(nodeCrypto().generateKeyPairSync('x25519').privateKey, key.bytes) !== undefined)
-      return key.bytes;
+    if (sharedSecret(generateKeyPairSync('x25519').privateKey, key.bytes) !== undefined) return key.bytes;
     throw new InvalidInputError(
       where,
       'is an insecure public key (a low-order point); generate a new one with age-keygen',
@@ -52,14 +50,14 @@ function bareKey(text: string): string {
 
 /** Returns whether two public keys belong to the same secret key, even if they are encoded differently. */
 export function isSameRecipient(one: Uint8Array, other: Uint8Array): boolean {
-  const { privateKey } = nodeCrypto().generateKeyPairSync('x25519');
+  const { privateKey } = generateKeyPairSync('x25519');
   const [mine, theirs] = [sharedSecret(privateKey, one), sharedSecret(privateKey, other)];
   return mine !== undefined && theirs !== undefined && mine.equals(theirs);
 }
 
 /** Wraps the file key for one recipient. */
 export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza {
-  const { privateKey, publicKey } = nodeCrypto().generateKeyPairSync('x25519');
+  const { privateKey, publicKey } = generateKeyPairSync('x25519');
   const share = rawPublicKey(publicKey);
   const secret = sharedSecret(privateKey, recipient);
   if (secret === undefined)
@@ -73,9 +71,9 @@ export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza 
 /** Returns the Diffie-Hellman shared secret, or `undefined` for a low-order point. */
 export function sharedSecret(privateKey: KeyObject, point: Uint8Array): Buffer | undefined {
   const key = Buffer.concat([spkiPrefix, point]);
-  const publicKey = nodeCrypto().createPublicKey({ key, format: 'der', type: 'spki' });
+  const publicKey = createPublicKey({ key, format: 'der', type: 'spki' });
   try {
-    const secret = nodeCrypto().diffieHellman({ privateKey, publicKey });
+    const secret = diffieHellman({ privateKey, publicKey });
     return secret.some(byte => byte !== 0) ? secret : undefined;
   } catch {
     // OpenSSL throws instead of returning an all-zero secret.
@@ -84,9 +82,7 @@ export function sharedSecret(privateKey: KeyObject, point: Uint8Array): Buffer |
 }
 
 export function deriveWrapKey(secret: Buffer, share: Uint8Array, recipient: Uint8Array): Uint8Array {
-  const key = new Uint8Array(
-    nodeCrypto().hkdfSync('sha256', secret, Buffer.concat([share, recipient]), info, 32),
-  );
+  const key = new Uint8Array(hkdfSync('sha256', secret, Buffer.concat([share, recipient]), info, 32));
   secret.fill(0);
   return key;
 }
