@@ -143,8 +143,10 @@ test('the systemCas of fromEnv causes no warning, and a flag in its place warns 
   const options = fromEnv(environment, fromEnv(environment));
   await new VaultClient(options).read('a');
   expect(emitWarning).not.toHaveBeenCalled();
-  const withFlag = { ...options, systemCas: false };
-  await expect(new VaultClient(withFlag).read('a')).rejects.toThrow('not trusted');
+  for (const systemCas of [false, null]) {
+    const withFlag = { ...options, systemCas };
+    await expect(new VaultClient(withFlag).read('a')).rejects.toThrow('not trusted');
+  }
   expect(String(emitWarning.mock.lastCall)).toContain('"systemCas" has no effect');
 });
 
