@@ -341,6 +341,14 @@ describe('fileSink, which flushes a large file while it grows,', () => {
     expect(wasNamed).toEqual([false, true]);
   });
 
+  it('discards the file without waiting for a slow flush', async () => {
+    const { writing, write, sync } = await openMocked();
+    sync.mockReturnValueOnce(new Promise(resolve => onTestFinished(() => resolve())));
+    await write(20);
+    await writing.discard(new Error('stopped'));
+    expect(readdirSync(folder)).toEqual(['other']);
+  });
+
   it.each(['download', 'commit'])(
     'keeps no file if an early flush fails during the %s, although later flushes would succeed',
     async during => {
@@ -353,8 +361,10 @@ describe('fileSink, which flushes a large file while it grows,', () => {
         }),
       );
       await write(20);
-      if (during === 'download') fail();
-      await write(40);
+      if (during === 'download') {
+        fail();
+        await expect(write(2)).rejects.toThrow('could not be written');
+      } else await write(40);
       setImmediate(fail);
       const error = await failure(writing.commit(facts));
       expect(error).toMatchObject({ code: 'SNAPSHOT_NOT_TAKEN', cause: { code: 'EIO' } });
