@@ -1,14 +1,11 @@
 /**
- * Keeps what a release promises: `npm run build && npx tsx test/compat/keep-release.ts` writes its declarations, its
- * examples, its contract tests and recordings of its behaviour to `test/compat/VERSION`. CONTRIBUTING.md says what to
- * store beside them.
+ * Keeps what a release promises: `npm run build && npx tsx test/compat/keep-release.ts` writes its commit ID, its
+ * declarations and recordings of its behaviour to `test/compat/VERSION`. CONTRIBUTING.md says what to store beside them.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordBehaviour } from './behaviour/record.ts';
-import { collectContractTests } from './contract/collect.ts';
-import { collectExamples } from './examples.ts';
 import { type Declarations, declarationsIn, subpathsOf, valuesOf } from './public-api.ts';
 import { keptPath, lastRelease, root, writeFiles, writeKept } from './releases.ts';
 
@@ -17,9 +14,9 @@ if (existsSync(keptPath(version)))
   throw new Error(`test/compat/${version} exists; raise the version in package.json, or delete that folder`);
 
 const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
-if (git('status', '--porcelain', 'src') !== '')
+if (git('status', '--porcelain', 'src', 'examples', 'test', 'docs') !== '')
   throw new Error(
-    'src has uncommitted changes; commit them, because later tests build this release from git',
+    'commit the changes in src, examples, test and docs, because later tests read this release from git',
   );
 
 const dist = join(root, 'dist');
@@ -29,13 +26,9 @@ const declarations: Declarations = {
   values: await valuesOf(subpaths, dist),
   files: declarationsIn(dist),
 };
-const examples = collectExamples(join(root, 'examples'));
-const ofLastReleaseOnly = {
-  contract: await collectContractTests(root, subpaths),
-  ...(await recordBehaviour(dist)),
-};
+const ofLastReleaseOnly = await recordBehaviour(dist);
 
-for (const [name, value] of Object.entries({ declarations, examples, ...ofLastReleaseOnly }))
+for (const [name, value] of Object.entries({ declarations, ...ofLastReleaseOnly }))
   writeKept(version, name, value);
 for (const name of Object.keys(ofLastReleaseOnly)) rmSync(keptPath(lastRelease, `${name}.json.gz`));
 writeFiles(keptPath(version), { commit: git('rev-parse', 'HEAD'), 'stored/expected.json': '{}\n' });

@@ -1,23 +1,52 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { buildSync } from 'esbuild';
 import ts from 'typescript';
-import type { Subpaths } from '../public-api.ts';
+import { commitOf, extract } from '../git-history.ts';
+import { subpathsOf } from '../public-api.ts';
 import type { Files } from '../releases.ts';
 
+type Exports = Readonly<Record<string, unknown>>;
+
 /**
- * Returns the contract tests of a checkout with the files that they need. Their imports of public names are redirected
+ * Returns the contract tests of a release with the files that they need. Their imports of public names are redirected
  * to the package, so that they test whichever build is installed. The few internal helpers that they use stay the
- * checkout's own, since a later version is free to move or delete them.
+ * release's own, since a later version is free to move or delete them.
  */
-export async function collectContractTests(checkout: string, subpaths: Subpaths): Promise<Files> {
-  const load = (path: string) => import(pathToFileURL(join(checkout, path)).href);
-  const modules = new Map<string, Record<string, unknown>>();
+export function contractTestsOf(release: string): Files {
+  const checkout = mkdtempSync(join(tmpdir(), 'release-'));
+  try {
+    // The command has a top-level await, which a CommonJS bundle cannot contain.
+    extract(commitOf(release), ['.', ':!src/testing/launcher/vault-fake.ts'], checkout);
+    return collect(checkout);
+  } finally {
+    rmSync(checkout, { recursive: true });
+  }
+}
+
+/** Returns a function that loads a source file. Vitest would take far longer, since it compiles them one by one. */
+function bundleSources(checkout: string): (path: string) => Exports {
+  const outfile = join(checkout, 'sources.cjs');
+  const contents = "module.exports = name => require('./src/' + name + '.ts');";
+  buildSync({
+    stdin: { contents, resolveDir: checkout },
+    outfile,
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+  });
+  const load: (name: string) => Exports = createRequire(import.meta.url)(outfile);
+  return path => load(path.slice('src/'.length, -'.ts'.length));
+}
+
+function collect(checkout: string): Files {
+  const subpaths = subpathsOf(join(checkout, 'package.json'));
+  const load = bundleSources(checkout);
+  const modules = new Map<string, Exports>();
   for (const [subpath, types] of Object.entries(subpaths))
-    modules.set(
-      `@org/vault-lifecycle${subpath.slice(1)}`,
-      await load(`src/${types.replace('.d.ts', '.ts')}`),
-    );
+    modules.set(`@org/vault-lifecycle${subpath.slice(1)}`, load(`src/${types.replace('.d.ts', '.ts')}`));
 
   // Those tests call the inside of the `vault-fake` command, so they could only test the checkout's own code.
   const tests = readdirSync(join(checkout, 'test/contract')).filter(
@@ -34,7 +63,7 @@ export async function collectContractTests(checkout: string, subpaths: Subpaths)
       const names = statement.importClause?.namedBindings;
       if (!from.startsWith('.') || !resolve(from).startsWith('src/') || !names || !ts.isNamedImports(names))
         continue;
-      const internal = await load(resolve(from));
+      const internal = load(resolve(from));
       const imports = names.elements
         .filter(element => !element.isTypeOnly)
         .map(element => {

@@ -6,7 +6,8 @@ import { basename, join } from 'node:path';
 import ts from 'typescript';
 import { expect, onTestFinished, test } from 'vitest';
 import { notRun } from '../../support/needs-program.ts';
-import { type Files, lastRelease, readKept, root, writeFiles } from '../releases.ts';
+import { lastRelease, root, writeFiles } from '../releases.ts';
+import { contractTestsOf } from './collect.ts';
 import { corrections, indirectWording, replacements } from './corrections.ts';
 import type { Results } from './results-reporter.ts';
 import { wordingFields } from './wording.ts';
@@ -62,7 +63,7 @@ test(`the changelog tells users of each correction since ${lastRelease}`, () => 
 });
 
 function install(project: string): void {
-  const kept = { ...readKept<Files>(lastRelease, 'contract') };
+  const kept = { ...contractTestsOf(lastRelease) };
   for (const { file, from, to } of replacements) {
     expect(from.test(kept[file] ?? ''), `${file} has ${from}`).toBe(true);
     kept[file] = kept[file]!.replace(from, to);

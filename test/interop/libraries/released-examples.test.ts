@@ -3,19 +3,20 @@
  * `npm run test:examples -- --release VERSION`.
  */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { createFakeCluster } from '../../../src/testing/index.ts';
-import { type Files, readKept, releases, root, writeFiles } from '../../compat/releases.ts';
+import { extractExamples } from '../../compat/git-history.ts';
+import { releases, root } from '../../compat/releases.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { createDoomedFolder, removeDoomedFolder } from '../../servers/reaper.ts';
 import { putLoad, startServiceOnFake } from '../../unit/node/certificates/tls-service.ts';
 
 /** A project outside the repository, so that the name of the package leads to `dist/` and not to the sources. */
-function createProject(examples: Files): string {
+function createProject(released: string): string {
   const folder = createDoomedFolder();
-  writeFiles(join(folder, 'examples'), examples);
+  cpSync(released, folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   for (const name of ['package.json', 'dist']) {
     cpSync(join(root, name), join(folder, 'node_modules/@org/vault-lifecycle', name), { recursive: true });
@@ -45,13 +46,15 @@ async function listeningCluster() {
 }
 
 describe.each(releases)('the examples of release %s', release => {
-  const examples = readKept<Files>(release, 'examples');
+  const released = createDoomedFolder();
+  extractExamples(release, released);
+  afterAll(() => removeDoomedFolder(released));
   let project: string;
   beforeEach(() => {
-    project = createProject(examples);
+    project = createProject(released);
     return () => removeDoomedFolder(project);
   });
-  const has = (name: string): boolean => name in examples;
+  const has = (name: string): boolean => existsSync(join(released, 'examples', name));
 
   /** Returns the output, after checking the exit code. */
   async function node(

@@ -14,7 +14,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readKept, writeFiles } from '../../compat/releases.ts';
+import { extractExamples } from '../../compat/git-history.ts';
 import { run } from '../../servers/run-command.ts';
 import { pack } from '../install/pack.ts';
 import { examples as today } from './starter-folders.ts';
@@ -35,8 +35,8 @@ const scratch = mkdtempSync(join(tmpdir(), 'starters-'));
 process.once('exit', () => values.keep || rmSync(scratch, { recursive: true }));
 if (values.keep) console.log(`the copies are in ${scratch}`);
 
-const examples = values.release ? join(scratch, values.release) : today;
-if (values.release) writeFiles(examples, readKept(values.release, 'examples'));
+const examples = values.release ? join(scratch, 'examples') : today;
+if (values.release) extractExamples(values.release, scratch);
 const starters = readdirSync(examples).filter(name => existsSync(join(examples, name, 'package.json')));
 const unknown = positionals.filter(name => !starters.includes(name));
 if (unknown.length > 0) throw new Error(`no example ${unknown.join(', ')}; there are ${starters.join(', ')}`);

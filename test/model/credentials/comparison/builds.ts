@@ -1,10 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { keptPath, root } from '../../../compat/releases.ts';
+import { extract } from '../../../compat/git-history.ts';
+import { root } from '../../../compat/releases.ts';
 
 export interface Build {
   readonly name: string;
@@ -20,13 +20,11 @@ const entry = `
   export * as secrets from './src/secrets/index.ts';
   export * as engines from './src/engines/index.ts';`;
 
-export const commitOf = (release: string): string => readFileSync(keptPath(release, 'commit'), 'utf8').trim();
-
 /** Bundles the client from a commit, or else from the working tree. */
 export function buildClient(name: string, commit?: string): Build {
   const folder = mkdtempSync(join(tmpdir(), 'client-build-'));
   try {
-    if (commit !== undefined) extract(commit, folder);
+    if (commit !== undefined) extract(commit, ['src', 'package.json', 'tsconfig.json'], folder);
     const outfile = join(folder, 'client.cjs');
     const stdin = { contents: entry, resolveDir: commit === undefined ? root : folder };
     buildSync({ stdin, outfile, bundle: true, platform: 'node', target: 'node20' });
@@ -34,14 +32,4 @@ export function buildClient(name: string, commit?: string): Build {
   } finally {
     rmSync(folder, { recursive: true });
   }
-}
-
-function extract(commit: string, folder: string): void {
-  if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0)
-    throw new Error(`this checkout lacks commit ${commit}; in a shallow clone, run "git fetch --unshallow"`);
-  const archive = join(folder, 'source.tar');
-  execFileSync('git', ['archive', '--output', archive, commit, 'src', 'package.json', 'tsconfig.json'], {
-    cwd: root,
-  });
-  execFileSync('tar', ['-xf', archive, '-C', folder]);
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { buildClient, commitOf } from './builds.ts';
+import { commitOf } from '../../../compat/git-history.ts';
+import { buildClient } from './builds.ts';
 import { findRegression } from './compare.ts';
 import type { Cost } from './costs.ts';
 import { type History, historyOf } from './history.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { commitOf } from '../../../compat/git-history.ts';
 import { lastRelease } from '../../../compat/releases.ts';
 import { trials } from '../../fake/trials.ts';
-import { buildClient, commitOf } from './builds.ts';
+import { buildClient } from './builds.ts';
 import { findRegression } from './compare.ts';
 import { gatewayHistoryOf, historyOf } from './history.ts';
 import { tradeOffs } from './trade-offs.ts';
