@@ -233,22 +233,3 @@ export const coreRows: readonly RoundTrip[] = [
     copy: { fails: /404/ },
   }),
 ];
-
-const createsOnly = 'It cannot change what exists. request-fields.contract.ts copies an entry of the list.';
-const isAction = 'It performs an action, of which the read shows only the progress.';
-
-/** Writes that share a path with a read but have no round trip, each with the reason. */
-export const coreExceptions: Readonly<Record<string, string>> = {
-  'AppRoleApi.writeRoleId': 'A role_id is one string, without fields.',
-  'AuditDevicesApi.enable': createsOnly,
-  'AuthMethodsApi.enable': createsOnly,
-  'GenerateRootApi.start': isAction,
-  'MountsApi.enable': createsOnly,
-  'Raft.restore': 'A snapshot cannot be edited.',
-  'RekeyApi.start': isAction,
-  'RekeyApi.verify': isAction,
-  'Sys.init': isAction,
-  initCluster: isAction,
-  restoreSnapshot: 'A snapshot cannot be edited.',
-  vaultKeyStore: 'It stores keys in a format of its own, which callers do not edit.',
-};

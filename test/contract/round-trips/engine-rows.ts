@@ -169,10 +169,3 @@ export const engineRows: readonly RoundTrip[] = [
     copy: { except: [] },
   }),
 ];
-
-/** Writes that share a path with a read but have no round trip, each with the reason. */
-export const engineExceptions: Readonly<Record<string, string>> = {
-  'TransitKeys.create':
-    'It never changes a key. The rows of TransitKeys.configure make their copies with it.',
-  'Ssh.generateCa': 'It generates a key, and the read returns only the public key.',
-};

@@ -8,7 +8,7 @@ import { responseOf } from '../../../support/response-of.ts';
 import { type MemoryStore, memoryStore } from '../../../unit/seal/memory-store.ts';
 
 export interface Row {
-  /** Words of one string in the source, with … for a variable. The first run must say them. */
+  /** Part of the first run's error or report, with … for a variable. It shows that the row has provoked its cause. */
   readonly advice: string;
   readonly cause: string;
   readonly only?: FakeFlavor;
