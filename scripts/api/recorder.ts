@@ -87,7 +87,7 @@ export class Recorder {
     return result;
   }
 
-  /** Calls an operation if this server has it. A rejection is recorded, and the tour continues. */
+  /** Calls an operation if this server has it. A rejection is recorded, and the workload continues. */
   async #call(
     verb: Verb,
     engine: string,

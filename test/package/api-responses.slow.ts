@@ -4,9 +4,9 @@ import { readServers } from '../../scripts/api/api-files.ts';
 import { partsOf } from '../../scripts/api/operation.ts';
 import { recordResponses } from '../../scripts/api/record-responses.ts';
 import { Recorder } from '../../scripts/api/recorder.ts';
-import { tourAcme } from '../../scripts/api/tour/acme.ts';
-import { tourClouds } from '../../scripts/api/tour/clouds.ts';
-import { tourSecondParties } from '../../scripts/api/tour/second-parties.ts';
+import { exerciseAcme } from '../../scripts/api/workload/acme.ts';
+import { exerciseClouds } from '../../scripts/api/workload/clouds.ts';
+import { exerciseSecondParties } from '../../scripts/api/workload/second-parties.ts';
 import { createFakeVault } from '../../src/testing/index.ts';
 import { mismatchesOf, responseSchemas } from '../support/api-responses.ts';
 import { readTable } from '../unit/api/read-table.ts';
@@ -27,7 +27,7 @@ test.for(['openbao-2.7', 'vault-2.0'] as const)(
       });
     }
     // These parts need a server that calls other services.
-    await recordResponses(recorder, [tourAcme, tourClouds, tourSecondParties]);
+    await recordResponses(recorder, [exerciseAcme, exerciseClouds, exerciseSecondParties]);
     console.log(
       `fake ${flavor}: ${recorder.received.length} responses of ${recorder.responses.size} operations`,
     );

@@ -26,7 +26,7 @@ export function responseSchemas(): Schemas {
     export interface Subject { ${members.join('\n')} }`);
 }
 
-/** Passes each response of a tour through `api`, and returns where the results differ from their declared types. */
+/** Passes each response of a workload through `api`, and returns where the results differ from their declared types. */
 export async function mismatchesOf(
   schemas: Schemas,
   responses: readonly Received[],

@@ -4,7 +4,7 @@
  *
  *     npm run soak -- --minutes 3 --server openbao-2.7.2 --readers 50
  *
- * Two witnesses measure the servers' availability without the client. One reads; the other polls for an active node,
+ * Two monitors measure the servers' availability without the client. One reads; the other polls for an active node,
  * which logins need even where standbys serve reads. The exit code is 1 if a read failed while a node could serve it,
  * if reads resumed more than two seconds after an outage, if logins exceeded those forced by TTLs and outages by more
  * than one a minute, or if the heap grew. The last line is the verdict with its figures.
@@ -14,7 +14,7 @@ import { isVaultError, openSession, type SessionEvent } from '../../../src/index
 import { flavorIdOf, plainRequest, type ServerNode, unsealWith, waitUntil } from '../../servers/index.ts';
 import { pause, startSessionServer } from '../live/session-setup.ts';
 import { watchHeap } from './heap.ts';
-import { type Outage, startWitness } from './witness.ts';
+import { type Outage, startMonitor } from './monitor.ts';
 
 const {
   minutes: minutesText,
@@ -73,19 +73,19 @@ interface Recovery {
 const recoveries: Recovery[] = [];
 const lastGoodMs = Array.from({ length: readers }, () => startedMs);
 let readsEnded = false;
-const witness = startWitness(cluster.nodes, 'secret/data/app', auth.client_token, outage => {
+const monitor = startMonitor(cluster.nodes, 'secret/data/app', auth.client_token, outage => {
   log(`no node served reads for ${seconds(outage.untilMs - outage.fromMs)}`);
   readsEnded = true;
   noteEnd(outage);
 });
-const leaders = startWitness(cluster.nodes, 'sys/health', undefined, outage => {
+const leaders = startMonitor(cluster.nodes, 'sys/health', undefined, outage => {
   log(`no node was active for ${seconds(outage.untilMs - outage.fromMs)}`);
   noteEnd(outage);
 });
 
 /** Starts measuring the recovery time, once the servers can do everything that a session needs. */
 function noteEnd(outage: Outage): void {
-  if (witness.isDown || leaders.isDown || (!readsEnded && session.health().ready)) return;
+  if (monitor.isDown || leaders.isDown || (!readsEnded && session.health().ready)) return;
   readsEnded = false;
   const afterMs = lastGoodMs.map(goodMs => (goodMs >= outage.untilMs ? goodMs - outage.untilMs : undefined));
   recoveries.push({ outage, afterMs });
@@ -117,7 +117,7 @@ const loops = lastGoodMs.map(async (_, reader) => {
     } catch (error) {
       const what = isVaultError(error) ? `${error.code} ${error.message}` : String(error);
       // A read that fails during an outage is excused. The others are judged at the end.
-      if (witness.isDown) failedInOutages++;
+      if (monitor.isDown) failedInOutages++;
       else doubtful.push({ fromMs, untilMs: performance.now(), what, tokenless: !session.health().ready });
     }
     await pause(100);
@@ -126,7 +126,7 @@ const loops = lastGoodMs.map(async (_, reader) => {
 const heap = watchHeap({
   everyMs: 3000,
   warmUpMs: (minutes * 60_000) / 3,
-  quiet: () => !witness.isDown && !leaders.isDown && session.health().state === 'fresh',
+  quiet: () => !monitor.isDown && !leaders.isDown && session.health().state === 'fresh',
 });
 
 await disturb();
@@ -135,7 +135,7 @@ const health = session.health();
 heap.stop();
 running = false;
 await Promise.all(loops);
-await Promise.all([witness.stop(), leaders.stop()]);
+await Promise.all([monitor.stop(), leaders.stop()]);
 const ranMinutes = (performance.now() - startedMs) / 60_000;
 await session.close();
 report();
@@ -191,7 +191,7 @@ async function findLeader(): Promise<ServerNode> {
 function report(): void {
   const failed = doubtful.filter(
     ({ fromMs, untilMs, tokenless }) =>
-      ![...witness.outages, ...(tokenless ? leaders.outages : [])].some(
+      ![...monitor.outages, ...(tokenless ? leaders.outages : [])].some(
         outage => fromMs <= outage.seenMs && untilMs >= outage.fromMs,
       ),
   );
@@ -212,7 +212,7 @@ function report(): void {
   // run.
   const lifetimes = Math.ceil((ranMinutes * 60) / (tokenSeconds * earliest));
   // Each outage excuses at most one expired token.
-  const outages = witness.outages.length + leaders.outages.length;
+  const outages = monitor.outages.length + leaders.outages.length;
   const forced =
     loginCount('open') +
     Math.min(outages, loginCount('expired')) +
@@ -228,7 +228,7 @@ function report(): void {
     ],
     ['reads failed while a node could serve them', String(failed.length), failed.length === 0],
     ['reads failed in outages', String(failedInOutages + doubtful.length - failed.length), true],
-    ['without a node that serves reads', lengths(witness.outages), !witness.isDown],
+    ['without a node that serves reads', lengths(monitor.outages), !monitor.isDown],
     ['without an active node', lengths(leaders.outages), !leaders.isDown],
     ['first read after each', first.map(seconds).join(', '), first.every(ms => ms <= recoveryLimitMs)],
     [`all ${readers} readers after each`, all.map(seconds).join(', '), true],

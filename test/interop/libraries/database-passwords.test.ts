@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { inspect } from 'node:util';
 import pg from 'pg';
 import { expect, it, vi } from 'vitest';
-import { startLdap } from '../../../scripts/api/tour/stand-ins.ts';
+import { startLdap } from '../../../scripts/api/workload/stand-ins.ts';
 import { database, pgPool } from '../../../src/engines/database/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
 import { startSessionServer } from '../../e2e/live/session-setup.ts';

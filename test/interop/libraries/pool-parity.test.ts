@@ -4,7 +4,7 @@ import type { Client, ClientConfig, Pool, PoolClient, PoolConfig } from 'pg';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { pgPool } from '../../../src/engines/database/index.ts';
 import { type Postgres, startPostgres } from '../../servers/start-postgres.ts';
-import { configFor, createUser, fakeLease, pg } from './pool-world.ts';
+import { configFor, createUser, fakeLease, pg } from './pool-setup.ts';
 
 let postgres: Postgres;
 let lease: Awaited<ReturnType<typeof fakeLease>>;

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { pgPool } from '../../../src/engines/database/index.ts';
 import { VaultError } from '../../../src/index.ts';
 import { type Postgres, startPostgres } from '../../servers/start-postgres.ts';
-import { configFor, createUser, fakeLease, pg } from './pool-world.ts';
+import { configFor, createUser, fakeLease, pg } from './pool-setup.ts';
 
 let postgres: Postgres;
 beforeAll(async () => {

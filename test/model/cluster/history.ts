@@ -85,7 +85,7 @@ export function plainBirth(seed: number): Birth {
     adminExpires: false,
     shelf: 'memory',
     killsScripts: false,
-    nextDay: 'after each procedure',
+    restartCheck: 'after each procedure',
   };
 }
 
@@ -93,7 +93,7 @@ export async function playHistory(
   site: Site,
   { seed, length, isQuick }: History,
 ): Promise<readonly Outcome[]> {
-  const birth: Birth = { ...plainBirth(seed), ...(isQuick && { nextDay: 'at the end' }) };
+  const birth: Birth = { ...plainBirth(seed), ...(isQuick && { restartCheck: 'at the end' }) };
   const weights = isQuick ? basicWeights : { ...basicWeights, ...slowWeights };
   const steps = allSteps.map(({ name, arbitrary }) => ({ arbitrary, weight: weights[name] ?? 0 }));
   const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });

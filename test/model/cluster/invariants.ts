@@ -13,10 +13,10 @@ import { verifySnapshot } from '../../../src/raft/archive/index.ts';
 import { combine, parseShare } from '../../../src/shamir/index.ts';
 import { type Backup, invariant, type Model, running, voidSets } from './model.ts';
 import { unsealNamespace } from './namespace.ts';
-import { checkNextDay } from './next-day.ts';
 import { bringBack, createToken, logIn, restart, unseal } from './operator.ts';
 import { expectedSecrets, expectReads } from './reads.ts';
 import { caughtUp, leader, request, requestLeader, typeShares, until } from './requests.ts';
+import { checkSurvivesRestarts } from './survives-restarts.ts';
 
 export async function checkInvariants(model: Model, isAfterProcedure: boolean): Promise<void> {
   await logIn(model);
@@ -30,10 +30,11 @@ export async function checkInvariants(model: Model, isAfterProcedure: boolean): 
   };
   // A restart hides the state that a process holds in memory. If the site cannot undo it, it follows only some steps.
   if (site.aside) {
-    await site.aside(() => checkNextDay(model));
+    await site.aside(() => checkSurvivesRestarts(model));
     await site.aside(afterRestart);
   } else {
-    if (birth.nextDay === 'at the end' ? stepsLeft === 0 : isAfterProcedure) await checkNextDay(model);
+    if (birth.restartCheck === 'at the end' ? stepsLeft === 0 : isAfterProcedure)
+      await checkSurvivesRestarts(model);
     await (stepsLeft % 5 === 0 ? afterRestart() : checkBeliefs(model));
   }
   await checkBackups(model);

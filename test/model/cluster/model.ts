@@ -53,7 +53,7 @@ export interface Birth {
   /** Whether scripts are killed where a step says so. */
   readonly killsScripts: boolean;
   /** When the sixth invariant is checked on a site that cannot undo a check. */
-  readonly nextDay: 'after each procedure' | 'at the end';
+  readonly restartCheck: 'after each procedure' | 'at the end';
 }
 
 /** A cluster before its keys exist. */

@@ -17,8 +17,8 @@ import { machines, type Site } from './site.ts';
 import { type Command, type Step, seldom } from './step.ts';
 import { backUp, backupSteps } from './steps/backups.ts';
 import { bootstrapSteps, firstBootstrap } from './steps/bootstrap.ts';
+import { joinSteps } from './steps/joins.ts';
 import { keySteps } from './steps/keys.ts';
-import { newcomerSteps } from './steps/newcomers.ts';
 import { nodeSteps } from './steps/nodes.ts';
 import { recoverySteps } from './steps/recovery.ts';
 import { restoreSteps } from './steps/restores.ts';
@@ -36,7 +36,7 @@ export const allSteps: readonly Step[] = [
   ...timeSteps,
   ...upgradeSteps,
   ...rollbackSteps,
-  ...newcomerSteps,
+  ...joinSteps,
 ];
 
 export interface PlayOptions extends Pick<fc.Parameters, 'seed' | 'numRuns' | 'endOnFailure'> {
@@ -56,7 +56,7 @@ const births: fc.Arbitrary<Birth> = fc.record({
   adminExpires: seldom,
   shelf: fc.nat(5).map(sixth => (sixth < 4 ? 'memory' : sixth < 5 ? 'bucket' : 'locked bucket')),
   killsScripts: fc.constant(true),
-  nextDay: fc.constant('after each procedure'),
+  restartCheck: fc.constant('after each procedure'),
 });
 
 /** Returns how often each step and situation occurred. Throws with the shortest history that breaks an invariant. */

@@ -15,7 +15,7 @@ interface Subject {
   onChange?(listener: (name: string) => Promise<void>): void;
 }
 
-export const mishaps = {
+export const incidents = {
   wait: 5,
   login: 3,
   freeze: 2,
@@ -74,7 +74,7 @@ export class ServiceRun {
     world.latencyMs = this.#chance.pick([0, 0, 200]);
     world.onRevoked = names => this.#checkUnused(names);
     for (let count = 0; count < 8; count++) {
-      await this.#mishap(session);
+      await this.#incident(session);
       // Not always: a check makes the SDK catch up, which it also has to do by itself.
       if (this.#chance.odds(0.7)) this.#checkClaims();
       await world.clock.advance(this.#chance.pick([0, 100, 300]));
@@ -168,21 +168,21 @@ export class ServiceRun {
     });
   }
 
-  async #mishap(session: Session): Promise<void> {
+  async #incident(session: Session): Promise<void> {
     const world = this.#world;
     const { clock } = world;
     const chance = this.#chance;
-    const mishap = chance.weighted(mishaps);
-    this.met.add(mishap);
-    if (!['wait', 'login', 'ready', 'staleStandby'].includes(mishap)) this.#disruptions++;
-    switch (mishap) {
+    const incident = chance.weighted(incidents);
+    this.met.add(incident);
+    if (!['wait', 'login', 'ready', 'staleStandby'].includes(incident)) this.#disruptions++;
+    switch (incident) {
       case 'wait':
         return await clock.advance(chance.below(45_000));
       case 'login':
         return void session.login().catch(() => {});
       case 'freeze':
       case 'suspend':
-        clock[mishap](3000 + chance.below(chance.pick([40_000, 200_000])));
+        clock[incident](3000 + chance.below(chance.pick([40_000, 200_000])));
         if (chance.odds(0.3)) void this.#awaitReady(chance.pick(this.#subjects));
         return;
       case 'setClock':
@@ -200,8 +200,8 @@ export class ServiceRun {
       case 'forgetUser':
       case 'expireUser':
         for (const { kind, user, disconnect } of this.#consumers) {
-          this.met.add(`${kind}: ${mishap}`);
-          if (mishap === 'forgetUser') world.forget(user.data.username);
+          this.met.add(`${kind}: ${incident}`);
+          if (incident === 'forgetUser') world.forget(user.data.username);
           else world.expiredInDatabase.add(user.data.username);
           if (chance.odds(0.5)) disconnect();
         }

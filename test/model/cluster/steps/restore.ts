@@ -7,7 +7,7 @@ import { logIn, restartAndUnseal, startStopped, unseal, writeSecret } from '../o
 import { caughtUp, keyringTerm, request, requestLeader } from '../requests.ts';
 import { type Kill, reportOf, runScript } from '../script.ts';
 import { noteRestored } from './backups.ts';
-import { rebuild } from './newcomers.ts';
+import { rebuild } from './joins.ts';
 
 export interface Restore {
   readonly force?: boolean;

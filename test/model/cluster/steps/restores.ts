@@ -7,7 +7,7 @@ import { kills } from '../script.ts';
 import { anyOne, pick, type Step, step } from '../step.ts';
 import { backUp } from './backups.ts';
 import { firstBootstrap } from './bootstrap.ts';
-import { runsNewest } from './newcomers.ts';
+import { runsNewest } from './joins.ts';
 import { stopMember } from './nodes.ts';
 import { type Restore, restoreBackup } from './restore.ts';
 

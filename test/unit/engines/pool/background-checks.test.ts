@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { poolWorld } from './pool-world.ts';
+import { setUpPool } from './pool-setup.ts';
 
 const lookup = { path: '/v1/sys/leases/lookup' };
 
 describe('pgPool, if the database rejects logins of a user that still has an open connection,', () => {
   it('gets a new user if that user has lost its CONNECT privilege', async () => {
-    const { pool, clock, database, query } = await poolWorld();
+    const { pool, clock, database, query } = await setUpPool();
     await pool.connect();
     await clock.advance(60_000);
     database.rejects = user => (user === 'user-1' ? '42501' : undefined);
@@ -20,7 +20,7 @@ describe('pgPool, if the database rejects logins of a user that still has an ope
       'user-3',
     ],
   ])('%s', async (_, rejections, expected) => {
-    const { pool, clock, database, rotate, query } = await poolWorld();
+    const { pool, clock, database, rotate, query } = await setUpPool();
     await pool.connect();
     await rotate();
     await clock.advance(60_000);
@@ -35,7 +35,7 @@ describe('pgPool, after a query fails for a missing privilege,', () => {
     ['looks up the lease of the current user to detect a revocation', false, 1],
     ['sends no lease lookup if the user of that query was already replaced', true, 0],
   ])('%s', async (_, isReplaced, lookups) => {
-    const { fake, pool, rotate, timed, userOf } = await poolWorld();
+    const { fake, pool, rotate, timed, userOf } = await setUpPool();
     const client = await pool.connect();
     if (isReplaced) await rotate();
     await timed(userOf(client, 'FAIL 42501'));
@@ -43,7 +43,7 @@ describe('pgPool, after a query fails for a missing privilege,', () => {
   });
 
   it('sends no lookup for a lease that has expired', async () => {
-    const { fake, pool, clock, timed, userOf } = await poolWorld({}, { ttl: '10s', maxTtl: '10s' });
+    const { fake, pool, clock, timed, userOf } = await setUpPool({}, { ttl: '10s', maxTtl: '10s' });
     const client = await pool.connect();
     fake.faults.on({ path: '/v1/database/creds/app' }).respond(500);
     await clock.advance(11_000);
@@ -58,7 +58,7 @@ describe('the trial login with which pgPool checks a new database user after cre
     ['delays a query by at most a second if it hangs', false, 1000],
     ['delays no query once an earlier attempt has failed', true, 0],
   ])('%s', async (_, hasFailed, delayMs) => {
-    const { pool, clock, database, rotate, query, timed, userOf } = await poolWorld();
+    const { pool, clock, database, rotate, query, timed, userOf } = await setUpPool();
     await query();
     database.rejects = () => '28P01';
     await rotate();
@@ -71,7 +71,7 @@ describe('the trial login with which pgPool checks a new database user after cre
   });
 
   it('is not attempted after the lease set was closed', async () => {
-    const { pool, clock, database, leases, rotate } = await poolWorld();
+    const { pool, clock, database, leases, rotate } = await setUpPool();
     const client = await pool.connect();
     await rotate();
     client.release();

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultError } from '../../../../src/index.ts';
-import { poolWorld } from './pool-world.ts';
+import { setUpPool } from './pool-setup.ts';
 
-async function afterOneMinute(...args: Parameters<typeof poolWorld>) {
-  const world = await poolWorld(...args);
+async function afterOneMinute(...args: Parameters<typeof setUpPool>) {
+  const world = await setUpPool(...args);
   await world.query();
   await world.clock.advance(60_000);
   return world;
@@ -23,14 +23,14 @@ describe('pgPool, if its database user is dropped or locked out while the Vault 
   });
 
   it('gets a new user even if the pool never logged in as the dropped user', async () => {
-    const { clock, users, query } = await poolWorld();
+    const { clock, users, query } = await setUpPool();
     await clock.advance(60_000);
     users.clear();
     expect(await query()).toBe('user-2');
   });
 
   it('does not request a new user until 30 s after the dropped user was issued', async () => {
-    const { pool, clock, database, users, query, timed, userOf } = await poolWorld();
+    const { pool, clock, database, users, query, timed, userOf } = await setUpPool();
     await query();
     await clock.advance(10_000);
     users.clear();
@@ -77,7 +77,7 @@ describe('pgPool, if its database user is dropped or locked out while the Vault 
   });
 
   it('gets a new user without backoff, even if the previous user was dropped too', async () => {
-    const { pool, clock, users, rotate, timed, userOf } = await poolWorld();
+    const { pool, clock, users, rotate, timed, userOf } = await setUpPool();
     users.clear();
     await timed(userOf(pool));
     await rotate();
@@ -99,7 +99,7 @@ describe('pgPool, if its database user is dropped or locked out while the Vault 
 });
 
 it('pgPool gets a new user at once if Vault confirms that the lease of the current user was revoked', async () => {
-  const { pool, session, user, database, query, timed, userOf } = await poolWorld();
+  const { pool, session, user, database, query, timed, userOf } = await setUpPool();
   await query();
   await session.vault.write('sys/leases/revoke', { lease_id: user.leaseId });
   database.restart();
@@ -108,7 +108,7 @@ it('pgPool gets a new user at once if Vault confirms that the lease of the curre
 });
 
 it('pgPool closes its connections and throws LOGIN_FAILED if it needs a new database user but cannot log in to Vault', async () => {
-  const { database, user, query } = await poolWorld();
+  const { database, user, query } = await setUpPool();
   const error = new VaultError('LOGIN_FAILED', 'login failed', {
     cause: new VaultError('CREDENTIALS_REJECTED', 'invalid secret id'),
   });
@@ -137,7 +137,7 @@ describe('pgPool requests no new user', () => {
 
 describe('pgPool with a database that rejects one new user after another', () => {
   it('doubles the delay before it requests the next user, up to eight minutes', async () => {
-    const { clock, database, events, query } = await poolWorld({ connectionTimeoutMillis: 100 });
+    const { clock, database, events, query } = await setUpPool({ connectionTimeoutMillis: 100 });
     database.rejects = () => '28P01';
     while (clock.monotonicMs() < 1_560_000) {
       await query();
@@ -151,7 +151,7 @@ describe('pgPool with a database that rejects one new user after another', () =>
   });
 
   it('eventually logs in to a replica that receives each new user 45 s late', async () => {
-    const { clock, database, query } = await poolWorld();
+    const { clock, database, query } = await setUpPool();
     const knownMs = new Map<string, number>();
     database.rejects = user => {
       if (!knownMs.has(user)) knownMs.set(user, clock.monotonicMs() + 45_000);
@@ -165,7 +165,7 @@ describe('pgPool with a database that rejects one new user after another', () =>
 
 describe('pgPool with a database restart during a transaction', () => {
   it('fails the transaction, reports the error once on the pool, and serves the next query', async () => {
-    const { pool, database, errors, query, userOf } = await poolWorld();
+    const { pool, database, errors, query, userOf } = await setUpPool();
     const client = await pool.connect();
     database.restart();
     await expect(userOf(client)).rejects.toThrow('connection error');
@@ -174,14 +174,14 @@ describe('pgPool with a database restart during a transaction', () => {
   });
 
   it('throws no uncaught error if the pool has no listener', async () => {
-    const { pool, database } = await poolWorld();
+    const { pool, database } = await setUpPool();
     pool.removeAllListeners('error');
     await pool.connect();
     expect(() => database.restart()).not.toThrow();
   });
 
   it('emits no extra pool error for an idle client, or for one with its own error listener', async () => {
-    const { pool, database, errors } = await poolWorld();
+    const { pool, database, errors } = await setUpPool();
     const [busy, idle] = [await pool.connect(), await pool.connect()];
     busy.on('error', () => {});
     idle.release();

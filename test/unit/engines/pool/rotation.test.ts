@@ -4,11 +4,11 @@ import { Secret } from '../../../../src/core/secret.ts';
 import { createPgPool } from '../../../../src/engines/database/pg-pool.ts';
 import { VaultError } from '../../../../src/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { poolWorld } from './pool-world.ts';
+import { setUpPool } from './pool-setup.ts';
 
 describe('pgPool during credential rotation', () => {
   it('closes a connection of the old user when it is released, and only then revokes that user', async () => {
-    const { pool, database, users, clock, rotate, query, userOf } = await poolWorld();
+    const { pool, database, users, clock, rotate, query, userOf } = await setUpPool();
     const busy = await pool.connect();
     await rotate();
     expect([await query(), await userOf(busy), [...users]]).toEqual([
@@ -22,7 +22,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('revokes the old user only when the last of its connections has closed', async () => {
-    const { pool, users, clock, rotate, query } = await poolWorld();
+    const { pool, users, clock, rotate, query } = await setUpPool();
     const [first, last] = [await pool.connect(), await pool.connect()];
     await rotate();
     await query();
@@ -35,7 +35,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('does not fall back to an old user that was revoked after its last connection closed', async () => {
-    const { pool, database, rotate, query } = await poolWorld();
+    const { pool, database, rotate, query } = await setUpPool();
     (await pool.connect()).release(true);
     await rotate();
     database.rejects = () => (database.logins.length < 4 ? '28P01' : undefined);
@@ -44,7 +44,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('attempts only one login as the new user, however many queries start at once', async () => {
-    const { pool, database, rotate, timed, userOf } = await poolWorld();
+    const { pool, database, rotate, timed, userOf } = await setUpPool();
     for (const client of [await pool.connect(), await pool.connect()]) client.release();
     database.rejects = user => (user === 'user-1' ? undefined : '28P01');
     await rotate();
@@ -53,7 +53,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('closes only the idle connections that are past their lifetime', async () => {
-    const { pool, database, clock } = await poolWorld({ maxLifetimeSeconds: 10 });
+    const { pool, database, clock } = await setUpPool({ maxLifetimeSeconds: 10 });
     const older = await pool.connect();
     await clock.advance(5000);
     for (const client of [older, await pool.connect()]) client.release();
@@ -62,14 +62,14 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('does not hand out an idle connection of the old user', async () => {
-    const { pool, database, rotate, query } = await poolWorld();
+    const { pool, database, rotate, query } = await setUpPool();
     for (const client of [await pool.connect(), await pool.connect()]) client.release();
     await rotate();
     expect([await query(), database.connected]).toEqual(['user-2', ['user-2']]);
   });
 
   it('closes the idle connections of the old user at the end of their lifetime, without any query', async () => {
-    const { database, users, clock, rotate, query } = await poolWorld();
+    const { database, users, clock, rotate, query } = await setUpPool();
     await query();
     await rotate();
     await clock.advance(302_000);
@@ -77,7 +77,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('keeps the old user while the database rejects the new one, and requests no third user', async () => {
-    const { database, users, clock, rotate, query } = await poolWorld();
+    const { database, users, clock, rotate, query } = await setUpPool();
     await query();
     database.rejects = user => (user === 'user-1' ? undefined : '28P01');
     await rotate();
@@ -92,7 +92,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('opens further connections as the old user while the database rejects the new user', async () => {
-    const { pool, database, rotate, timed, userOf } = await poolWorld();
+    const { pool, database, rotate, timed, userOf } = await setUpPool();
     await pool.connect();
     database.rejects = user => (user === 'user-1' ? undefined : '28P01');
     await rotate();
@@ -100,7 +100,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('keeps the old user and backs off if the login as the new user fails with ECONNRESET', async () => {
-    const { database, rotate, query } = await poolWorld();
+    const { database, rotate, query } = await setUpPool();
     await query();
     database.rejects = () => 'ECONNRESET';
     await rotate();
@@ -109,7 +109,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('switches to the new user even if the database has no free connection slot for a trial login', async () => {
-    const { database, rotate, query } = await poolWorld({ max: 1 });
+    const { database, rotate, query } = await setUpPool({ max: 1 });
     await query();
     database.rejects = () => (database.open.size > 0 ? '53300' : undefined);
     await rotate();
@@ -117,7 +117,7 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('closes a connection after maxLifetimeSeconds, but not while it is checked out', async () => {
-    const { pool, database, clock } = await poolWorld({ maxLifetimeSeconds: 10 });
+    const { pool, database, clock } = await setUpPool({ maxLifetimeSeconds: 10 });
     const [busy, idle] = [await pool.connect(), await pool.connect()];
     idle.release();
     await clock.advance(10_000);
@@ -127,14 +127,14 @@ describe('pgPool during credential rotation', () => {
   });
 
   it('removes the password from each client, because pg attaches clients to errors', async () => {
-    const { pool } = await poolWorld();
+    const { pool } = await setUpPool();
     expect(await pool.connect()).toMatchObject({ password: null, connectionParameters: { password: null } });
   });
 });
 
 describe('pgPool, if the database rejects its login,', () => {
   it('retries with exponential backoff, and fails after 5 s if it has never logged in', async () => {
-    const { pool, database, timed, userOf } = await poolWorld();
+    const { pool, database, timed, userOf } = await setUpPool();
     database.rejects = () => '28P01';
     const results = await Promise.all([timed(userOf(pool)), userOf(pool).catch(error => error.code)]);
     expect(results).toEqual([['28P01', 5000], '28P01']);
@@ -142,7 +142,7 @@ describe('pgPool, if the database rejects its login,', () => {
   });
 
   it('throws a retryable TIMEOUT after 30 s if earlier logins succeeded and Vault is down', async () => {
-    const { pool, clock, server, database, users, query, timed, userOf } = await poolWorld();
+    const { pool, clock, server, database, users, query, timed, userOf } = await setUpPool();
     await query();
     await clock.advance(60_000);
     server.isDown = true;
@@ -154,7 +154,7 @@ describe('pgPool, if the database rejects its login,', () => {
   });
 
   it('stops retrying after connectionTimeoutMillis if that is shorter than 5 s', async () => {
-    const { pool, database, timed, userOf } = await poolWorld({ connectionTimeoutMillis: 2000 });
+    const { pool, database, timed, userOf } = await setUpPool({ connectionTimeoutMillis: 2000 });
     database.rejects = () => '28000';
     expect(await timed(userOf(pool))).toEqual(['28000', 2000]);
   });
@@ -164,13 +164,13 @@ describe('pgPool, if the database rejects its login,', () => {
     ['08P01 no such user', 'user-1'],
     ['08P01 no more connections allowed', '08P01'],
   ])('retries PgBouncer error "%s" only if it is about authentication', async (error, result) => {
-    const { database, query } = await poolWorld();
+    const { database, query } = await setUpPool();
     database.rejects = () => (database.logins.length === 0 ? error : undefined);
     expect(await query()).toBe(result);
   });
 
   it('does not retry an error that is not about the user, such as an unknown database', async () => {
-    const { pool, database, timed, userOf } = await poolWorld();
+    const { pool, database, timed, userOf } = await setUpPool();
     database.rejects = () => '3D000';
     expect([await timed(userOf(pool)), database.logins.length]).toEqual([['3D000', 0], 1]);
   });
@@ -179,7 +179,7 @@ describe('pgPool, if the database rejects its login,', () => {
 describe('pgPool during a Vault outage', () => {
   /** The server is down, the lease has expired, and the database accepts no new connection of its user. */
   async function outage(maxLifetimeSeconds = 60) {
-    const world = await poolWorld({ maxLifetimeSeconds }, { ttl: '50s' });
+    const world = await setUpPool({ maxLifetimeSeconds }, { ttl: '50s' });
     await world.query();
     world.server.isDown = true;
     await world.clock.advance(70_000);
@@ -198,7 +198,7 @@ describe('pgPool during a Vault outage', () => {
   });
 
   it('runs SELECT 1 on a connection after a failed statement, which may have left a transaction open', async () => {
-    const { database, server, clock, query } = await poolWorld({ maxLifetimeSeconds: 0 }, { ttl: '1000s' });
+    const { database, server, clock, query } = await setUpPool({ maxLifetimeSeconds: 0 }, { ttl: '1000s' });
     await query();
     server.isDown = true;
     await clock.advance(800_000); // The renewals fail, but the user is still valid.
@@ -292,7 +292,7 @@ describe('pgPool during a Vault outage', () => {
 });
 
 it('pgPool with a static role keeps its connections when the password rotates, and uses the cached one in an outage', async () => {
-  const { clock, database } = await poolWorld();
+  const { clock, database } = await setUpPool();
   let read = async () => ({ username: 'user-1', password: 'first' });
   const pool = createPgPool(clock, pg.Pool, () => read(), { Client: database.Client });
   const first = await pool.connect();
@@ -308,14 +308,14 @@ it('pgPool with a static role keeps its connections when the password rotates, a
 });
 
 it('pgPool rejects credentials without a username, for which pg would use PGUSER', async () => {
-  const { clock, database } = await poolWorld();
+  const { clock, database } = await setUpPool();
   const pool = createPgPool(clock, pg.Pool, async () => ({}) as never, { Client: database.Client });
   await expect(pool.connect()).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   expect(database.logins).toEqual([]);
 });
 
 it('pgPool logs in with the value of a Secret that its function returns', async () => {
-  const { clock, database } = await poolWorld();
+  const { clock, database } = await setUpPool();
   database.rejects = (_, password) => (password === 'first' ? undefined : '28P01');
   const read = async () => ({ username: 'user-1', password: new Secret('first') });
   const pool = createPgPool(clock, pg.Pool, read, { Client: database.Client });

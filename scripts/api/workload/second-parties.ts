@@ -4,16 +4,16 @@ import { totp } from '../../../test/support/logins/totp.ts';
 import type { Recorder } from '../recorder.ts';
 
 /** Logins that need a browser, a RADIUS server or a second factor. */
-export async function tourSecondParties(recorder: Recorder): Promise<void> {
-  await tourBrowser(recorder);
-  await using server = await startRadius('tour');
+export async function exerciseSecondParties(recorder: Recorder): Promise<void> {
+  await exerciseBrowser(recorder);
+  await using server = await startRadius('demo');
   const radius = recorder.at('auth/radius');
   await radius.write('config', server.config);
-  await radius.write('login', { username: 'ada', password: 'tour' });
-  await radius.write('login/{urlusername}', { urlusername: 'ada', password: 'tour' });
+  await radius.write('login', { username: 'ada', password: 'demo' });
+  await radius.write('login/{urlusername}', { urlusername: 'ada', password: 'demo' });
 
   const [users, identity] = [recorder.at('auth/userpass'), recorder.at('identity')];
-  const eve = { username: 'eve', password: 'tour' };
+  const eve = { username: 'eve', password: 'demo' };
   await users.write('users/{username}', eve);
   const { entity_id } = await users.write('login/{username}', eve);
   const method_id = (await identity.list('mfa/method/totp'))['keys']?.[0] ?? '';
@@ -30,16 +30,16 @@ export async function tourSecondParties(recorder: Recorder): Promise<void> {
     .write('mfa/validate', { ...mfa_requirement, mfa_payload: { [method_id]: [code] } });
 }
 
-async function tourBrowser(recorder: Recorder): Promise<void> {
+async function exerciseBrowser(recorder: Recorder): Promise<void> {
   await using provider = await startOidcProvider();
   const { read, write } = recorder.at('auth/jwt');
   const config = {
     oidc_discovery_url: provider.address,
     oidc_client_id: 'vault',
-    oidc_client_secret: 'tour',
+    oidc_client_secret: 'demo',
   };
   const redirect_uri = 'https://app.example/v1/auth/jwt/oidc/callback';
-  const client_nonce = 'tour';
+  const client_nonce = 'demo';
   const begin = async (callback_mode: string) => {
     const role = { user_claim: 'sub', allowed_redirect_uris: redirect_uri, oidc_disable_confirmation: true };
     await write('role/{name}', { name: 'person', callback_mode, ...role });

@@ -6,18 +6,18 @@ import { startClouds } from '../../test/support/logins/cloud-stand-ins.ts';
 import { recordResponses } from './record-responses.ts';
 import { type RunningApi, startApi } from './record-server.ts';
 import { Recorder } from './recorder.ts';
-import { tourCeremonies } from './tour/ceremonies.ts';
-import { tourSeal } from './tour/sys.ts';
+import { exerciseCeremonies } from './workload/ceremonies.ts';
+import { exerciseSeal } from './workload/sys.ts';
 
-export interface TouredServer extends Pick<RunningApi, 'operations' | 'notMounted'> {
+export interface ExercisedServer extends Pick<RunningApi, 'operations' | 'notMounted'> {
   readonly recorder: Recorder;
 }
 
-/** Runs the tour on a new real server, whose outgoing requests reach only stand-ins on loopback. */
-export async function tourServer(id: FlavorId): Promise<TouredServer> {
+/** Runs the workload on a new real server, whose outgoing requests reach only stand-ins on loopback. */
+export async function exerciseServer(id: FlavorId): Promise<ExercisedServer> {
   await using clouds = await startClouds();
   const plugins = realpathSync(createDoomedFolder());
-  writeFileSync(join(plugins, 'tour'), '');
+  writeFileSync(join(plugins, 'demo'), '');
   await using api = await startApi(id, {
     // The Kubernetes engine only checks that these two are set.
     env: {
@@ -30,6 +30,6 @@ export async function tourServer(id: FlavorId): Promise<TouredServer> {
   const recorder = new Recorder({ address: api.cluster.first.address, fetch }, api.token, api.operations);
   for (const [name, text] of api.firstResponses) recorder.keep(name, text);
   await recordResponses(recorder);
-  await tourSeal(recorder, await tourCeremonies(recorder, api.keys));
+  await exerciseSeal(recorder, await exerciseCeremonies(recorder, api.keys));
   return { recorder, operations: api.operations, notMounted: api.notMounted };
 }

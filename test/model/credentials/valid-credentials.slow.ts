@@ -1,7 +1,7 @@
 // VAULT_LIFECYCLE_TRIALS=10000 npx vitest run --mode slow test/model/credentials
 // VAULT_LIFECYCLE_SEED is the first seed.
 import { expect, it } from 'vitest';
-import { mishaps, ServiceRun } from './service-run.ts';
+import { incidents, ServiceRun } from './service-run.ts';
 import { startServer } from './world.ts';
 
 const runs = Number(process.env['VAULT_LIFECYCLE_TRIALS'] ?? 1000);
@@ -23,7 +23,7 @@ it(`a service never holds an expired or revoked token, lease or certificate, in 
   }
   expect(broken).toEqual({});
   const wanted = [
-    ...Object.keys(mishaps),
+    ...Object.keys(incidents),
     ...['pgPool', 'another pool'].flatMap(kind => [`${kind}: forgetUser`, `${kind}: expireUser`]),
     ...['lease: used later', 'cache', 'revocation', 'plain certificate', 'leased certificate'],
     ...['token', 'lease', 'certificate'].flatMap(kind => [`${kind}: dead`, `${kind}: awaited`]),

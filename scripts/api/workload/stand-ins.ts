@@ -14,7 +14,7 @@ async function listen(server: Server): Promise<StandIn> {
   return { port: (server.address() as AddressInfo).port, [Symbol.asyncDispose]: close };
 }
 
-/** Redis and Valkey: the database of the tour. */
+/** Redis and Valkey: the database of the workload. */
 export function startRedis(): Promise<StandIn> {
   return listen(
     createServer(socket => {

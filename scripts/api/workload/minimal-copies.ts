@@ -5,8 +5,8 @@ import type { Fields, Recorder } from '../recorder.ts';
 const namedObject =
   /^(?:(?:cel\/|oidc\/)?(?:roles?|users|groups|certs|keys?|scope|assignment|client|provider)|(?:entity|group)\/name|quotas\/rate-limit)\/\{(\w+)\}$/;
 
-/** Copies each object that the tour has written, with as few of its fields as the server accepts. */
-export async function tourMinimalCopies(
+/** Copies each object that the workload has written, with as few of its fields as the server accepts. */
+export async function exerciseMinimalCopies(
   recorder: Recorder,
   leaveOut: (name: OperationName) => boolean,
 ): Promise<void> {

@@ -10,7 +10,7 @@ export interface Outage {
   readonly seenMs: number;
 }
 
-export interface Witness {
+export interface Monitor {
   /** All outages so far, oldest first. */
   readonly outages: readonly Outage[];
   /** True while no node responds with 200. */
@@ -22,12 +22,12 @@ const timeoutMs = 500;
 const pauseMs = 100;
 
 /** Polls a path on each node with plain HTTP, and records the periods in which none responds with 200. */
-export function startWitness(
+export function startMonitor(
   nodes: readonly ServerNode[],
   path: string,
   token: string | undefined,
   onOutageEnd: (outage: Outage) => void,
-): Witness {
+): Monitor {
   const outages: Outage[] = [];
   const works = new Map(nodes.map(node => [node, true]));
   let lastGoodMs = performance.now();

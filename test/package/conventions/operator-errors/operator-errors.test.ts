@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { handles } from '../causes/handles.ts';
 import { procedures as callsWithClient } from '../causes/procedures.ts';
-import { describeSlips } from './describe-slips.ts';
+import { describeMistakes } from './describe-mistakes.ts';
 import { procedures } from './procedures.ts';
 
 /** The exports that have no row, by the reason. */
@@ -22,7 +22,7 @@ const exportsOf = (table: object): string[] => [
   ...new Set(Object.keys(table).map(name => name.replace(/,.*/, ''))),
 ];
 
-it('the table of slips has a row for each export that is not listed as something else', () => {
+it('the table of mistakes has a row for each export that is not listed as something else', () => {
   const all = exportsOf({ ...lifecycle, ...callsWithClient, ...handles }).filter(
     name => !name.endsWith('Error'),
   );
@@ -30,4 +30,4 @@ it('the table of slips has a row for each export that is not listed as something
   expect(listed.sort()).toEqual(all.sort());
 });
 
-describeSlips('shamir');
+describeMistakes('shamir');

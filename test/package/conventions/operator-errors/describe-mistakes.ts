@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
+import { type Inputs, mistakes, type Scene } from './mistakes.ts';
 import { Network, type Seal } from './network.ts';
 import { type Procedure, procedures } from './procedures.ts';
-import { type Inputs, type Scene, slips } from './slips.ts';
 
 async function sceneFor(procedure: Procedure, seal: Seal): Promise<Scene> {
   const network = new Network(procedure.needsMark === true, seal);
@@ -15,8 +15,8 @@ async function sceneFor(procedure: Procedure, seal: Seal): Promise<Scene> {
   return scene;
 }
 
-/** Runs each procedure with each slip that applies to it, on clusters with this seal. */
-export function describeSlips(seal: Seal): void {
+/** Runs each procedure with each mistake that applies to it, on clusters with this seal. */
+export function describeMistakes(seal: Seal): void {
   for (const [name, procedure] of Object.entries(procedures))
     describe(name, () => describeProcedure(procedure, seal));
 }
@@ -35,15 +35,17 @@ function describeProcedure(procedure: Procedure, seal: Seal): void {
     intended = await network.stateOf(own);
   });
 
-  it('has an outcome for each slip that applies to its inputs', () => {
-    const applicable = Object.entries(slips).flatMap(([name, slip]) => (slip.applies(read) ? name : []));
+  it('has an outcome for each mistake that applies to its inputs', () => {
+    const applicable = Object.entries(mistakes).flatMap(([name, mistake]) =>
+      mistake.applies(read) ? name : [],
+    );
     expect(Object.keys(outcomes).sort()).toEqual(applicable.sort());
   });
 
-  it.each(Object.entries(outcomes))('with the slip %s: %s', async (slip, outcome) => {
+  it.each(Object.entries(outcomes))('with the mistake %s: %s', async (mistake, outcome) => {
     const scene = await sceneFor(procedure, seal);
     const { network, own, other } = scene;
-    const given = { ...own, ...(await slips[slip]!.make(scene)) };
+    const given = { ...own, ...(await mistakes[mistake]!.make(scene)) };
     const stored = () =>
       Promise.all([own, other].flatMap(({ keyStore }) => [keyStore.load(), keyStore.loadMark?.()]));
     const keys = await stored();

@@ -5,7 +5,7 @@ import { type Build, callMethod, type RecordedCall } from './method-calls.ts';
 // biome-ignore lint/suspicious/noExplicitAny: the results come from another build, which has its own types
 type Call = (name: string, ...args: unknown[]) => Promise<any>;
 
-export async function tourMethods(build: Build): Promise<readonly RecordedCall[]> {
+export async function exerciseMethods(build: Build): Promise<readonly RecordedCall[]> {
   const cluster = createFakeCluster({ seed: 7, nodes: 3, unsafeAllowApiAudit: true });
   const calls: RecordedCall[] = [];
   const as =
@@ -31,7 +31,7 @@ export async function tourMethods(build: Build): Promise<readonly RecordedCall[]
     await as('none', node)('vault.sys.unseal', { key: keys[0] });
   }
   cluster.clock.advance('1m');
-  for (const tour of [system, kv, identity, transit, certificates, administration]) await tour(call);
+  for (const exercise of [system, kv, identity, transit, certificates, administration]) await exercise(call);
   await database(call);
   await logins(call, as);
 

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import type { Recorder } from '../recorder.ts';
 
 /** The two versions of KV, and the cubbyhole. */
-export async function tourKv(recorder: Recorder): Promise<void> {
+export async function exerciseKv(recorder: Recorder): Promise<void> {
   for (const engine of ['kv1', 'cubbyhole']) {
     const { read, write, list } = recorder.at(engine);
     await write('{path}', { path: 'folder/one', 'a-value': 'x' });
@@ -28,7 +28,7 @@ export async function tourKv(recorder: Recorder): Promise<void> {
 }
 
 /** Signed keys, and one-time passwords for a host. */
-export async function tourSsh(recorder: Recorder): Promise<void> {
+export async function exerciseSsh(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('ssh');
   await write('config/ca', { generate_signing_key: true });
   await write('issuers/import', { generate_signing_key: true });
@@ -72,14 +72,14 @@ function publicKeyForSsh(): string {
 }
 
 /** TOTP codes that the server generates and validates. */
-export async function tourTotp(recorder: Recorder): Promise<void> {
+export async function exerciseTotp(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('totp');
-  await write('keys/{name}', { name: 'made', generate: true, issuer: 'tour', account_name: 'ada' });
+  await write('keys/{name}', { name: 'made', generate: true, issuer: 'demo', account_name: 'ada' });
   await write('keys/{name}', {
     name: 'hidden',
     generate: true,
     exported: false,
-    issuer: 'tour',
+    issuer: 'demo',
     account_name: 'ada',
   });
   await read('keys/{name}', { name: 'made' });

@@ -1,7 +1,7 @@
 import type { Recorder } from '../recorder.ts';
 
 /** Completes rekeys, with and without verification, and root token generations. Returns the new unseal keys. */
-export async function tourCeremonies(
+export async function exerciseCeremonies(
   recorder: Recorder,
   first: readonly string[],
 ): Promise<readonly string[]> {
@@ -10,7 +10,7 @@ export async function tourCeremonies(
   for (const path of ['rekey', 'rotate/root']) {
     for (const require_verification of [false, true]) {
       await write(`${path}/init`, { secret_shares: 2, secret_threshold: 2, require_verification });
-      // Vault 2.0 has not cancelled the tour's earlier rekey, which is completed instead.
+      // Vault 2.0 has not cancelled the workload's earlier rekey, which is completed instead.
       const { nonce } = await read(`${path}/init`);
       for (const key of keys) {
         const result = (await write(`${path}/update`, { key, nonce })) as { keys?: readonly string[] };

@@ -2,7 +2,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import type { Recorder } from '../recorder.ts';
 
 /** Tokens, and roles that they are created from. */
-export async function tourTokens(recorder: Recorder): Promise<void> {
+export async function exerciseTokens(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('auth/token');
   await write('roles/{role_name}', { role_name: 'role', allowed_policies: ['default'] });
   await read('roles/{role_name}', { role_name: 'role' });
@@ -29,7 +29,7 @@ export async function tourTokens(recorder: Recorder): Promise<void> {
 }
 
 /** AppRole and userpass. */
-export async function tourAppRole(recorder: Recorder): Promise<void> {
+export async function exerciseAppRole(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('auth/approle');
   const role_name = 'app';
   await write('role/{role_name}', { role_name, token_policies: ['default'] });
@@ -74,30 +74,30 @@ export async function tourAppRole(recorder: Recorder): Promise<void> {
   await write('tidy/secret-id');
 
   const users = recorder.at('auth/userpass');
-  await users.write('users/{username}', { username: 'bob', password: 'tour', token_policies: ['default'] });
-  await users.write('users/{username}/password', { username: 'bob', password: 'tour' });
+  await users.write('users/{username}', { username: 'bob', password: 'demo', token_policies: ['default'] });
+  await users.write('users/{username}/password', { username: 'bob', password: 'demo' });
   await users.write('users/{username}/policies', { username: 'bob', token_policies: ['default'] });
   await users.read('users/{username}', { username: 'bob' });
-  await users.write('login/{username}', { username: 'bob', password: 'tour' });
+  await users.write('login/{username}', { username: 'bob', password: 'demo' });
   await users.list('users');
 }
 
 /** JWT with a generated key, and the operations of `cert` and other methods that need no external service. */
-export async function tourOtherLogins(recorder: Recorder): Promise<void> {
+export async function exerciseOtherLogins(recorder: Recorder): Promise<void> {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const pem = publicKey.export({ type: 'spki', format: 'pem' }).toString();
   const jwt = recorder.at('auth/jwt');
   await jwt.write('config', { jwt_validation_pubkeys: [pem] });
-  const role = { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['tour'] };
+  const role = { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['demo'] };
   await jwt.write('role/{name}', { name: 'strict', ...role, bound_claims: { 'a-claim': 'x' } });
   await jwt.write('role/{name}', { name: 'app', ...role });
   for (const name of ['strict', 'app']) await jwt.read('role/{name}', { name });
   await jwt.write('cel/role/{name}', {
     name: 'program',
-    bound_audiences: ['tour'],
+    bound_audiences: ['demo'],
     cel_program: { expression: 'true' },
   });
-  const claims = { sub: 'ada', aud: 'tour', iat: now(), exp: now() + 600 };
+  const claims = { sub: 'ada', aud: 'demo', iat: now(), exp: now() + 600 };
   const text = [{ alg: 'ES256', typ: 'JWT' }, claims]
     .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
@@ -117,16 +117,16 @@ export async function tourOtherLogins(recorder: Recorder): Promise<void> {
   for (const path of ['certs', 'crls']) await cert.list(path);
 
   const radius = recorder.at('auth/radius');
-  await radius.write('config', { host: '127.0.0.1', secret: 'tour' });
+  await radius.write('config', { host: '127.0.0.1', secret: 'demo' });
   await radius.write('users/{name}', { name: 'ada', policies: ['default'] });
   await radius.list('users');
   const kerberos = recorder.at('auth/kerberos');
-  // Version 2 of the format, with one entry: tour@A and an AES key of zeroes.
+  // Version 2 of the format, with one entry: demo@A and an AES key of zeroes.
   const keytab = Buffer.from(
-    `05020000002800010001410004746f757200000001000000000100110010${'00'.repeat(16)}`,
+    `0502000000280001000141000464656d6f00000001000000000100110010${'00'.repeat(16)}`,
     'hex',
   );
-  await kerberos.write('config', { keytab: keytab.toString('base64'), service_account: 'tour' });
+  await kerberos.write('config', { keytab: keytab.toString('base64'), service_account: 'demo' });
   await kerberos.write('config/ldap', { url: 'ldap://127.0.0.1:1' });
   await kerberos.write('groups/{name}', { name: 'ops', policies: ['default'] });
   await kerberos.list('groups');

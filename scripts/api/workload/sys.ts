@@ -1,7 +1,7 @@
 import type { Recorder } from '../recorder.ts';
 
-/** The `sys` operations that do not disturb the rest of the tour. */
-export async function tourSys(recorder: Recorder): Promise<void> {
+/** The `sys` operations that do not disturb the rest of the workload. */
+export async function exerciseSys(recorder: Recorder): Promise<void> {
   const { read, write, patch, list, delete: remove } = recorder.at('sys');
   await write('audit/{path}', { path: 'log', type: 'file', options: { file_path: 'discard' } });
   await write('audit-hash/{path}', { path: 'log', input: 'x' });
@@ -42,15 +42,15 @@ export async function tourSys(recorder: Recorder): Promise<void> {
   await write('capabilities', { token, paths });
   await write('capabilities-accessor', { accessor, paths });
 
-  await tourWrapping(recorder);
-  await tourLeases(recorder);
-  await tourKeys(recorder);
+  await exerciseWrapping(recorder);
+  await exerciseLeases(recorder);
+  await exerciseKeys(recorder);
 
   await write('config/cors', { allowed_origins: ['https://app.example'], allowed_headers: ['X-A'] });
-  await write('config/auditing/request-headers/{header}', { header: 'X-Tour', hmac: true });
-  await read('config/auditing/request-headers/{header}', { header: 'X-Tour' });
-  await write('config/ui/headers/{header}', { header: 'X-Tour', values: ['x'] });
-  await read('config/ui/headers/{header}', { header: 'X-Tour' });
+  await write('config/auditing/request-headers/{header}', { header: 'X-Demo', hmac: true });
+  await read('config/auditing/request-headers/{header}', { header: 'X-Demo' });
+  await write('config/ui/headers/{header}', { header: 'X-Demo', values: ['x'] });
+  await read('config/ui/headers/{header}', { header: 'X-Demo' });
   await list('config/ui/headers');
   await write('config/reload/{subsystem}', { subsystem: 'license' });
   await write('quotas/config', { enable_rate_limit_response_headers: true });
@@ -113,7 +113,7 @@ output {
 }
 `;
 
-async function tourWrapping(recorder: Recorder): Promise<void> {
+async function exerciseWrapping(recorder: Recorder): Promise<void> {
   const { write, read } = recorder.at('sys');
   const { write: writeWrapped } = recorder.at('sys', { 'X-Vault-Wrap-TTL': '5m' });
   const wrap = async (): Promise<string | undefined> =>
@@ -122,9 +122,9 @@ async function tourWrapping(recorder: Recorder): Promise<void> {
   await read('wrapping/lookup', { token: await wrap() });
 }
 
-async function tourLeases(recorder: Recorder): Promise<void> {
+async function exerciseLeases(recorder: Recorder): Promise<void> {
   const { write, list, read } = recorder.at('sys');
-  await recorder.at('auth/userpass').write('login/{username}', { username: 'bob', password: 'tour' });
+  await recorder.at('auth/userpass').write('login/{username}', { username: 'bob', password: 'demo' });
   const prefix = 'auth/userpass/login/bob';
   const { keys } = (await list('leases/lookup/{prefix}', { prefix })) as unknown as {
     keys?: readonly string[];
@@ -142,8 +142,8 @@ async function tourLeases(recorder: Recorder): Promise<void> {
   await write('leases/tidy');
 }
 
-/** Each key ceremony is started and then cancelled, so that the tour's own keys stay valid. */
-async function tourKeys(recorder: Recorder): Promise<void> {
+/** Each key ceremony is started and then cancelled, so that the workload's own keys stay valid. */
+async function exerciseKeys(recorder: Recorder): Promise<void> {
   const { read, write, delete: remove } = recorder.at('sys');
   await read('seal-status');
   for (const path of ['rekey', 'rotate/root', 'rekey-recovery-key', 'rotate/recovery']) {
@@ -167,7 +167,7 @@ async function tourKeys(recorder: Recorder): Promise<void> {
 }
 
 /** The last stop: the node steps down, is sealed, and is unsealed again. */
-export async function tourSeal(recorder: Recorder, keys: readonly string[]): Promise<void> {
+export async function exerciseSeal(recorder: Recorder, keys: readonly string[]): Promise<void> {
   const { read, write } = recorder.at('sys');
   await read('storage/raft/snapshot');
   // The step-down produces log output for the monitor.

@@ -1,4 +1,4 @@
-/** The sixth invariant: the cluster survives its next ordinary day, on which nodes restart and the leader changes. */
+/** The sixth invariant: the cluster survives a rolling restart, and each change of leader. */
 
 import { makeLeader } from './make-leader.ts';
 import { invariant, type Model } from './model.ts';
@@ -8,7 +8,7 @@ import { expectedSecrets, expectReads } from './reads.ts';
 import { leader, request, requestLeader, until } from './requests.ts';
 
 /** Nodes restart one at a time. A restart of all would load the same keys everywhere, and hide a node that has others. */
-export async function checkNextDay(given: Model): Promise<void> {
+export async function checkSurvivesRestarts(given: Model): Promise<void> {
   const { stopped, members, site } = given;
   if (stopped !== undefined) await bringBack(given, stopped);
   const model: Model = { ...given, stopped: undefined };

@@ -10,7 +10,7 @@ const digest = (text: string): string => createHash('sha256').update(text).diges
 const idOf = (url: unknown): string => String(url).replace(/.*\//, '');
 
 /** An account and a certificate from each of the four ACME directories. A name server on loopback proves the domain. */
-export async function tourAcme(recorder: Recorder): Promise<void> {
+export async function exerciseAcme(recorder: Recorder): Promise<void> {
   let proof = '';
   const dns = createSocket('udp4', (query, from) => {
     const head = Buffer.of(...query.subarray(0, 2), 0x85, 0x80, 0, 1, 0, 1, 0, 0, 0, 0);

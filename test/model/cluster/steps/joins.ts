@@ -79,7 +79,7 @@ async function joinPreviousVersion(model: Model, leaves: string): Promise<void> 
   await restartJoined(model, joins);
 }
 
-export const newcomerSteps: readonly Step[] = [
+export const joinSteps: readonly Step[] = [
   step('a node returns empty', {
     isProcedure: true,
     choices: { which: anyOne, keepsId: seldom },

@@ -3,14 +3,14 @@ import type { Recorder } from '../recorder.ts';
 const labels = { 'a-label': 'x' };
 
 /** Entities, groups and their aliases; login MFA; and the server as a provider of OpenID Connect. */
-export async function tourIdentity(recorder: Recorder): Promise<void> {
+export async function exerciseIdentity(recorder: Recorder): Promise<void> {
   const { read, write, list, delete: remove } = recorder.at('identity');
   const mounts = (await recorder.at('sys').read('auth')) as unknown as Record<
     string,
     { readonly accessor: string }
   >;
   const mount_accessor = mounts['userpass/']?.accessor;
-  await recorder.at('auth/userpass').write('users/{username}', { username: 'ada', password: 'tour' });
+  await recorder.at('auth/userpass').write('users/{username}', { username: 'ada', password: 'demo' });
   const policy = 'path "*" { capabilities = ["create", "read", "update", "list"] }';
   await recorder.at('sys').write('policies/acl/{name}', { name: 'all', policy });
 
@@ -55,8 +55,8 @@ export async function tourIdentity(recorder: Recorder): Promise<void> {
   await read('group/name/{name}', { name: 'ops' });
   await write('lookup/group', { name: 'ops' });
 
-  await tourLoginMfa(recorder, ada);
-  await tourProvider(recorder, ada);
+  await exerciseLoginMfa(recorder, ada);
+  await exerciseProvider(recorder, ada);
   await write('entity/merge', { from_entity_ids: [bob], to_entity_id: ada, force: true });
   await write('entity/batch-delete', { entity_ids: [cleo] });
 }
@@ -75,10 +75,10 @@ const mfaMethods = {
   duo: { secret_key: 's', integration_key: 'i', api_hostname: 'duo.example' },
   okta: { org_name: 'o', api_token: 't', base_url: 'okta.example' },
   pingid: { settings_file_base64: Buffer.from(pingSettings).toString('base64') },
-  totp: { issuer: 'tour' },
+  totp: { issuer: 'demo' },
 };
 
-async function tourLoginMfa(recorder: Recorder, ada: string | undefined): Promise<void> {
+async function exerciseLoginMfa(recorder: Recorder, ada: string | undefined): Promise<void> {
   const { read, write, list, delete: remove } = recorder.at('identity');
   let method_id: string | undefined;
   for (const [type, fields] of Object.entries(mfaMethods)) {
@@ -104,11 +104,11 @@ async function tourLoginMfa(recorder: Recorder, ada: string | undefined): Promis
 
 async function tokenOfAda(recorder: Recorder): Promise<{ readonly 'X-Vault-Token': string }> {
   const { write } = recorder.at('auth/userpass');
-  const { client_token = '' } = await write('login/{username}', { username: 'ada', password: 'tour' });
+  const { client_token = '' } = await write('login/{username}', { username: 'ada', password: 'demo' });
   return { 'X-Vault-Token': client_token };
 }
 
-async function tourProvider(recorder: Recorder, ada: string | undefined): Promise<void> {
+async function exerciseProvider(recorder: Recorder, ada: string | undefined): Promise<void> {
   const { read, write, list } = recorder.at('identity');
   await write('oidc/config', { issuer: '' });
   await write('oidc/key/{name}', { name: 'key', allowed_client_ids: ['*'] });

@@ -2,7 +2,7 @@ import { der, integer, objectId, sequence } from '../../../src/testing/x509/der.
 import type { Recorder } from '../recorder.ts';
 
 /** A root, an intermediate below it, and certificates of both. */
-export async function tourPki(recorder: Recorder): Promise<void> {
+export async function exercisePki(recorder: Recorder): Promise<void> {
   const { read, write, patch, list } = recorder.at('pki');
   const root = { exported: 'internal', common_name: 'root.example', key_type: 'ec', ttl: '8760h' };
   const { issuer_id } = await write('root/generate/{exported}', { ...root, issuer_name: 'root' });

@@ -9,8 +9,8 @@ export interface Scene {
   readonly other: Site;
 }
 
-interface Slip {
-  /** Says whether the slip applies to a procedure that reads these inputs. */
+interface Mistake {
+  /** Says whether the mistake applies to a procedure that reads these inputs. */
   applies(read: ReadonlySet<keyof Inputs>): boolean;
   make(scene: Scene): Promise<Partial<Inputs>>;
 }
@@ -18,12 +18,12 @@ interface Slip {
 function wrong<Name extends keyof Inputs>(
   name: Name,
   value: (scene: Scene) => Inputs[Name] | Promise<Inputs[Name]>,
-): Slip {
+): Mistake {
   return { applies: read => read.has(name), make: async scene => ({ [name]: await value(scene) }) };
 }
 
 /** Puts another address in the place of node3's. */
-function wrongNode(address: (scene: Scene) => string | Promise<string>): Slip {
+function wrongNode(address: (scene: Scene) => string | Promise<string>): Mistake {
   return wrong('addresses', async scene => [
     scene.own.addresses[0],
     scene.own.addresses[1],
@@ -41,7 +41,7 @@ async function clone({ network }: Scene): Promise<string> {
   return network.route('http://127.0.0.1:7300', fake, 'node3');
 }
 
-export const slips: Readonly<Record<string, Slip>> = {
+export const mistakes: Readonly<Record<string, Mistake>> = {
   /** A procedure that gets nothing but a client cannot know that another cluster was meant. */
   otherAddressAndToken: {
     applies: read =>

@@ -9,9 +9,9 @@ import {
 import type { Recorder } from '../recorder.ts';
 
 /** Keys of several types, and all that is done with them. */
-export async function tourTransit(recorder: Recorder): Promise<void> {
+export async function exerciseTransit(recorder: Recorder): Promise<void> {
   const { read, write } = recorder.at('transit');
-  const input = Buffer.from('tour').toString('base64');
+  const input = Buffer.from('demo').toString('base64');
   const open = { exportable: true, allow_plaintext_backup: true };
   await write('keys/{name}', { name: 'aes', ...open });
   await write('keys/{name}', { name: 'signing', type: 'ed25519', ...open });

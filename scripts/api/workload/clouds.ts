@@ -27,7 +27,7 @@ function settingsAt(
   };
   return {
     ad: {
-      config: { url, binddn: 'cn=root', bindpass: 'tour', userdn: 'ou=people' },
+      config: { url, binddn: 'cn=root', bindpass: 'demo', userdn: 'ou=people' },
       'roles/{name}': { service_account_name: 'ada@a.example' },
       'library/{name}': { service_account_names: 'bob@a.example' },
     },
@@ -37,13 +37,13 @@ function settingsAt(
       'config/lease': { lease: '1h', lease_max: '2h' },
       'roles/{name}': { credential_type: 'assumed_role', role_arns: arn },
     },
-    azure: { config: { ...azure['config'], subscription_id: 'tour' } },
+    azure: { config: { ...azure['config'], subscription_id: 'demo' } },
     consul: { 'config/access': { address, token }, 'roles/{name}': { consul_policies: 'app' } },
     gcp: { config: { credentials: googleKey } },
     gcpkms: { config: { credentials: googleKey } },
     mongodbatlas: {
       config: { public_key: token, private_key: token },
-      'roles/{name}': { organization_id: 'tour', roles: 'ORG_MEMBER' },
+      'roles/{name}': { organization_id: 'demo', roles: 'ORG_MEMBER' },
     },
     nomad: {
       'config/access': { address, token },
@@ -68,7 +68,7 @@ function settingsAt(
       'map/teams/{key}': { value: 'app' },
       'map/users/{key}': { value: 'app' },
     },
-    'auth/oci': { config: { home_tenancy_id: 'tour' }, 'role/{role}': { ocid_list: 'tour' } },
+    'auth/oci': { config: { home_tenancy_id: 'demo' }, 'role/{role}': { ocid_list: 'demo' } },
     'auth/okta': {
       config: { org_name: 'acme', base_url: 'okta.example' },
       'groups/{name}': { policies: 'app' },
@@ -89,7 +89,7 @@ function responseTo(body: string): unknown {
 }
 
 /** The engines and logins that only Vault has. */
-export async function tourClouds(recorder: Recorder): Promise<void> {
+export async function exerciseClouds(recorder: Recorder): Promise<void> {
   await using services = await startHttpStandIn(({ body }) => [200, responseTo(body)]);
   await using ldap = await startLdap();
   const { certificate } = await recorder.at('pki').read('cert/{serial}', { serial: 'ca' });

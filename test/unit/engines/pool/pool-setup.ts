@@ -3,7 +3,7 @@ import { createPgPool } from '../../../../src/engines/database/pg-pool.ts';
 import { type LeasedUser, leasedUser } from '../../../support/leased-user.ts';
 import { MemoryPostgres } from '../../../support/memory-postgres.ts';
 
-interface PoolWorld extends LeasedUser {
+interface PoolSetup extends LeasedUser {
   readonly database: MemoryPostgres;
   readonly pool: pg.Pool;
   readonly errors: unknown[];
@@ -14,10 +14,10 @@ interface PoolWorld extends LeasedUser {
 }
 
 /** A real `pg.Pool` over a lease of the fake and a database in memory, on virtual time. */
-export async function poolWorld(
+export async function setUpPool(
   config: pg.PoolConfig = {},
   lease: Parameters<typeof leasedUser>[0] = {},
-): Promise<PoolWorld> {
+): Promise<PoolSetup> {
   const world = await leasedUser(lease);
   const database = new MemoryPostgres(name => world.users.has(name));
   const settings = { Client: database.Client, idleTimeoutMillis: 0, ...config };

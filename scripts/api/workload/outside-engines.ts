@@ -2,15 +2,15 @@ import type { OperationName } from '../operation.ts';
 import type { Recorder } from '../recorder.ts';
 import { serviceAccountToken, startLdap, startRedis, startWebServices } from './stand-ins.ts';
 
-/** Reads that make the server call a stand-in of this file, which listens only during its own tour. */
+/** Reads that make the server call a stand-in of this file, which listens only during its own workload. */
 export const needsStandIn: RegExp = /^(?:database|rabbitmq|ldap) read creds\//;
 
 /** Credentials for databases; the plugin speaks to a stand-in. */
-export async function tourDatabase(recorder: Recorder): Promise<void> {
+export async function exerciseDatabase(recorder: Recorder): Promise<void> {
   await using redis = await startRedis();
   const { read, write, list, delete: remove } = recorder.at('database');
   const allowed_roles = ['*'];
-  const place = { host: '127.0.0.1', port: redis.port, username: 'root', password: 'tour' };
+  const place = { host: '127.0.0.1', port: redis.port, username: 'root', password: 'demo' };
   await write('config/{name}', { name: 'db', plugin_name: 'redis-database-plugin', allowed_roles, ...place });
   await read('config/{name}', { name: 'db' });
   const role = { db_name: 'db', creation_statements: ['["+@read"]'], default_ttl: '1h', max_ttl: '2h' };
@@ -54,11 +54,11 @@ async function renewLease(recorder: Recorder): Promise<void> {
 }
 
 /** Users of a message broker, and tokens of Kubernetes. */
-export async function tourWebServices(recorder: Recorder): Promise<void> {
+export async function exerciseWebServices(recorder: Recorder): Promise<void> {
   await using services = await startWebServices();
   const address = `http://127.0.0.1:${services.port}`;
   const rabbit = recorder.at('rabbitmq');
-  await rabbit.write('config/connection', { connection_uri: address, username: 'root', password: 'tour' });
+  await rabbit.write('config/connection', { connection_uri: address, username: 'root', password: 'demo' });
   await rabbit.write('config/lease', { ttl: 3600, max_ttl: 7200 });
   await rabbit.write('roles/{name}', { name: 'app', tags: 'monitoring', vhosts: '{"/":{"read":".*"}}' });
   await rabbit.read('creds/{name}', { name: 'app' });
@@ -67,7 +67,7 @@ export async function tourWebServices(recorder: Recorder): Promise<void> {
   const cluster = recorder.at('kubernetes');
   await cluster.write('config', {
     kubernetes_host: address,
-    service_account_jwt: 'tour',
+    service_account_jwt: 'demo',
     disable_local_ca_jwt: true,
   });
   const account = { service_account_name: 'app', allowed_kubernetes_namespaces: ['*'] };
@@ -93,15 +93,15 @@ export async function tourWebServices(recorder: Recorder): Promise<void> {
 }
 
 /** LDAP, as an auth method and as a secrets engine. */
-export async function tourLdap(recorder: Recorder): Promise<void> {
+export async function exerciseLdap(recorder: Recorder): Promise<void> {
   await using ldap = await startLdap();
   const url = `ldap://127.0.0.1:${ldap.port}`;
-  const bind = { binddn: 'cn=root', bindpass: 'tour', userdn: 'ou=people' };
+  const bind = { binddn: 'cn=root', bindpass: 'demo', userdn: 'ou=people' };
   const logins = recorder.at('auth/ldap');
   await logins.write('config', { url, userdn: 'ou=people', userattr: 'cn', token_policies: ['default'] });
   await logins.write('users/{name}', { name: 'ada', policies: ['default'] });
   await logins.write('groups/{name}', { name: 'ops', policies: ['default'] });
-  await logins.write('login/{username}', { username: 'ada', password: 'tour' });
+  await logins.write('login/{username}', { username: 'ada', password: 'demo' });
   await logins.write('config', { url, ...bind });
   await logins.write('config/rotate-root');
   for (const path of ['users', 'groups']) await logins.list(path);
@@ -126,7 +126,7 @@ export async function tourLdap(recorder: Recorder): Promise<void> {
   await readAndDelete(recorder, name => !/^(?:auth\/)?ldap/.test(name));
 }
 
-/** Finishes the tour of an engine while its stand-in still listens. */
+/** Finishes the workload of an engine while its stand-in still listens. */
 async function readAndDelete(recorder: Recorder, leaveOut: (name: OperationName) => boolean): Promise<void> {
   await recorder.readAll(leaveOut);
   await recorder.sweep(['delete'], leaveOut);

@@ -116,7 +116,7 @@ export class Network {
     if (id !== 'node4') this.restarts++;
   }
 
-  /** Stops a drill's server, unless a slip has put a member in its place. */
+  /** Stops a drill's server, unless a mistake has put a member in its place. */
   stopSpare(address: string): void {
     const { fake, id } = this.#machines.get(address)!;
     if (id === 'node4') fake.kill(id);

@@ -2,19 +2,19 @@ import { setTimeout } from 'node:timers/promises';
 import type { Recorder } from '../recorder.ts';
 
 /** Second writes, lookups without a match, and the kinds of object whose responses differ from the usual one. */
-export async function tourEdgeCases(recorder: Recorder): Promise<void> {
-  for (const tour of [
-    tourTokenKinds,
-    tourBareIdentities,
-    tourKeyKinds,
-    tourCertificateKinds,
-    tourBareSettings,
-    tourUpgradedSecret,
+export async function exerciseEdgeCases(recorder: Recorder): Promise<void> {
+  for (const exercise of [
+    exerciseTokenKinds,
+    exerciseBareIdentities,
+    exerciseKeyKinds,
+    exerciseCertificateKinds,
+    exerciseBareSettings,
+    exerciseUpgradedSecret,
   ])
-    await tour(recorder);
+    await exercise(recorder);
 }
 
-async function tourTokenKinds(recorder: Recorder): Promise<void> {
+async function exerciseTokenKinds(recorder: Recorder): Promise<void> {
   const { write } = recorder.at('auth/token');
   const policies = ['default'];
   const kinds = [
@@ -24,7 +24,7 @@ async function tourTokenKinds(recorder: Recorder): Promise<void> {
   ];
   const logins = [
     await write('create/{role_name}', { role_name: 'role' }),
-    await recorder.at('auth/userpass').write('login/{username}', { username: 'ada', password: 'tour' }),
+    await recorder.at('auth/userpass').write('login/{username}', { username: 'ada', password: 'demo' }),
   ];
   for (const kind of kinds) logins.push(await write('create', kind));
   const approle = recorder.at('auth/approle');
@@ -58,7 +58,7 @@ async function tourTokenKinds(recorder: Recorder): Promise<void> {
   await sys.write('wrapping/unwrap', { token });
 }
 
-async function tourBareIdentities(recorder: Recorder): Promise<void> {
+async function exerciseBareIdentities(recorder: Recorder): Promise<void> {
   const { read, write, list } = recorder.at('identity');
   const sys = recorder.at('sys');
   await sys.write('auth/{path}', { path: 'removed', type: 'userpass' });
@@ -91,17 +91,17 @@ async function tourBareIdentities(recorder: Recorder): Promise<void> {
   const okta = await write('mfa/method/okta', { org_name: 'o', api_token: 't' });
   await read('mfa/method/okta/{method_id}', okta);
   await write('oidc/introspect', { token: 'missing' });
-  const method = { method_name: 'twice', issuer: 'tour' };
+  const method = { method_name: 'twice', issuer: 'demo' };
   const { method_id } = await write('mfa/method/totp', method);
   await write('mfa/method/totp', method);
   const { id: entity_id } = await read('entity/name/{name}', { name: 'bare' });
   await write('mfa/method/totp/admin-generate', { method_id, entity_id });
   await write('mfa/method/totp/admin-generate', { method_id, entity_id });
-  const { method_id: withoutImage } = await write('mfa/method/totp', { issuer: 'tour', qr_size: 0 });
+  const { method_id: withoutImage } = await write('mfa/method/totp', { issuer: 'demo', qr_size: 0 });
   await write('mfa/method/totp/admin-generate', { method_id: withoutImage, entity_id });
 }
 
-async function tourKeyKinds(recorder: Recorder): Promise<void> {
+async function exerciseKeyKinds(recorder: Recorder): Promise<void> {
   const { write } = recorder.at('transit');
   await write('keys/{name}', { name: 'hmac', type: 'hmac', key_size: 32 });
   await write('keys/{name}', { name: 'convergent', derived: true, convergent_encryption: true });
@@ -124,13 +124,13 @@ async function tourKeyKinds(recorder: Recorder): Promise<void> {
   }
   await recorder
     .at('totp')
-    .write('keys/{name}', { name: 'plain', generate: true, issuer: 'tour', account_name: 'ada', qr_size: 0 });
+    .write('keys/{name}', { name: 'plain', generate: true, issuer: 'demo', account_name: 'ada', qr_size: 0 });
   const ssh = recorder.at('ssh');
   await ssh.write('lookup', { ip: '192.0.2.1' });
   await ssh.write('verify', { otp: 'verify-echo-request' });
 }
 
-async function tourCertificateKinds(recorder: Recorder): Promise<void> {
+async function exerciseCertificateKinds(recorder: Recorder): Promise<void> {
   const { read, write } = recorder.at('pki');
   const request = { exported: 'exported', common_name: 'exported.example', key_type: 'ec' };
   const { certificate, private_key } = await write('root/generate/{exported}', request);
@@ -150,7 +150,7 @@ async function tourCertificateKinds(recorder: Recorder): Promise<void> {
   await write('revoke', { serial_number: shortLived['serial_number'] });
 }
 
-async function tourBareSettings(recorder: Recorder): Promise<void> {
+async function exerciseBareSettings(recorder: Recorder): Promise<void> {
   const kv = recorder.at('kv2');
   const path = 'bare';
   await kv.write('metadata/{path}', { path, custom_metadata: { 'a-label': 'x' } });
@@ -166,8 +166,8 @@ async function tourBareSettings(recorder: Recorder): Promise<void> {
   for (const name of ['root', 'default'])
     for (const each of ['policy/{name}', 'policies/acl/{name}']) await read(each, { name });
   await write('namespaces/{path}', { path });
-  await read('config/ui/headers/{header}', { header: 'X-Tour', multivalue: true });
-  await read('plugins/catalog/{type}/{name}', { type: 'secret', name: 'tour', version: 'v1.0.0' });
+  await read('config/ui/headers/{header}', { header: 'X-Demo', multivalue: true });
+  await read('plugins/catalog/{type}/{name}', { type: 'secret', name: 'demo', version: 'v1.0.0' });
   await write('plugins/reload/backend', { plugin: 'missing' });
   for (const tag of ['uuid', 'accessor', 'storage']) await read('internal/inspect/router/{tag}', { tag });
   await write('mounts/{path}/tune', { path: 'kv1', listing_visibility: 'unauth' });
@@ -175,7 +175,7 @@ async function tourBareSettings(recorder: Recorder): Promise<void> {
 }
 
 /** The server itself is the author of a secret that it has upgraded from KV v1. */
-async function tourUpgradedSecret(recorder: Recorder): Promise<void> {
+async function exerciseUpgradedSecret(recorder: Recorder): Promise<void> {
   const path = 'upgraded';
   const sys = recorder.at('sys');
   await sys.write('mounts/{path}', { path, type: 'kv' });

@@ -3,17 +3,17 @@ import { remount } from '../../../../src/engines/index.ts';
 import type { VaultClient, VaultError } from '../../../../src/index.ts';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { copyFolder, moveFolder } from '../../../../src/secrets/index.ts';
+import type { Inputs, Scene } from './mistakes.ts';
 import { ids, type Network } from './network.ts';
-import type { Inputs, Scene } from './slips.ts';
 
 /**
  * In every outcome, the other cluster and both key stores stay as they were, and each cluster keeps a backup.
  *
  * - An error code: the procedure refuses, and has changed and restarted nothing.
- * - `harmless`: it has the same effect as without the slip.
+ * - `harmless`: it has the same effect as without the mistake.
  * - `no effect`: it resolves, and has changed nothing.
  * - `warns`: it warns before it uploads a snapshot, and goes on. Only this outcome may change the other cluster.
- * - `stops safely`: it fails midway with all nodes up, and a run without the slip finishes the job.
+ * - `stops safely`: it fails midway with all nodes up, and a run without the mistake finishes the job.
  */
 type Outcome = 'harmless' | 'no effect' | 'warns' | 'stops safely' | VaultError['code'];
 

@@ -1,17 +1,17 @@
 import type { Recorder } from '../recorder.ts';
 
-/** Plugins and external keys, which are registered and never used. `tour` is an empty file in the plugin folder. */
-export async function tourExtensions(recorder: Recorder): Promise<void> {
+/** Plugins and external keys, which are registered and never used. `demo` is an empty file in the plugin folder. */
+export async function exerciseExtensions(recorder: Recorder): Promise<void> {
   const { read, write, patch, list, delete: remove } = recorder.at('sys');
-  const plugin = { type: 'secret', name: 'tour', command: 'tour', sha256: '0'.repeat(64), version: 'v1.0.0' };
+  const plugin = { type: 'secret', name: 'demo', command: 'demo', sha256: '0'.repeat(64), version: 'v1.0.0' };
   for (const path of ['catalog/{name}', 'catalog/{type}/{name}', 'pins/{type}/{name}'])
     await write(`plugins/${path}`, plugin);
   await remove('plugins/pins/{type}/{name}', plugin);
   for (const call of [write, read, remove])
-    await call('plugins/runtimes/catalog/{type}/{name}', { type: 'container', name: 'tour' });
+    await call('plugins/runtimes/catalog/{type}/{name}', { type: 'container', name: 'demo' });
 
   const configs = 'external-keys/configs';
-  const [config, key] = ['tour', 'tour'];
+  const [config, key] = ['demo', 'demo'];
   for (const call of [write, patch]) {
     await call(`${configs}/{config}`, { config, plugin: 'transit', verify: false, 'a-setting': 'x' });
     await call(`${configs}/{config}/keys/{key}`, { config, key, verify: false, 'a-setting': 'x' });

@@ -1,3 +1,0 @@
-import { describeSlips } from './describe-slips.ts';
-
-describeSlips('awskms');
