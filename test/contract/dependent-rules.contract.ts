@@ -3,12 +3,12 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { hours } from './dependents/columns.ts';
 import { startTestbed, type Testbed } from './dependents/testbed.ts';
 import { fact } from './facts.ts';
-import type { PlainApi, Reply } from './plain-api.ts';
+import type { RawClient, RawResponse } from './raw-client.ts';
 import { unique } from './shared.ts';
 
 const badWrapper = '400 wrapping token is not valid or does not exist';
 let testbed: Testbed;
-let root: PlainApi;
+let root: RawClient;
 
 beforeAll(async () => {
   testbed = await startTestbed();
@@ -19,7 +19,7 @@ beforeAll(async () => {
   return () => testbed.stop();
 });
 
-async function withToken(request: object, path = 'create'): Promise<PlainApi> {
+async function withToken(request: object, path = 'create'): Promise<RawClient> {
   return root.as(
     (await root.write(`auth/token/${path}`, { policies: ['all'], ...request })).auth.client_token,
   );
@@ -118,7 +118,7 @@ describe.runIf(fact('hasDatabasePlugins'))('a lease', () => {
   );
 
   describe.runIf(fact('hasNamespaces'))('in a namespace', () => {
-    let team: PlainApi;
+    let team: RawClient;
     beforeAll(async () => {
       await root.write('sys/namespaces/team');
       team = root.in('team');
@@ -168,14 +168,14 @@ it('a certificate is revoked with its lease, except when its mount is moved', as
   const [revoked, moved] = [await issue(), await issue()];
   await root.write('sys/leases/revoke', { lease_id: revoked.lease_id });
   await testbed.move(root, 'pki', 'ca');
-  const isRevoked = async ({ data }: Reply) =>
+  const isRevoked = async ({ data }: RawResponse) =>
     (await root.read(`ca/cert/${data['serial_number']}`)).data['revocation_time'] !== 0;
   expect([await isRevoked(revoked), await isRevoked(moved)]).toEqual([true, false]);
   expect((await root.attempt('POST', 'sys/leases/lookup', { lease_id: moved.lease_id })).status).toBe(400);
 });
 
 describe('a wrapping token', () => {
-  const unwrap = async (api: PlainApi, token: string) =>
+  const unwrap = async (api: RawClient, token: string) =>
     (await api.attempt('POST', 'sys/wrapping/unwrap', { token })).error;
   const wrap = async (path = 'kv/app') => (await root.wrapping().read(path)).wrap_info.token;
 
@@ -199,7 +199,7 @@ describe('a wrapping token', () => {
 });
 
 describe('a renewal', () => {
-  const renew = async (api: PlainApi) =>
+  const renew = async (api: RawClient) =>
     (await api.write('auth/token/renew-self', { increment: '9h' })).auth.lease_duration;
 
   it.for(['period', 'explicit_max_ttl'])(

@@ -3,12 +3,12 @@ import { postgresConnection } from '../servers/start-postgres.ts';
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { jwtIssuer } from '../support/logins/jwt-issuer.ts';
 import { startKubernetes } from '../support/logins/kubernetes-stand-in.ts';
-import { rawRequest } from './raw-request.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
 async function accepts(path: string, body: object): Promise<boolean> {
-  return (await rawRequest(await sharedNode(), `POST /${path}`, { body })).status === 200;
+  return (await new RawClient(await sharedNode()).attempt('POST', path, body)).status === 200;
 }
 
 async function createsToken(role: Record<string, unknown>, request: object): Promise<boolean> {
@@ -47,7 +47,7 @@ const settings: Readonly<Record<string, (glob: string) => Promise<boolean>>> = {
       allowed_roles: glob,
     });
     await subject.root.write(`${mount}/roles/app`, { db_name: 'pg' });
-    const { errors = [] } = await rawRequest(subject, `GET /${mount}/creds/app`);
+    const { errors = [] } = await new RawClient(subject).attempt('GET', `${mount}/creds/app`);
     return !errors.join().includes('not an allowed role');
   },
   async bound_claims(glob) {

@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from 'vitest';
-import { type RawResponse, rawRequest } from './raw-request.ts';
+import { RawClient, type RawResponse } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 
 const mount = unique('kv');
@@ -10,11 +10,14 @@ async function writeSecondVersion(cas: unknown): Promise<RawResponse> {
   const subject = await sharedNode();
   const name = unique('app');
   await subject.eventually('KV is ready', () => subject.root.kv(mount).write(name, { mode: 'on' }));
-  return await rawRequest(subject, `POST /${mount}/data/${name}`, { body: { data: {}, options: { cas } } });
+  return await new RawClient(subject).attempt('POST', `${mount}/data/${name}`, {
+    data: {},
+    options: { cas },
+  });
 }
 
 it.each(['1.0', ' 1', '1e0', ' ', 1.5])('KV v2 cannot parse %j as cas', async cas => {
-  expect(await writeSecondVersion(cas)).toEqual({
+  expect(await writeSecondVersion(cas)).toMatchObject({
     status: 400,
     errors: ['error parsing check-and-set parameter'],
   });

@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { PlainApi } from './plain-api.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 
 async function mountTuned(lockout: object, type = 'approle') {
-  const root = new PlainApi(await sharedNode());
+  const root = new RawClient(await sharedNode());
   const mount = `auth/${unique(type)}`;
   await root.write(`sys/${mount}`, { type });
   onTestFinished(async () => void (await root.delete(`sys/${mount}`)));

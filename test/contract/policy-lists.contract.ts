@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { postgresConnection } from '../servers/start-postgres.ts';
 import { policyOf } from '../unit/policy/policy-helpers.ts';
-import { type RawResponse, rawRequest } from './raw-request.ts';
+import { RawClient, type RawResponse } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 import { target } from './target.ts';
 
@@ -16,7 +16,8 @@ async function send(route: string, ...texts: string[]): Promise<RawResponse> {
   for (const [index, text] of texts.entries())
     await subject.root.sys.policies.write(`${prefix}-${index}`, text.replaceAll('KV', kv));
   const { client_token } = await subject.root.auth.token.create({ policies, ttl: '10m' });
-  return await rawRequest(subject, route.replace('KV', kv), { headers: { 'x-vault-token': client_token } });
+  const [method = '', path = ''] = route.replace('KV', kv).split(' /');
+  return await new RawClient(subject).as(client_token).attempt(method, path);
 }
 
 async function keysOrStatus(route: string, ...policies: string[]): Promise<unknown> {

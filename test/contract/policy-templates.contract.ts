@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { policyOf } from '../unit/policy/policy-helpers.ts';
 import { fact } from './facts.ts';
-import { rawRequest } from './raw-request.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 
 const kv = unique('kv');
@@ -51,10 +51,10 @@ async function outcomes(
   const token = auth?.client_token ?? '';
   const read = async (path: string): Promise<number> => {
     await root.write(path, { mode: 'on' });
-    return (await rawRequest(subject, `GET /${path}`, { headers: { 'x-vault-token': token } })).status;
+    return (await new RawClient(subject).as(token).attempt('GET', path)).status;
   };
   const path = `${kv}/${folder}/db`;
-  const lookup = await rawRequest(subject, 'POST /sys/capabilities', { body: { token, path } });
+  const lookup = await new RawClient(subject).attempt('POST', 'sys/capabilities', { token, path });
   return [await read(path), await read(`${kv}/shared`), lookup.data?.['capabilities'] ?? lookup.status];
 }
 

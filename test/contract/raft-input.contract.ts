@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { rawRequest } from './raw-request.ts';
+import { RawClient } from './raw-client.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
 
 let subject: ReadySubject;
@@ -40,7 +40,7 @@ describe('a restore', () => {
     ['part of the last tar block', tar => stored(tar.subarray(0, -200))],
   ])('rejects a snapshot without %s', async (_what, damage) => {
     const body = await snapshotWith(damage);
-    expect(await rawRequest(subject, 'POST /sys/storage/raft/snapshot', { body })).toEqual({
+    expect(await new RawClient(subject).attempt('POST', 'sys/storage/raft/snapshot', body)).toMatchObject({
       status: 500,
       errors: [expect.stringContaining('failed reading snapshot: unexpected EOF')],
     });
@@ -54,7 +54,9 @@ describe('a restore', () => {
     const body = await snapshotWith(damage);
     const later = unique('policy');
     await subject.root.sys.policies.write(later, '# empty');
-    expect(await rawRequest(subject, 'POST /sys/storage/raft/snapshot', { body })).toEqual({ status: 204 });
+    expect(await new RawClient(subject).attempt('POST', 'sys/storage/raft/snapshot', body)).toEqual({
+      status: 204,
+    });
     await subject.eventually(
       'the restored data is served',
       async () => !(await subject.root.sys.policies.list()).includes(later),

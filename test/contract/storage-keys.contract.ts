@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from 'vitest';
 import { fact } from './facts.ts';
-import { rawRequest } from './raw-request.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 
 const prefix = unique('keys');
@@ -17,12 +17,12 @@ const mounted = (folder: string): string => folder.replace('@', `${prefix}-`);
 
 /** The results of a write, a read and a deletion. */
 async function outcomes(folder: string, name: string): Promise<(number | 'ok')[]> {
-  const subject = await sharedNode();
+  const root = new RawClient(await sharedNode());
   const path = `${mounted(folder)}/${name}`;
   return [
-    await rawRequest(subject, `POST /${path}`, { body: { data: {}, policy: '# empty' } }),
-    await rawRequest(subject, `GET /${path}`),
-    await rawRequest(subject, `DELETE /${path}`),
+    await root.attempt('POST', path, { data: {}, policy: '# empty' }),
+    await root.attempt('GET', path),
+    await root.attempt('DELETE', path),
   ].map(({ status }) => (status < 300 ? 'ok' : status));
 }
 

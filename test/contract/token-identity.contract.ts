@@ -2,17 +2,17 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { startLdap } from '../support/logins/directory-stand-ins.ts';
 import { jwtIssuer } from '../support/logins/jwt-issuer.ts';
 import { fact } from './facts.ts';
-import { PlainApi } from './plain-api.ts';
+import { RawClient } from './raw-client.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
 
 const issuer = jwtIssuer();
 const creator = unique('creator');
 let subject: ReadySubject;
-let root: PlainApi;
+let root: RawClient;
 
 beforeAll(async () => {
   subject = await sharedNode();
-  root = new PlainApi(subject);
+  root = new RawClient(subject);
   await root.write(`sys/policies/acl/${creator}`, {
     policy: 'path "auth/token/create*" { capabilities = ["update"] }',
   });
@@ -51,7 +51,7 @@ async function mountJwt(token_policies = [creator]) {
 
 describe('a new token', () => {
   const role = unique('role');
-  let parent: PlainApi;
+  let parent: RawClient;
   let entityId: string;
 
   beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { lintPolicy } from '../../src/policy/index.ts';
 import { policyOf } from '../unit/policy/policy-helpers.ts';
-import { rawRequest } from './raw-request.ts';
+import { RawClient } from './raw-client.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 
 let subject: ReadySubject;
@@ -34,12 +34,12 @@ it('the server denies "create" on each of its routes for which lintPolicy report
   );
 
   // The wrapping endpoints validate this token before they check the caller's policies.
-  const wrapped = await rawRequest(subject, 'GET /sys/mounts', { headers: { 'x-vault-wrap-ttl': '10m' } });
+  const raw = new RawClient(subject);
+  const wrapped = await raw.wrapping('10m').read('sys/mounts');
   for (const path of reported) {
-    const { status } = await rawRequest(subject, `POST ${path}`, {
-      headers: { 'x-vault-token': client_token },
-      body: { token: wrapped.wrap_info?.token },
-    });
+    const { status } = await raw
+      .as(client_token)
+      .attempt('POST', path.slice(1), { token: wrapped.wrap_info.token });
     expect.soft(status, path).toBe(403);
   }
 });

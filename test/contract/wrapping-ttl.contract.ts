@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from 'vitest';
-import { rawRequest } from './raw-request.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 
 const mount = unique('kv');
@@ -24,20 +24,18 @@ it.each([
   const name = unique('policy');
   await subject.root.sys.policies.write(name, `path "${mount}/*" {\ncapabilities = ["read"]\n${limit}\n}`);
   const { client_token } = await subject.root.auth.token.create({ policies: [name], ttl: '10m' });
-  const headers = { 'x-vault-token': client_token, 'x-vault-wrap-ttl': ttl };
-  const response = await rawRequest(subject, `GET /${mount}/app`, { headers });
+  const response = await new RawClient(subject).as(client_token).wrapping(ttl).attempt('GET', `${mount}/app`);
   expect([response.status, response.wrap_info?.ttl]).toEqual([status, wrappedFor]);
 });
 
 it('a wrapping lookup reports the fraction of a TTL, and a token lookup does not', async () => {
-  const subject = await sharedNode();
-  const headers = { 'x-vault-wrap-ttl': '60500ms' };
-  const { wrap_info } = await rawRequest(subject, `GET /${mount}/app`, { headers });
+  const root = new RawClient(await sharedNode());
+  const { wrap_info } = await root.wrapping('60500ms').read(`${mount}/app`);
   const body = { token: wrap_info?.token };
-  expect((await rawRequest(subject, 'POST /sys/wrapping/lookup', { body })).data).toMatchObject({
+  expect((await root.attempt('POST', 'sys/wrapping/lookup', body)).data).toMatchObject({
     creation_ttl: 60.5,
   });
-  expect((await rawRequest(subject, 'POST /auth/token/lookup', { body })).data).toMatchObject({
+  expect((await root.attempt('POST', 'auth/token/lookup', body)).data).toMatchObject({
     creation_ttl: 60,
     explicit_max_ttl: 60,
   });

@@ -36,7 +36,7 @@ export const exported: ReadonlyMap<string, { readonly from: string; readonly sym
   }),
 );
 
-export interface Documented {
+interface Documented {
   /** `unsealNode` or `VaultClient.withToken`. */
   readonly name: string;
   readonly comment: string;

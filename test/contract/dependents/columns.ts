@@ -1,4 +1,4 @@
-import type { Reply } from '../plain-api.ts';
+import type { RawResponse } from '../raw-client.ts';
 import { type Scene, sources } from './scene.ts';
 import { issuers, type Kind } from './tokens.ts';
 
@@ -64,16 +64,19 @@ export async function createHolder(
   const wrappedLease = await own.wrapping().read(`${mounts.database}/creds/app`);
   const wrappedSecretId = await own.wrapping().write(`${mounts.approle}/role/app/secret-id`);
 
-  const cell = async (request: Promise<Reply>, ttlOf?: (reply: Reply) => unknown): Promise<string> => {
-    const reply = await request;
+  const cell = async (
+    request: Promise<RawResponse>,
+    ttlOf?: (response: RawResponse) => unknown,
+  ): Promise<string> => {
+    const response = await request;
     // The products word a denial differently, which the fact `deadToken` covers.
-    if (reply.status === 403) return '403';
-    return reply.error?.replaceAll(name, 'NAME') ?? (ttlOf ? hours(ttlOf(reply)) : 'ok');
+    if (response.status === 403) return '403';
+    return response.error?.replaceAll(name, 'NAME') ?? (ttlOf ? hours(ttlOf(response)) : 'ok');
   };
   const lookUp = (id = '') =>
     cell(admin.as(id).attempt('GET', 'auth/token/lookup-self'), ({ data }) => data['ttl']);
-  const unwrap = (reply?: Reply) =>
-    cell(admin.as(reply?.wrap_info.token ?? '').attempt('POST', 'sys/wrapping/unwrap'));
+  const unwrap = (response?: RawResponse) =>
+    cell(admin.as(response?.wrap_info.token ?? '').attempt('POST', 'sys/wrapping/unwrap'));
   const lookUpLease = () => admin.attempt('POST', 'sys/leases/lookup', { lease_id });
   const hasUser = () => testbed.users.has(String(user['username']));
   const probes: Record<keyof Cells, () => Promise<string>> = {
@@ -93,9 +96,10 @@ export async function createHolder(
     leaseRenewal: () =>
       cell(
         admin.attempt('POST', 'sys/leases/renew', { lease_id, increment: '12h' }),
-        reply => reply.lease_duration,
+        response => response.lease_duration,
       ),
-    newLease: () => cell(own.attempt('GET', `${mounts.database}/creds/app`), reply => reply.lease_duration),
+    newLease: () =>
+      cell(own.attempt('GET', `${mounts.database}/creds/app`), response => response.lease_duration),
     wrappedData: () => unwrap(wrappedData),
     wrappedLease: () => unwrap(wrappedLease),
     wrappedSecretId: () => unwrap(wrappedSecretId),

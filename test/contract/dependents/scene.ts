@@ -1,4 +1,4 @@
-import type { PlainApi } from '../plain-api.ts';
+import type { RawClient } from '../raw-client.ts';
 import { unique } from '../shared.ts';
 import type { Testbed } from './testbed.ts';
 
@@ -6,7 +6,7 @@ import type { Testbed } from './testbed.ts';
 export interface Scene {
   readonly testbed: Testbed;
   /** The root token, in the scene's namespace. */
-  readonly admin: PlainApi;
+  readonly admin: RawClient;
   /** The name of its policy, token role, entity, group and namespace. */
   readonly name: string;
   /** The paths of its mounts, which a move changes. */

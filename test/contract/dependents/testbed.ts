@@ -1,16 +1,16 @@
 import { startInfluxStandIn } from '../../servers/start-influx-stand-in.ts';
-import { PlainApi } from '../plain-api.ts';
+import { RawClient } from '../raw-client.ts';
 import { type ReadySubject, startReady } from '../shared.ts';
 
 /** A server of its own, and a database whose users show whether a lease was really revoked. */
 export interface Testbed {
   readonly subject: ReadySubject;
-  readonly root: PlainApi;
+  readonly root: RawClient;
   readonly users: ReadonlySet<string>;
   /** Mounts a database engine with the role `app`, whose leases last four hours. */
-  mountDatabase(admin: PlainApi, path: string): Promise<void>;
+  mountDatabase(admin: RawClient, path: string): Promise<void>;
   /** Moves a mount, and waits for the result. */
-  move(admin: PlainApi, from: string, to: string): Promise<string>;
+  move(admin: RawClient, from: string, to: string): Promise<string>;
   stop(): Promise<void>;
 }
 
@@ -24,7 +24,7 @@ export async function startTestbed(): Promise<Testbed> {
   });
   return {
     subject,
-    root: new PlainApi(subject),
+    root: new RawClient(subject),
     users: influx?.users ?? usersOfFake,
     async mountDatabase(admin, path) {
       await admin.write(`sys/mounts/${path}`, { type: 'database' });

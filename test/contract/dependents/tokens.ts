@@ -1,4 +1,4 @@
-import type { Reply } from '../plain-api.ts';
+import type { RawResponse } from '../raw-client.ts';
 import type { Scene } from './scene.ts';
 
 export const kinds = [
@@ -15,7 +15,7 @@ export const kinds = [
 export type Kind = (typeof kinds)[number];
 
 /** Issues a token of each kind. Those of the token role are orphans, and get their entity from an alias. */
-export const issuers: Readonly<Record<Kind, (scene: Scene, ttl: string) => Promise<Reply>>> = {
+export const issuers: Readonly<Record<Kind, (scene: Scene, ttl: string) => Promise<RawResponse>>> = {
   'service login': (scene, ttl) => logIn(scene, { token_ttl: ttl }),
   'batch login': (scene, ttl) => logIn(scene, { token_ttl: ttl, token_type: 'batch' }),
   'service child': (scene, ttl) => create(scene, 'create', { ttl }),
@@ -27,18 +27,18 @@ export const issuers: Readonly<Record<Kind, (scene: Scene, ttl: string) => Promi
 };
 
 /** An entity has one alias on a mount, so all logins share one role, which has these settings for a moment. */
-async function logIn({ admin, mounts, roleId, secretId }: Scene, settings: object): Promise<Reply> {
+async function logIn({ admin, mounts, roleId, secretId }: Scene, settings: object): Promise<RawResponse> {
   await admin.write(`${mounts.approle}/role/app`, settings);
-  const reply = await admin.write(`${mounts.approle}/login`, { role_id: roleId, secret_id: secretId });
+  const response = await admin.write(`${mounts.approle}/login`, { role_id: roleId, secret_id: secretId });
   await admin.write(`${mounts.approle}/role/app`, { token_ttl: '8h', token_type: 'service' });
-  return reply;
+  return response;
 }
 
-function create({ admin, parent }: Scene, path: string, request: object): Promise<Reply> {
+function create({ admin, parent }: Scene, path: string, request: object): Promise<RawResponse> {
   return admin.as(parent).write(`auth/token/${path}`, request);
 }
 
-async function createWithRole(scene: Scene, request: object): Promise<Reply> {
+async function createWithRole(scene: Scene, request: object): Promise<RawResponse> {
   const { admin, name, roleId } = scene;
   await admin.write(`auth/token/roles/${name}`, { orphan: true, allowed_entity_aliases: [roleId] });
   return await create(scene, `create/${name}`, { ...request, entity_alias: roleId });
