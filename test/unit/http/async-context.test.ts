@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
@@ -8,6 +8,8 @@ import { transports } from '../node/transports.ts';
 import { one, scriptedCluster, two } from './scripted-cluster.ts';
 
 const store = new AsyncLocalStorage<string>();
+// An enabled store slows down every promise of the files that this worker runs next.
+afterAll(() => store.disable());
 const fromContext = { current: () => store.getStore() };
 const users = ['ann', 'bob', 'cy'];
 const asEach = <Result>(call: (user: string) => Promise<Result>) =>

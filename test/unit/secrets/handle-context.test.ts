@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { certificate } from '../../../src/engines/index.ts';
 import { appRole, openSession, type Session } from '../../../src/index.ts';
@@ -34,6 +34,7 @@ describe.each(Object.entries(handles))('%s', (_, open) => {
     "runs its requests and listeners in its creator's async context after %s of another tenant",
     async cause => {
       const tenant = new AsyncLocalStorage<string>();
+      onTestFinished(() => tenant.disable());
       const seen = new Set<string>();
       const note = (what: string): void => void seen.add(`${what}: ${tenant.getStore()}`);
       const clock = new VirtualClock();
