@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { TestProjectInlineConfiguration, ViteUserConfigFnObject } from 'vitest/config';
 import { type Entry, fakeTargets, type TargetId, targets } from './test/contract/target-ids.ts';
 import { type FlavorId, selectedFlavors } from './test/servers/flavors.ts';
+import { entirelyHeavyFiles, heavy } from './test/support/heavy-tag.ts';
 import LongFirstSequencer from './test/support/long-first-sequencer.ts';
 
 /** Two more workers than processors, since some tests wait for timers. Vitest's default is one fewer. */
@@ -13,11 +14,12 @@ const execArgv = ['--max-semi-space-size=64'];
 const defaultFake: TargetId = 'fake-openbao-2.7';
 
 /**
- * What each `--mode` runs; `npm run test:MODE` calls it. `--project` narrows a mode down, and `VAULT_LIFECYCLE_SERVERS`
- * chooses the real servers.
+ * What each `--mode` runs; `npm run test:MODE` calls it, and `npm test` calls `quick`. The default is `test`.
+ * `--project` narrows a mode down, and `VAULT_LIFECYCLE_SERVERS` chooses the real servers.
  */
 const modes: Readonly<Record<string, () => TestProjectInlineConfiguration[]>> = {
   test: () => [unitProject(), contractProject(defaultFake, 'leader')].map(withLeakGuard),
+  quick: () => [unitProject(entirelyHeavyFiles()), safetyProject()].map(withLeakGuard),
   slow: () => [
     slowProject('slow:ci', slowInCi),
     withIncidents(slowProject('slow', ['test/**/*.slow.ts'], slowInCi)),
@@ -49,6 +51,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       projects: projects().map(({ test }) => ({
         test: {
           ...test,
+          tags: [heavy],
           setupFiles: [
             'test/support/isolate-user.ts',
             'test/support/warning-guard.ts',
@@ -60,7 +63,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
       })),
       sequence: { sequencer: LongFirstSequencer },
       reporters: [
-        mode === 'test' ? './test/support/quiet-reporter.ts' : 'default',
+        mode === 'test' || mode === 'quick' ? './test/support/quiet-reporter.ts' : 'default',
         './test/servers/vitest/not-run-reporter.ts',
         ['./test/contract/result-types/unchecked-reporter.ts', { project: `contract:${defaultFake}` }],
         './test/support/summary-reporter.ts',
@@ -71,7 +74,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
 
 export default config;
 
-/** Only `npm test` has the guard. In other modes, files share real servers or measure memory. */
+/** In the modes without the guard, files share real servers or measure memory. */
 function withLeakGuard({ test }: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
   return { test: { ...test, setupFiles: ['test/support/leak-guard.ts', test?.setupFiles ?? []].flat() } };
 }
@@ -82,12 +85,18 @@ function withIncidents({ test }: TestProjectInlineConfiguration): TestProjectInl
   };
 }
 
-function unitProject(): TestProjectInlineConfiguration {
+function unitProject(exclude: readonly string[] = []): TestProjectInlineConfiguration {
   return {
     test: {
       name: 'unit',
       include: ['test/**/*.test.ts'],
-      exclude: ['**/node_modules/**', 'test/e2e/live/**', 'test/e2e/long/**', 'test/interop/libraries/**'],
+      exclude: [
+        '**/node_modules/**',
+        'test/e2e/live/**',
+        'test/e2e/long/**',
+        'test/interop/libraries/**',
+        ...exclude,
+      ],
       setupFiles: ['test/support/property-seed.ts'],
       maxWorkers: workers,
       execArgv,
@@ -164,6 +173,27 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
         'test/contract/setup.ts',
         ...(real ? [skipAfterFailure] : []),
       ],
+    },
+  };
+}
+
+/** The contract tests of the calls that can lose keys, data or the quorum. */
+const safetyContracts = [
+  'test/contract/{backup,bootstrap,key-,kv,restore}*.contract.ts',
+  'test/contract/{generations,holder-files,init-unseal,rehearsal,rekey,rekey-failures,*root-token}.contract.ts',
+  'test/contract/{cluster-changes,membership,procedures,removed-leader,single-share,unseal-cluster}.contract.ts',
+  'test/contract/{failover,lost-writes,retries,snapshot,tls-reload,wrapped-secret-id}.contract.ts',
+];
+
+/** Unlike the other contract projects, this does not validate result types, which takes a compiler run. */
+function safetyProject(): TestProjectInlineConfiguration {
+  return {
+    test: {
+      ...contractProject(defaultFake, 'leader').test,
+      name: 'contract',
+      include: safetyContracts,
+      globalSetup: [],
+      setupFiles: ['test/support/property-seed.ts', 'test/contract/setup.ts'],
     },
   };
 }

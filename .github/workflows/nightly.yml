@@ -48,3 +48,5 @@ jobs:
         with: { node-version: 24 }
       - run: npm ci
       - run: npm test
+      - run: npm run test:heavy
+      - run: npm run test:contract

@@ -33,3 +33,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # The script runs as root, so that it can install the programs that the tests use.
       - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.stage }}
+      # The stage `package` runs these only on Node 20.
+      - if: matrix.node != 20
+        run: sudo env "PATH=$PATH" sh -c 'npm run test:heavy && npm run test:contract'

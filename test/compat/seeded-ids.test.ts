@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../src/index.ts';

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { ViteUserConfig } from 'vitest/config';
+import { heavy } from '../support/heavy-tag.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 // Stryker runs tests in threads, where os.homedir() ignores the variables that isolate-user.ts sets.
@@ -17,14 +18,14 @@ const include = [
 const exclude = ['test/unit/shamir/{bundle.test,data-independence.slow}.ts'];
 
 /**
- * The unit and contract tests of `npm test`, and the slow tests of `./shamir` and the fake. The histories and the
+ * The unit and contract tests on the fake, and the slow tests of `./shamir` and the fake. The histories and the
  * failover matrix are too slow to run for each mutant.
  */
 const config: ViteUserConfig = {
   root,
   test: {
     projects: [
-      { test: { ...shared, name: 'unit', include, exclude, setupFiles } },
+      { test: { ...shared, name: 'unit', include, exclude, setupFiles, tags: [heavy] } },
       {
         test: {
           ...shared,

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { it } from 'vitest';
 import { allowWarnings } from '../../support/process-warnings.ts';
 import { fakeSite } from './fake-site.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { certificate, database, pgPool } from '../../../src/engines/index.ts';
 import { openSession, type Session, tokenMethod } from '../../../src/index.ts';

@@ -118,7 +118,7 @@ describe.each(Object.entries(procedures).filter(([name]) => name.replace(/,.*/, 
       expect(await outcomeWith(instanceWith(options))).toEqual(await outcomeWith(options));
     });
 
-    it("reads every getter, and calls listeners on the caller's object", async () => {
+    it("reads every getter, and calls listeners on the caller's object", { tags: 'heavy' }, async () => {
       const all = allOptions[name.replace(/,.*/, '') as keyof Lifecycle] ?? {};
       const read = new Set<string>();
       const strangers: unknown[] = [];

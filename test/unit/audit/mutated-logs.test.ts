@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { auditAlerts, readAuditLog, tokenEntries, whoRead } from '../../../src/audit/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 /** Finds classes that would break when a value passes between two copies of the package. */
 import ts from 'typescript';
 import { expect, test } from 'vitest';

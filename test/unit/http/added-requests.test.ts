@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { TransportTimeout } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { nameOf, playAll, scenarios, violations } from './failure-sequences.ts';

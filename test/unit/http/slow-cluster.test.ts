@@ -17,7 +17,7 @@ const slowParts: Record<string, (request: TransportRequest) => boolean> = {
   'the operation': ({ path }) => path === '/v1/kv/a',
 };
 
-describe.each(['vault', 'openbao'] as const)('on %s', product => {
+describe.each(['vault', 'openbao'] as const)('on %s', { tags: 'heavy' }, product => {
   const rows = Object.keys(slowParts).flatMap(part =>
     [600, 3000, 8000].flatMap(ms => [one, two].map(address => [part, ms, address] as const)),
   );

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { migrateSeal, restoreSnapshot, upgradeCluster } from '../../../src/lifecycle/index.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { heavyUnless } from '../../support/heavy-tag.ts';
 import { responseOf } from '../../support/response-of.ts';
 
 const procedures = ['upgradeCluster', 'restoreSnapshot', 'migrateSeal'] as const;
@@ -232,12 +233,16 @@ describe.each(procedures)('the rolling restart of %s', procedure => {
     expect(cluster.steps.join(' ')).toBe(steps);
   });
 
-  it.each(harmless)('restarts the leader last, after one step-down, if %s', async (_, arrange) => {
-    const cluster = await site(procedure);
-    arrange(cluster);
-    expect(JSON.stringify(await cluster.run())).not.toMatch(/never seen|step-down|not verified/);
-    expect(cluster.steps.slice(0, 4)).toEqual(['node2', 'node3', 'step-down', 'node1']);
-  });
+  it.each(harmless)(
+    'restarts the leader last, after one step-down, if %s',
+    heavyUnless(procedure === procedures[0]),
+    async (_, arrange) => {
+      const cluster = await site(procedure);
+      arrange(cluster);
+      expect(JSON.stringify(await cluster.run())).not.toMatch(/never seen|step-down|not verified/);
+      expect(cluster.steps.slice(0, 4)).toEqual(['node2', 'node3', 'step-down', 'node1']);
+    },
+  );
 
   it('passes the address of each node to "restart"', async () => {
     const { run, steps, addresses, fake } = await site(procedure);

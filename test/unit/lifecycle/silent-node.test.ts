@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { watchSilence } from '../../../src/cluster/report-silence.ts';

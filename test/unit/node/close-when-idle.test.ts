@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   nodeTransport as createTransport,

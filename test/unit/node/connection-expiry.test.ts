@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { readFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { maxAgeMs } from '../../../src/node/transport/connection-expiry.ts';

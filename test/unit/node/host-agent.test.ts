@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import http from 'node:http';
 import https from 'node:https';
 import { connect } from 'node:net';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { fork } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';

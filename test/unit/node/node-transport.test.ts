@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';

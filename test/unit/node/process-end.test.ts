@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

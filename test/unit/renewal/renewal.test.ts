@@ -807,7 +807,7 @@ function must(holds: boolean, invariant: string): void {
   if (!holds) throw new Error(`broken: ${invariant}`);
 }
 
-describe(`the invariants of the renewal state machine, in ${trials} runs`, () => {
+describe(`the invariants of the renewal state machine, in ${trials} runs`, { tags: 'heavy' }, () => {
   it('hold for random events: no concurrent logins, no renewal after expiry, no timer after close', {
     timeout: 600_000,
   }, () => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { migrateSeal, unsealNode } from '../../../src/seal/index.ts';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { heavyUnless } from '../../support/heavy-tag.ts';
 
 type Seal = 'shamir' | 'transit';
 
@@ -41,102 +42,103 @@ function site(flavor: FakeFlavor, first: Seal) {
   };
 }
 
-describe.each(['openbao-2.7', 'vault-2.0'] as const)('migrateSeal on %s', flavor => {
-  describe.each([
-    ['shamir', 'transit'],
-    ['transit', 'shamir'],
-  ] as const)('rolls back a migration from %s to %s', (from, to) => {
-    it.each([1, 2, 3])('that stopped after %i node restarts', async restarts => {
-      const { migrate, stopAfter, expectSeal } = site(flavor, from);
-      await stopAfter(restarts, from, to);
-      await migrate(to, from);
-      await expectSeal(from);
+for (const flavor of ['openbao-2.7', 'vault-2.0'] as const)
+  describe(`migrateSeal on ${flavor}`, heavyUnless(flavor === 'openbao-2.7'), () => {
+    describe.each([
+      ['shamir', 'transit'],
+      ['transit', 'shamir'],
+    ] as const)('rolls back a migration from %s to %s', (from, to) => {
+      it.each([1, 2, 3])('that stopped after %i node restarts', async restarts => {
+        const { migrate, stopAfter, expectSeal } = site(flavor, from);
+        await stopAfter(restarts, from, to);
+        await migrate(to, from);
+        await expectSeal(from);
+      });
+
+      it('that stopped after the leader changed, and restarts the former leader first', async () => {
+        const { fake, migrate, stopAfter } = site(flavor, from);
+        const former = fake.leader()?.id;
+        await stopAfter(2, from, to);
+        const restarted: string[] = [];
+        await migrate(to, from, id => restarted.push(id));
+        expect(restarted[0]).toBe(former);
+      });
     });
 
-    it('that stopped after the leader changed, and restarts the former leader first', async () => {
-      const { fake, migrate, stopAfter } = site(flavor, from);
-      const former = fake.leader()?.id;
-      await stopAfter(2, from, to);
-      const restarted: string[] = [];
-      await migrate(to, from, id => restarted.push(id));
-      expect(restarted[0]).toBe(former);
-    });
-  });
+    it.each([0, 1])(
+      'rolls back to Shamir without configuring the KMS if a node failed to start after %i successful restarts',
+      async restarts => {
+        const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
+        await stopAfter(restarts, 'shamir', 'transit', id => fake.kill(id));
+        const configured: boolean[] = [];
+        await migrate('transit', 'shamir', (_, hasTransit) => configured.push(hasTransit));
+        expect(configured).toEqual([false, false, false]);
+        await expectSeal('shamir');
+      },
+    );
 
-  it.each([0, 1])(
-    'rolls back to Shamir without configuring the KMS if a node failed to start after %i successful restarts',
-    async restarts => {
+    it('on a rerun completes a rollback that failed because the "restart" callback threw for a node that is down', async () => {
       const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
-      await stopAfter(restarts, 'shamir', 'transit', id => fake.kill(id));
-      const configured: boolean[] = [];
-      await migrate('transit', 'shamir', (_, hasTransit) => configured.push(hasTransit));
-      expect(configured).toEqual([false, false, false]);
+      await stopAfter(0, 'shamir', 'transit', id => fake.kill(id));
+      const rollback = migrate('transit', 'shamir', () => {
+        throw new Error('ssh: no route to host');
+      });
+      await expect(rollback).rejects.toThrow('no route to host');
+      await migrate('transit', 'shamir', (_, hasTransit) => expect(hasTransit).toBe(false));
       await expectSeal('shamir');
-    },
-  );
-
-  it('on a rerun completes a rollback that failed because the "restart" callback threw for a node that is down', async () => {
-    const { fake, migrate, stopAfter, expectSeal } = site(flavor, 'shamir');
-    await stopAfter(0, 'shamir', 'transit', id => fake.kill(id));
-    const rollback = migrate('transit', 'shamir', () => {
-      throw new Error('ssh: no route to host');
     });
-    await expect(rollback).rejects.toThrow('no route to host');
-    await migrate('transit', 'shamir', (_, hasTransit) => expect(hasTransit).toBe(false));
-    await expectSeal('shamir');
-  });
 
-  it('throws instead of rolling back if all nodes are sealed, so that the progress of the migration is unknown', async () => {
-    const { fake, migrate } = site(flavor, 'shamir');
-    for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
-    await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');
-  });
+    it('throws instead of rolling back if all nodes are sealed, so that the progress of the migration is unknown', async () => {
+      const { fake, migrate } = site(flavor, 'shamir');
+      for (const { id } of fake.nodes) fake.restart(id, { seal: { type: 'transit' } });
+      await expect(migrate('transit', 'shamir')).rejects.toThrow('no active node shows how far that got');
+    });
 
-  async function migratedWithoutNode1() {
-    const cluster = site(flavor, 'transit');
-    const { fake, nodes, shares } = cluster;
-    fake.kill('node1');
-    for (const { id, vault } of nodes.slice(1)) {
-      fake.restart(id, { previousSeal: { type: 'transit' } });
-      // An OpenBao standby with a pending migration responds with 500 once it is unsealed.
-      await unsealNode(vault, shares, { migrate: true }).catch(() => {});
+    async function migratedWithoutNode1() {
+      const cluster = site(flavor, 'transit');
+      const { fake, nodes, shares } = cluster;
+      fake.kill('node1');
+      for (const { id, vault } of nodes.slice(1)) {
+        fake.restart(id, { previousSeal: { type: 'transit' } });
+        // An OpenBao standby with a pending migration responds with 500 once it is unsealed.
+        await unsealNode(vault, shares, { migrate: true }).catch(() => {});
+      }
+      fake.clock.advance(30_000);
+      return cluster;
     }
-    fake.clock.advance(30_000);
-    return cluster;
-  }
 
-  it('on a rerun restarts a node that missed the migration, with the previous seal and then without it', async () => {
-    const { migrate, expectSeal } = await migratedWithoutNode1();
-    const configured: boolean[] = [];
-    await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));
-    expect(configured).toEqual([false, true, false]);
-    await expectSeal('shamir');
-  });
-
-  it('on a rerun keeps the previous seal configured for a node that missed the migration and has not caught up', async () => {
-    const { fake, migrate } = await migratedWithoutNode1();
-    fake.partition(['node1']);
-    fake.restart('node1', { seal: { type: 'transit' } });
-    const resumed = migrate('transit', 'shamir', (id, hasTransit) => {
-      throw new Error(`restarts ${id} with transit: ${hasTransit}`);
+    it('on a rerun restarts a node that missed the migration, with the previous seal and then without it', async () => {
+      const { migrate, expectSeal } = await migratedWithoutNode1();
+      const configured: boolean[] = [];
+      await migrate('transit', 'shamir', (id, hasTransit) => id === 'node1' && configured.push(hasTransit));
+      expect(configured).toEqual([false, true, false]);
+      await expectSeal('shamir');
     });
-    await expect(resumed).rejects.toThrow(/^restarts node1 with transit: true$/);
-  });
 
-  it('on a rerun retries with the previous seal if the "restart" callback throws for a node that missed the migration', async () => {
-    const { migrate, expectSeal } = await migratedWithoutNode1();
-    let calls = 0;
-    await migrate('transit', 'shamir', id => {
-      if (id === 'node1' && ++calls === 1) throw new Error('the service failed to start');
+    it('on a rerun keeps the previous seal configured for a node that missed the migration and has not caught up', async () => {
+      const { fake, migrate } = await migratedWithoutNode1();
+      fake.partition(['node1']);
+      fake.restart('node1', { seal: { type: 'transit' } });
+      const resumed = migrate('transit', 'shamir', (id, hasTransit) => {
+        throw new Error(`restarts ${id} with transit: ${hasTransit}`);
+      });
+      await expect(resumed).rejects.toThrow(/^restarts node1 with transit: true$/);
     });
-    await expectSeal('shamir');
-  });
 
-  it('reports both errors if a node that missed the migration starts neither with nor without the previous seal', async () => {
-    const { migrate } = await migratedWithoutNode1();
-    const resumed = migrate('transit', 'shamir', (_, hasTransit) => {
-      if (hasTransit) throw new Error('ssh: no route to host');
+    it('on a rerun retries with the previous seal if the "restart" callback throws for a node that missed the migration', async () => {
+      const { migrate, expectSeal } = await migratedWithoutNode1();
+      let calls = 0;
+      await migrate('transit', 'shamir', id => {
+        if (id === 'node1' && ++calls === 1) throw new Error('the service failed to start');
+      });
+      await expectSeal('shamir');
     });
-    await expect(resumed).rejects.toThrow(/node1 did not come back.*no route to host/);
+
+    it('reports both errors if a node that missed the migration starts neither with nor without the previous seal', async () => {
+      const { migrate } = await migratedWithoutNode1();
+      const resumed = migrate('transit', 'shamir', (_, hasTransit) => {
+        if (hasTransit) throw new Error('ssh: no route to host');
+      });
+      await expect(resumed).rejects.toThrow(/node1 did not come back.*no route to host/);
+    });
   });
-});

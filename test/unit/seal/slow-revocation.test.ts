@@ -10,6 +10,7 @@ import {
 import { bootstrapCluster, revokeRootToken, withRootToken } from '../../../src/lifecycle/index.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { heavyUnless } from '../../support/heavy-tag.ts';
 import { responseOf } from '../../support/response-of.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
@@ -112,21 +113,25 @@ const procedures: Record<string, (site: Site, options: Options) => Promise<unkno
   'a bootstrap without "admin"': (site, options) => bootstrap(site, { configure() {} }, options),
 };
 
-describe.each(Object.entries(procedures))('%s', (_, procedure) => {
+describe.each(Object.entries(procedures))('%s', (name, procedure) => {
   it.each<[string, Server]>([
     ['for longer than its timeouts', { children: 80 }],
     ['after a gateway has ended the request', { children: 40, gatewayTimeoutMs: 3000 }],
-  ])('waits while the server revokes tokens %s, and seldom resends', async (_, server) => {
-    const site = await slowServer(server);
-    const reports: Progress[] = [];
-    const onProgress = (progress: Progress): unknown => site.sentAtMs.length > 0 && reports.push(progress);
-    await finish(procedure(site, { onProgress, timeoutMs: 60_000 }));
-    expect(site.left).toEqual([]);
-    expect(Math.min(...gaps(site))).toBeGreaterThanOrEqual(30_000);
-    expect(reports.length).toBeGreaterThan(5);
-    expect(reports.filter(({ problem }) => problem !== undefined)).toEqual([]);
-    expect(reports.every(({ step = 'revoke-root' }) => step === 'revoke-root')).toBe(true);
-  });
+  ])(
+    'waits while the server revokes tokens %s, and seldom resends',
+    heavyUnless(name === 'revokeRootToken'),
+    async (_, server) => {
+      const site = await slowServer(server);
+      const reports: Progress[] = [];
+      const onProgress = (progress: Progress): unknown => site.sentAtMs.length > 0 && reports.push(progress);
+      await finish(procedure(site, { onProgress, timeoutMs: 60_000 }));
+      expect(site.left).toEqual([]);
+      expect(Math.min(...gaps(site))).toBeGreaterThanOrEqual(30_000);
+      expect(reports.length).toBeGreaterThan(5);
+      expect(reports.filter(({ problem }) => problem !== undefined)).toEqual([]);
+      expect(reports.every(({ step = 'revoke-root' }) => step === 'revoke-root')).toBe(true);
+    },
+  );
 
   it.each([false, true])('resends a lost request (other tokens come and go: %s)', async isBusy => {
     const site = await slowServer({ lostRequests: 1, isBusy });

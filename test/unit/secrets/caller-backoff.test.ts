@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { certificate } from '../../../src/engines/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import { LeaseSet } from '../../../src/secrets/index.ts';
 import { leasedUser } from '../../support/leased-user.ts';

@@ -216,7 +216,7 @@ describe('LeaseSet', () => {
     await set.close();
   });
 
-  it('renews 10 000 leases with one timer, within the concurrency limit', async () => {
+  it('renews 10 000 leases with one timer, within the concurrency limit', { tags: 'heavy' }, async () => {
     const set = open({ concurrency: 4 });
     for (let created = 0; created < 10_000; created++) await set.issue(`database/creds/r${created}`);
     expect(set.size).toBe(10_000);

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { type Transport, TransportTimeout } from '../../../src/http/transport.ts';
 import { type Kv2, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
 import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
+import { heavyUnless } from '../../support/heavy-tag.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { manualClock } from '../http/manual-clock.ts';
 import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
@@ -44,53 +45,55 @@ function interrupted(phase: 'before' | 'after-commit', meanwhile?: () => Promise
   return { fake, kv, client };
 }
 
-describe.each([0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000])(
-  "a KV write whose response is lost, when the client's clock is %i ms ahead",
-  aheadMs => {
-    let ticks = 0;
-    const skewed = (fake: Fake) => ({
-      clock: {
-        ...movingClock(fake),
-        nowMs: () => fake.clock.now() + aheadMs,
-        // Like a real clock, it never shows the same time twice.
-        monotonicMs: () => fake.clock.now() + ticks++ / 1000,
-      },
-    });
-    /** The server's clock counts whole seconds, so each case runs at several points within a second. */
-    const phasesMs = [0, 250, 500, 750, 990];
+for (const aheadMs of [0, 30, 400, 5000, 3_600_000, -150, -400, -950, -5000, -3_600_000])
+  describe(
+    `a KV write whose response is lost, when the client's clock is ${aheadMs} ms ahead`,
+    heavyUnless(Math.abs(aheadMs) === 5000),
+    () => {
+      let ticks = 0;
+      const skewed = (fake: Fake) => ({
+        clock: {
+          ...movingClock(fake),
+          nowMs: () => fake.clock.now() + aheadMs,
+          // Like a real clock, it never shows the same time twice.
+          monotonicMs: () => fake.clock.now() + ticks++ / 1000,
+        },
+      });
+      /** The server's clock counts whole seconds, so each case runs at several points within a second. */
+      const phasesMs = [0, 250, 500, 750, 990];
 
-    it('is recognized as applied', async () => {
-      for (const phaseMs of phasesMs) {
-        const { fake, client } = interrupted('after-commit');
-        fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
-        expect(await client(skewed(fake)).write('app', { colour: 'red' })).toMatchObject({ version: 1 });
-      }
-    });
-
-    it.each([
-      [100, 'NETWORK', 'NETWORK'],
-      [900, 'NETWORK', 'NETWORK'],
-      [1100, 2, 'CHECK_AND_SET_FAILED'],
-      [5000, 2, 'CHECK_AND_SET_FAILED'],
-      [3_600_000, 2, 'CHECK_AND_SET_FAILED'],
-    ])('is not confused with equal data written %i ms before the call', async (ageMs, ...expected) => {
-      for (const phaseMs of phasesMs) {
-        const results = [{}, { cas: 0 }].map(async options => {
-          const { fake, kv, client } = interrupted('before');
+      it('is recognized as applied', async () => {
+        for (const phaseMs of phasesMs) {
+          const { fake, client } = interrupted('after-commit');
           fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
-          await kv.write('app', { colour: 'red' });
-          fake.clock.advance(ageMs);
-          const writing = client(skewed(fake)).write('app', { colour: 'red' }, options);
-          return await writing.then(
-            ({ version }) => version,
-            ({ code }) => code,
-          );
-        });
-        expect(await Promise.all(results)).toEqual(expected);
-      }
-    });
-  },
-);
+          expect(await client(skewed(fake)).write('app', { colour: 'red' })).toMatchObject({ version: 1 });
+        }
+      });
+
+      it.each([
+        [100, 'NETWORK', 'NETWORK'],
+        [900, 'NETWORK', 'NETWORK'],
+        [1100, 2, 'CHECK_AND_SET_FAILED'],
+        [5000, 2, 'CHECK_AND_SET_FAILED'],
+        [3_600_000, 2, 'CHECK_AND_SET_FAILED'],
+      ])('is not confused with equal data written %i ms before the call', async (ageMs, ...expected) => {
+        for (const phaseMs of phasesMs) {
+          const results = [{}, { cas: 0 }].map(async options => {
+            const { fake, kv, client } = interrupted('before');
+            fake.clock.advance(1000 - (fake.clock.now() % 1000) + phaseMs);
+            await kv.write('app', { colour: 'red' });
+            fake.clock.advance(ageMs);
+            const writing = client(skewed(fake)).write('app', { colour: 'red' }, options);
+            return await writing.then(
+              ({ version }) => version,
+              ({ code }) => code,
+            );
+          });
+          expect(await Promise.all(results)).toEqual(expected);
+        }
+      });
+    },
+  );
 
 describe('a KV write whose response is lost, when version timestamps must show whether it was applied,', () => {
   /** A gateway that sets its own `Date` header, or none, and may block the health of the node. */

@@ -73,15 +73,19 @@ it.each([
   },
 );
 
-it.each([1, 10, 30, 60, 600])('an outage of ten minutes ends within 20, with a TTL of %i min', async ttl => {
-  const { fake, clock, sessions, rejected, setPassword } = await replicas(1, 0, { token_ttl: ttl * 60 });
-  await clock.advance(ttl * 0.732 * minute - 1000);
-  fake.setDirectory('ldap', {});
-  await clock.advance(10 * minute);
-  setPassword('first');
-  await clock.advance(10 * minute);
-  expect([rejected.length, sessions[0]?.health().state]).toEqual([1, 'fresh']);
-});
+it.each([1, 10, 30, 60, 600])(
+  'an outage of ten minutes ends within 20, with a TTL of %i min',
+  { tags: 'heavy' },
+  async ttl => {
+    const { fake, clock, sessions, rejected, setPassword } = await replicas(1, 0, { token_ttl: ttl * 60 });
+    await clock.advance(ttl * 0.732 * minute - 1000);
+    fake.setDirectory('ldap', {});
+    await clock.advance(10 * minute);
+    setPassword('first');
+    await clock.advance(10 * minute);
+    expect([rejected.length, sessions[0]?.health().state]).toEqual([1, 'fresh']);
+  },
+);
 
 it('a token at its maximum TTL is replaced in time if a renewal finds the directory back', async () => {
   const { fake, clock, events, setPassword } = await replicas(1, 0, { token_ttl: '1h', token_max_ttl: '1h' });

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it } from 'vitest';
 import { runFinishingScript } from './run-finishing-script.ts';
 

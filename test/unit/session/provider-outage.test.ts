@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AuthMethod, openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';

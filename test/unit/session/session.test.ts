@@ -87,7 +87,9 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('serves hourly reads for half a year without a failure, across token renewals and new logins', async () => {
+  it('serves hourly reads for half a year without a failure, across token renewals and new logins', {
+    tags: 'heavy',
+  }, async () => {
     const session = await open();
     for (let hours = 0; hours < 180 * 24; hours++) {
       await clock.advance(hour);
@@ -541,7 +543,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('serves a request within two seconds after the server recovers', async () => {
+  it('serves a request within two seconds after the server recovers', { tags: 'heavy' }, async () => {
     const session = await openSession(server.client({ random: Math.random }), role());
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     await clock.advance(6 * hour);
@@ -599,7 +601,9 @@ describe('a session during an outage', () => {
     expect(moments.size).toBeGreaterThan(17);
   });
 
-  it('logs in once after the recovery, with jitter that spreads the logins of a hundred processes', async () => {
+  it('logs in once after the recovery, with jitter that spreads the logins of a hundred processes', {
+    tags: 'heavy',
+  }, async () => {
     server.role.ttl = 60;
     server.role.maxTtl = 60;
     let state = 7;

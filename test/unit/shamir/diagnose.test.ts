@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import { combine, type Diagnosis, diagnose, recover, reissue, split } from '../../../src/shamir/index.ts';
 import { locateErrors } from '../../../src/shamir/locate-errors.ts';

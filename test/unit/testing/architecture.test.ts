@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, test } from 'vitest';
 import { describeImport, files, imports } from '../../support/source-imports.ts';
 

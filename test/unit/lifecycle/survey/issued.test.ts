@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it } from 'vitest';
 import { emergencyPlan } from '../../../../src/lifecycle/bootstrap/emergency-login.ts';
 import {

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { afterEach, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { auditCluster, surveyCluster } from '../../../../src/lifecycle/survey/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
 import type { UpgradePlan } from '../../../../src/lifecycle/upgrade/upgrade-plan.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { type AuthMethod, openSession, VaultError } from '../../../../src/index.ts';

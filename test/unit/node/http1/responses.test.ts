@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest';
 import { type AuthMethod, openSession, tokenMethod, VaultClient } from '../../../../src/index.ts';
 import { aws, azure, envCredential, gcp } from '../../../../src/node/logins/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest';
 import { reveal } from '../../../../src/core/secret.ts';
 import { providerProxyFromEnv } from '../../../../src/node/environment/proxy-from-env.ts';

@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
+import { heavyUnless } from '../../../support/heavy-tag.ts';
 // What `operator init` printed for servers that kept their data in memory, and no longer exist.
 import outputs from './fixtures/init-output.json' with { type: 'json' };
 
@@ -169,7 +170,8 @@ describe.each(Object.entries(outputs))('parseClusterKeys: the "operator init" ou
     );
   });
 
-  it('never yields a partial key, wherever it is truncated', { timeout: 60_000 }, () => {
+  const isFirstOfFormat = name === Object.keys(outputs).find(other => other.endsWith(format));
+  it('never yields a partial key, wherever it is truncated', heavyUnless(isFirstOfFormat), () => {
     for (let end = 0; end < output.length; end++) {
       let keys: ReturnType<typeof read>;
       try {

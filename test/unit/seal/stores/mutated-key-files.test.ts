@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { withoutNotes } from '../../../../src/seal/stores/init-output/without-notes.ts';

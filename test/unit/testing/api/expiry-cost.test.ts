@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';

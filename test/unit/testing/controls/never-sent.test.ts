@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import { describe as describeDifferences, judge, playRenamed } from '../../../fidelity/judge.ts';
 import { readRecording, timeOf } from '../../../fidelity/recording.ts';

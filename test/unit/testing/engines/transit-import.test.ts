@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import {
   constants,
   createCipheriv,

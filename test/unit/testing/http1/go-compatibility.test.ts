@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createFakeVault, type Flavor, type Listening } from '../../../../src/testing/index.ts';
 import { sendRaw, withoutDate } from './raw-connection.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ByteQueue, type ReadStep, RequestReader } from '../../../../src/testing/http1/index.ts';

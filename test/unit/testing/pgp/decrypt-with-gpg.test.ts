@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
 import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';

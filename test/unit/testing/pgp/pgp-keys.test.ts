@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';

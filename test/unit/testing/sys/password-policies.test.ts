@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
 import { send } from '../send.ts';
