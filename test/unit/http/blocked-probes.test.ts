@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest';
 import { one, scriptedCluster, two } from './scripted-cluster.ts';
 import { networkError, type ScriptedResponse } from './scripted-transport.ts';

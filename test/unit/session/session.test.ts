@@ -553,7 +553,9 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('makes a request wait up to waitMs for a token, then throws SESSION_EXPIRED with the cause', async () => {
+  it('makes a request wait up to waitMs for a token, then throws SESSION_EXPIRED with the cause', {
+    tags: 'heavy',
+  }, async () => {
     const session = await open({ waitMs: 5000 });
     server.fault = () => ({ status: 503, errors: ['Vault is sealed'] });
     await clock.advance(6 * hour);

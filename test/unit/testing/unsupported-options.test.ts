@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it } from 'vitest';
 import { createFakeVault, type FakeFlavor } from '../../../src/testing/index.ts';
 import { documentedList } from './documented-list.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { findRootTokens, surveyCluster } from '../../../../src/lifecycle/index.ts';

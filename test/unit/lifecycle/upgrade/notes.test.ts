@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it } from 'vitest';
 import { notesBetween } from '../../../../src/cluster/version-changes.ts';
 import { oldFake } from './old-fake.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeVault, oidcRedirect } from '../../../../src/testing/index.ts';

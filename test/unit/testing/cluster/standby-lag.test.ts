@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../../src/testing/index.ts';

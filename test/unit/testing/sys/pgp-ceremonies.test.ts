@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it, vi } from 'vitest';
 import {
   createFakeCluster,

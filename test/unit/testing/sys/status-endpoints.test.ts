@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { describe, expect, it } from 'vitest';
 import {
   createFakeCluster,
