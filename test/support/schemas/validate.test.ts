@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest';
 import { deriveSchemas } from './derive.ts';
 import { validate } from './validate.ts';
