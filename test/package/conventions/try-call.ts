@@ -56,7 +56,7 @@ export async function tryCall(callee: Callee, { change, untilSent }: Trial = {})
     ...plainSamples(),
     ...('file' in callee && (await costlySamples(callee, session, fake.keys.unseal))),
     VaultClient: session.vault,
-    AnyClientOptions: options,
+    VaultClientInput: options,
     VaultClientOptions: options,
     Session: session,
     ShareSource: fake.keys.unseal,
