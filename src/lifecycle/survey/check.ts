@@ -10,7 +10,7 @@ interface CheckOf<Needs, View> {
   readonly title: string;
   /** What an operator must do about a failure, before or instead of running the suggested command. */
   readonly advice?: string;
-  run(it: View): void;
+  run(view: View): void;
 }
 
 export type Check =
@@ -20,17 +20,17 @@ export type Check =
 
 /** Runs a check, and records a gap for every node or namespace that the check needs but the survey lacks. */
 export function runCheck(check: Check, audit: Audit): void {
-  const it = new Inspection(audit);
+  const view = new Inspection(audit);
   switch (check.needs) {
     case 'the cluster':
-      check.run(it);
+      check.run(view);
       break;
     case 'every node':
       check.run(new NodesInspection(audit));
-      for (const { reason } of it.see(unsurveyedMembers(audit.survey)) ?? []) it.unknown(reason);
+      for (const { reason } of view.see(unsurveyedMembers(audit.survey)) ?? []) view.unknown(reason);
       break;
     case 'every namespace': {
-      const all = [...it.each(namespacesOf(audit.survey))];
+      const all = [...view.each(namespacesOf(audit.survey))];
       for (const one of all) check.run(new NamespaceInspection(audit, one, all));
     }
   }

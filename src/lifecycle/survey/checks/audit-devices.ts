@@ -12,12 +12,12 @@ export const auditChecks: readonly Check[] = [
     severity: 'critical',
     title: 'Requests are audited',
     advice: 'Add two audit devices.',
-    run(it) {
-      const devices = it.see(it.survey.auditDevices);
+    run(view) {
+      const devices = view.see(view.survey.auditDevices);
       if (devices?.every(discards))
-        it.fail(
+        view.fail(
           devices.length > 0 ? 'every audit device discards its log' : 'there is no audit device',
-          toFile(it),
+          toFile(view),
         );
     },
   },
@@ -27,12 +27,12 @@ export const auditChecks: readonly Check[] = [
     severity: 'high',
     title: 'One failing audit device does not stop the cluster',
     advice: 'Add a device that writes somewhere else.',
-    run(it) {
-      const [target, other] = new Set(it.see(it.survey.auditDevices)?.map(device => device.target));
+    run(view) {
+      const [target, other] = new Set(view.see(view.survey.auditDevices)?.map(device => device.target));
       if (target !== undefined && other === undefined)
-        it.fail(
+        view.fail(
           `the audit log goes only to ${target}`,
-          target === 'stdout' ? toFile(it) : enable(it, 'stdout', 'file_path=stdout'),
+          target === 'stdout' ? toFile(view) : enable(view, 'stdout', 'file_path=stdout'),
         );
     },
   },
@@ -42,16 +42,16 @@ export const auditChecks: readonly Check[] = [
     severity: 'critical',
     title: 'The audit log holds no secret in clear',
     advice: 'First add a device without log_raw. Treat every secret in the old log as leaked.',
-    run(it) {
-      const devices = it.see(it.survey.auditDevices) ?? [];
+    run(view) {
+      const devices = view.see(view.survey.auditDevices) ?? [];
       const onlyIf = devices.every(device => device.logRaw || discards(device))
         ? 'another device keeps a log'
-        : it.survey.product === 'vault'
+        : view.survey.product === 'vault'
           ? undefined
           : 'no audit block of the configuration declares it';
       for (const { path, logRaw } of devices)
         if (logRaw)
-          it.fail(`the device ${path} has log_raw`, { command: ['delete', `sys/audit/${path}`], onlyIf });
+          view.fail(`the device ${path} has log_raw`, { command: ['delete', `sys/audit/${path}`], onlyIf });
     },
   },
   {
@@ -60,14 +60,14 @@ export const auditChecks: readonly Check[] = [
     severity: 'medium',
     title: 'The audit devices have safe options',
     advice: 'Options cannot be changed: add a file device with the default options, then remove the old one.',
-    run(it) {
-      const devices = it.see(it.survey.auditDevices) ?? [];
+    run(view) {
+      const devices = view.see(view.survey.auditDevices) ?? [];
       if (devices.length > 0 && devices.every(({ type }) => type !== 'file'))
-        it.fail('no device writes to a file');
+        view.fail('no device writes to a file');
       for (const { path, hmacAccessor, hasPrefix, target } of devices) {
-        if (!hmacAccessor) it.fail(`the device ${path} logs token accessors in clear`);
-        if (hasPrefix) it.fail(`the device ${path} has a prefix`);
-        if (discards({ target })) it.fail(`the device ${path} discards its log`, { severity: 'high' });
+        if (!hmacAccessor) view.fail(`the device ${path} logs token accessors in clear`);
+        if (hasPrefix) view.fail(`the device ${path} has a prefix`);
+        if (discards({ target })) view.fail(`the device ${path} discards its log`, { severity: 'high' });
       }
     },
   },
@@ -77,9 +77,9 @@ export const auditChecks: readonly Check[] = [
     severity: 'high',
     title: 'No mount exempts a secret field from hashing',
     advice: 'The log keeps what it already holds. Replace the secrets that were sent in these fields.',
-    run(it) {
-      for (const { path, config } of [it.here.mounts, it.here.authMethods].flatMap(
-        all => it.see(all) ?? [],
+    run(view) {
+      for (const { path, config } of [view.here.mounts, view.here.authMethods].flatMap(
+        all => view.see(all) ?? [],
       )) {
         for (const option of ['audit_non_hmac_request_keys', 'audit_non_hmac_response_keys'] as const) {
           const fields = config[option] ?? [];
@@ -89,7 +89,7 @@ export const auditChecks: readonly Check[] = [
             `sys/mounts/${path}tune`,
             `${option}=${fields.filter(field => !secret.includes(field))}`,
           ];
-          if (secret.length > 0) it.fail(`${path} has ${secret.join(', ')} in ${option}`, { command });
+          if (secret.length > 0) view.fail(`${path} has ${secret.join(', ')} in ${option}`, { command });
         }
       }
     },
@@ -100,9 +100,9 @@ export const auditChecks: readonly Check[] = [
     severity: 'high',
     title: 'Audit writes succeed',
     advice: "The leader's log names the device. Fix its disk or its receiver.",
-    run(it) {
-      const failures = it.see(it.leader && it.settings?.metrics)?.auditFailures ?? 0;
-      if (failures > 0) it.fail(`${failures} audit writes failed in the leader's last metrics interval`);
+    run(view) {
+      const failures = view.see(view.leader && view.settings?.metrics)?.auditFailures ?? 0;
+      if (failures > 0) view.fail(`${failures} audit writes failed in the leader's last metrics interval`);
     },
   },
   {
@@ -111,10 +111,10 @@ export const auditChecks: readonly Check[] = [
     severity: 'high',
     title: 'The API cannot make the server write files of its choice',
     advice: 'Remove the option from the configuration, and restart the node.',
-    run(it) {
-      for (const [name, { enabled }] of it.configs())
+    run(view) {
+      for (const [name, { enabled }] of view.configs())
         for (const option of ['unsafe_allow_api_audit_creation', 'allow_audit_log_prefixing'])
-          if (enabled.includes(option)) it.fail(`${name} has ${option}`);
+          if (enabled.includes(option)) view.fail(`${name} has ${option}`);
     },
   },
   {
@@ -124,9 +124,9 @@ export const auditChecks: readonly Check[] = [
     title: 'The leader serves audited requests',
     advice:
       "An audit device or the storage probably hangs or is full. Read the leader's log, and check its disks.",
-    run(it) {
-      const { auditDevices, members, autopilot, unseen } = it.survey;
-      const { leader } = it;
+    run(view) {
+      const { auditDevices, members, autopilot, unseen } = view.survey;
+      const { leader } = view;
       // sys/leader is not audited, and is requested at the same time. If it fails too, the node or the
       // network is slow, and the audit devices are not to blame.
       const isResponsive =
@@ -143,8 +143,8 @@ export const auditChecks: readonly Check[] = [
         !autopilot.value &&
         (code === 'TIMEOUT' || code === 'SERVER_ERROR')
       )
-        it.fail(`${leader.address} reports its status, but audited requests fail: ${reason}`);
-      else it.see(auditDevices);
+        view.fail(`${leader.address} reports its status, but audited requests fail: ${reason}`);
+      else view.see(auditDevices);
     },
   },
 ];
@@ -153,16 +153,16 @@ function discards({ target }: { readonly target: string }): boolean {
   return target === 'discard' || target === '/dev/null';
 }
 
-function toFile(it: Inspection): Failure {
+function toFile(view: Inspection): Failure {
   return {
-    ...enable(it, 'file', 'file_path=/var/log/vault/audit.log'),
+    ...enable(view, 'file', 'file_path=/var/log/vault/audit.log'),
     onlyIf: 'every node can write to this file',
   };
 }
 
-function enable(it: Inspection, name: string, option: string): Failure {
-  if (it.survey.product !== 'vault')
+function enable(view: Inspection, name: string, option: string): Failure {
+  if (view.survey.product !== 'vault')
     return { advice: 'OpenBao takes audit devices as audit blocks in the configuration of every node.' };
-  const taken = it.see(it.survey.auditDevices)?.map(({ path }) => path.replace(/\/.*/, '')) ?? [];
+  const taken = view.see(view.survey.auditDevices)?.map(({ path }) => path.replace(/\/.*/, '')) ?? [];
   return { command: ['audit', 'enable', `-path=${unusedName(name, taken)}`, 'file', option] };
 }

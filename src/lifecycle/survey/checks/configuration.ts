@@ -10,10 +10,10 @@ export const configurationChecks: readonly Check[] = [
     severity: 'high',
     title: 'Raw storage and introspection are off',
     advice: 'Remove the option from the configuration, and restart the node.',
-    run(it) {
-      failIfEnabled(it, /^(?:raw_storage|introspection)_endpoint$/);
-      for (const [name, isOn] of it.ofNodeSettings(({ devRawStorage }) => devRawStorage))
-        if (isOn) it.fail(`${name} serves sys/raw, as every dev server does`);
+    run(view) {
+      failIfEnabled(view, /^(?:raw_storage|introspection)_endpoint$/);
+      for (const [name, isOn] of view.ofNodeSettings(({ devRawStorage }) => devRawStorage))
+        if (isOn) view.fail(`${name} serves sys/raw, as every dev server does`);
     },
   },
   {
@@ -22,11 +22,11 @@ export const configurationChecks: readonly Check[] = [
     severity: 'medium',
     title: 'No node logs at debug or trace level',
     advice: 'Also set log_level = "info" in the configuration.',
-    run(it) {
-      for (const [name, levels, { address }] of it.ofNodeSettings(({ logLevels }) => logLevels))
+    run(view) {
+      for (const [name, levels, { address }] of view.ofNodeSettings(({ logLevels }) => logLevels))
         for (const level of levels)
           if (level === 'debug' || level === 'trace')
-            it.fail(`${name} logs at level ${level}`, {
+            view.fail(`${name} logs at level ${level}`, {
               command: ['write', `-address=${address}`, 'sys/loggers', 'level=info'],
             });
     },
@@ -38,12 +38,12 @@ export const configurationChecks: readonly Check[] = [
     title: 'Leases are short by default',
     advice:
       'Set default_lease_ttl = "1h" and max_lease_ttl = "720h" in the configuration, and restart the node. Tokens and leases that exist keep their expiry: revoke the long ones.',
-    run(it) {
-      for (const [name, config] of it.configs()) {
+    run(view) {
+      for (const [name, config] of view.configs()) {
         const longest = config.maxLeaseSeconds / hour || 768;
         const usual = Math.min(longest, config.defaultLeaseSeconds / hour || 768);
-        if (usual > 24) it.fail(`${name}: a lease lasts ${usual} hours by default`);
-        if (longest > 768) it.fail(`${name}: a lease may last ${longest} hours`);
+        if (usual > 24) view.fail(`${name}: a lease lasts ${usual} hours by default`);
+        if (longest > 768) view.fail(`${name}: a lease may last ${longest} hours`);
       }
     },
   },
@@ -53,9 +53,9 @@ export const configurationChecks: readonly Check[] = [
     severity: 'medium',
     title: 'No safeguard is turned off',
     advice: 'Remove the option from the configuration, and restart the node.',
-    run: it =>
+    run: view =>
       failIfEnabled(
-        it,
+        view,
         /^(?:disable_(?:cache|clustering|sealwrap|printable_check)$|unsafe_(?!allow_api_audit))/,
       ),
   },
@@ -65,9 +65,9 @@ export const configurationChecks: readonly Check[] = [
     severity: 'high',
     title: 'CORS does not allow every origin',
     advice: 'Turn CORS off, or list your own sites in allowed_origins.',
-    run(it) {
-      if (it.see(it.settings?.corsOrigins)?.includes('*'))
-        it.fail('CORS allows the origin *', { command: ['delete', 'sys/config/cors'] });
+    run(view) {
+      if (view.see(view.settings?.corsOrigins)?.includes('*'))
+        view.fail('CORS allows the origin *', { command: ['delete', 'sys/config/cors'] });
     },
   },
   {
@@ -76,10 +76,10 @@ export const configurationChecks: readonly Check[] = [
     severity: 'low',
     title: 'The web UI keeps its HSTS header',
     advice: 'Remove Strict-Transport-Security from custom_response_headers, and restart the node.',
-    run(it) {
-      for (const [name, { enabled, listeners }] of it.configs())
+    run(view) {
+      for (const [name, { enabled, listeners }] of view.configs())
         if (enabled.includes('enable_ui') && listeners.some(({ turnsOffHsts }) => turnsOffHsts))
-          it.fail(`${name} serves the UI with HSTS turned off`);
+          view.fail(`${name} serves the UI with HSTS turned off`);
     },
   },
   {
@@ -88,9 +88,9 @@ export const configurationChecks: readonly Check[] = [
     severity: 'low',
     title: 'Telemetry is configured',
     advice: 'Add telemetry { prometheus_retention_time = "1m" } to the configuration, and restart the node.',
-    run(it) {
-      for (const [name, { hasTelemetry }] of it.configs())
-        if (!hasTelemetry) it.fail(`${name} has no telemetry`);
+    run(view) {
+      for (const [name, { hasTelemetry }] of view.configs())
+        if (!hasTelemetry) view.fail(`${name} has no telemetry`);
     },
   },
   {
@@ -99,9 +99,9 @@ export const configurationChecks: readonly Check[] = [
     severity: 'low',
     title: 'All nodes are configured alike',
     advice: 'Write all configurations from one source, and restart the nodes that differ.',
-    run(it) {
+    run(view) {
       const all = Array.from(
-        it.configs(),
+        view.configs(),
         ([name, { enabled, seals, defaultLeaseSeconds, maxLeaseSeconds }]) => ({
           name,
           options: [
@@ -114,13 +114,13 @@ export const configurationChecks: readonly Check[] = [
       );
       for (const option of new Set(all.flatMap(({ options }) => options))) {
         const names = all.filter(({ options }) => options.includes(option)).map(({ name }) => name);
-        if (names.length < all.length) it.fail(`${option} is only on ${names.join(', ')}`);
+        if (names.length < all.length) view.fail(`${option} is only on ${names.join(', ')}`);
       }
     },
   },
 ];
 
-function failIfEnabled(it: NodesInspection, options: RegExp): void {
-  for (const [name, { enabled }] of it.configs())
-    for (const option of enabled) if (options.test(option)) it.fail(`${name} has ${option}`);
+function failIfEnabled(view: NodesInspection, options: RegExp): void {
+  for (const [name, { enabled }] of view.configs())
+    for (const option of enabled) if (options.test(option)) view.fail(`${name} has ${option}`);
 }

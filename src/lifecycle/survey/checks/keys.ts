@@ -12,9 +12,9 @@ export const keyChecks: readonly Check[] = [
     severity: 'medium',
     title: 'No copy of the key shares is left in storage',
     advice: 'First make sure that every holder can decrypt their share. Snapshots that exist keep the copy.',
-    run(it) {
-      for (const [path, exists] of it.each(it.settings?.shareBackups))
-        if (exists) it.fail(`${path} holds encrypted key shares`, { command: ['delete', path] });
+    run(view) {
+      for (const [path, exists] of view.each(view.settings?.shareBackups))
+        if (exists) view.fail(`${path} holds encrypted key shares`, { command: ['delete', path] });
     },
   },
   {
@@ -23,11 +23,11 @@ export const keyChecks: readonly Check[] = [
     severity: 'high',
     title: 'No rekey or root token generation is in progress',
     advice: 'Find out who started it. Cancel it if nobody is working on it.',
-    run(it) {
-      if (it.survey.leader === undefined) it.unknown('the attempts on the leader');
-      for (const [name, { ceremonies }, node] of it.ofNodes(({ settings }) => settings))
-        for (const [path, started] of it.each(ceremonies, node))
-          if (started) it.fail(`${name}: ${path} is in progress`, { command: cancel(node, path) });
+    run(view) {
+      if (view.survey.leader === undefined) view.unknown('the attempts on the leader');
+      for (const [name, { ceremonies }, node] of view.ofNodes(({ settings }) => settings))
+        for (const [path, started] of view.each(ceremonies, node))
+          if (started) view.fail(`${name}: ${path} is in progress`, { command: cancel(node, path) });
     },
   },
   {
@@ -37,10 +37,10 @@ export const keyChecks: readonly Check[] = [
     title: 'Rekey and root token generation need a token',
     advice:
       'OpenBao: see LSN-2. Vault 2: remove enable_unauthenticated_access. Vault 1: upgrade, or block the paths in a proxy.',
-    run(it) {
-      for (const [name, { withoutToken }, node] of it.ofNodes(({ settings }) => settings))
-        for (const [path, isPublic] of it.each(withoutToken.filter(isCeremony), node))
-          if (isPublic) it.fail(`${name} serves ${path} without a token`);
+    run(view) {
+      for (const [name, { withoutToken }, node] of view.ofNodes(({ settings }) => settings))
+        for (const [path, isPublic] of view.each(withoutToken.filter(isCeremony), node))
+          if (isPublic) view.fail(`${name} serves ${path} without a token`);
     },
   },
   {
@@ -48,18 +48,18 @@ export const keyChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'low',
     title: 'The encryption key is rotated',
-    run(it) {
-      const installedAt = it.see(it.settings?.keyInstalledAt);
-      if (installedAt !== undefined && it.daysSince(installedAt) > it.limits.keyAgeDays)
-        it.fail(`the key is in use since ${installedAt}`, { command: ['operator', 'rotate'] });
-      if (it.see(it.settings?.rotatesKey) !== false) return;
-      const before = it.settings?.keyRotationSeconds;
+    run(view) {
+      const installedAt = view.see(view.settings?.keyInstalledAt);
+      if (installedAt !== undefined && view.daysSince(installedAt) > view.limits.keyAgeDays)
+        view.fail(`the key is in use since ${installedAt}`, { command: ['operator', 'rotate'] });
+      if (view.see(view.settings?.rotatesKey) !== false) return;
+      const before = view.settings?.keyRotationSeconds;
       const seconds = Math.min(before || quarter, quarter);
       const onlyIf = before === undefined ? 'the interval is not shorter now' : undefined;
       // Vault ignores a write that changes only "enabled", so an unchanged interval is first set to another
       // value and then restored.
       for (const interval of seconds === before ? [seconds + 1, seconds] : [seconds])
-        it.fail('automatic rotation is off', {
+        view.fail('automatic rotation is off', {
           command: ['write', 'sys/rotate/config', 'enabled=true', `interval=${durationText(interval)}`],
           onlyIf,
         });

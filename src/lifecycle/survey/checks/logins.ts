@@ -39,16 +39,16 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'Secret IDs expire',
     advice: `First make sure that the service gets new secret IDs in time. ${replaceSecretIds}`,
-    run(it) {
-      const permissions = new NamespacePolicies(it);
-      for (const [path, role] of it.each(it.here.appRoles))
+    run(view) {
+      const permissions = new NamespacePolicies(view);
+      for (const [path, role] of view.each(view.here.appRoles))
         if (role.bind_secret_id && role.secret_id_ttl === 0 && !isBreakGlass(permissions, role))
-          it.fail(`the secret IDs of ${path} never expire`, {
+          view.fail(`the secret IDs of ${path} never expire`, {
             command: ['write', path, 'secret_id_ttl=720h'],
             onlyIf: permissions.preconditionFor(policiesOf(role)),
           });
-      for (const [id, role] of secretIds(it))
-        if (!id.secret_id_ttl && !isBreakGlass(permissions, role)) failSecretId(it, id, 'never expires');
+      for (const [id, role] of secretIds(view))
+        if (!id.secret_id_ttl && !isBreakGlass(permissions, role)) failSecretId(view, id, 'never expires');
     },
   },
   {
@@ -58,27 +58,27 @@ export const loginChecks: readonly Check[] = [
     title: 'Secret IDs are limited in uses or to a network',
     advice:
       'Set secret_id_bound_cidrs to the network of the service, which also binds the secret IDs that exist. Or, if it gets a new secret ID for each login, limit the uses, and replace those that exist:',
-    run(it) {
-      const permissions = new NamespacePolicies(it);
-      for (const [path, role] of it.each(it.here.appRoles))
+    run(view) {
+      const permissions = new NamespacePolicies(view);
+      for (const [path, role] of view.each(view.here.appRoles))
         if (
           role.bind_secret_id &&
           role.secret_id_num_uses === 0 &&
           !isBound(role) &&
           !isBreakGlass(permissions, role)
         )
-          it.fail(`a secret ID of ${path} works any number of times, from anywhere`, {
+          view.fail(`a secret ID of ${path} works any number of times, from anywhere`, {
             command: ['write', path, 'secret_id_num_uses=1'],
             onlyIf: permissions.preconditionFor(policiesOf(role)),
           });
-      for (const [id, role] of secretIds(it)) {
+      for (const [id, role] of secretIds(view)) {
         // A login must match the CIDRs of both the secret ID and the role. For the token, the secret ID's
         // CIDRs replace the role's.
         const ofToken = id.token_bound_cidrs.length > 0 ? id.token_bound_cidrs : role.token_bound_cidrs;
         const isLimited =
           id.secret_id_num_uses > 0 || [id.cidr_list, role.secret_id_bound_cidrs, ofToken].some(restricts);
         if (!isLimited && !isBreakGlass(permissions, role))
-          failSecretId(it, id, 'works any number of times, from anywhere');
+          failSecretId(view, id, 'works any number of times, from anywhere');
       }
     },
   },
@@ -89,11 +89,11 @@ export const loginChecks: readonly Check[] = [
     title: 'A role ID alone does not log in from everywhere',
     advice:
       'The service needs a secret ID after this. Then revoke the tokens of the role: anyone may have logged in.',
-    run(it) {
-      const permissions = new NamespacePolicies(it);
-      for (const [path, role] of it.each(it.here.appRoles))
+    run(view) {
+      const permissions = new NamespacePolicies(view);
+      for (const [path, role] of view.each(view.here.appRoles))
         if (!role.bind_secret_id && !isBound(role))
-          it.fail(`${path} needs no secret ID, from any network`, {
+          view.fail(`${path} needs no secret ID, from any network`, {
             command: ['write', path, 'bind_secret_id=true'],
             onlyIf: permissions.preconditionFor(policiesOf(role)),
           });
@@ -105,7 +105,7 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'AppRole tokens are short-lived and not administrators',
     advice: shortAndNarrow,
-    run: it => checkLoginTokens(it, ['approle'], it.here.appRoles),
+    run: view => checkLoginTokens(view, ['approle'], view.here.appRoles),
   },
   {
     id: 'AUT-1',
@@ -113,20 +113,20 @@ export const loginChecks: readonly Check[] = [
     severity: 'medium',
     title: 'Password logins have a second factor and a lockout',
     advice: 'Add the mount to an identity/mfa/login-enforcement, and keep the lockout on.',
-    run(it) {
-      for (const { path, type, accessor, config } of it.see(it.here.authMethods) ?? []) {
+    run(view) {
+      for (const { path, type, accessor, config } of view.see(view.here.authMethods) ?? []) {
         if (type !== 'userpass' && type !== 'ldap') continue;
         if (config.user_lockout_config?.user_lockout_disable)
-          it.fail(`${path} never locks a user out`, {
+          view.fail(`${path} never locks a user out`, {
             command: ['auth', 'tune', '-user-lockout-disable=false', '--', path.slice('auth/'.length)],
           });
-        const rules = [...it.each(it.here.mfa)];
+        const rules = [...view.each(view.here.mfa)];
         const isCovered = rules.some(
           ([, rule]) =>
             rule.auth_method_accessors?.includes(accessor) || rule.auth_method_types?.includes(type),
         );
-        if (!isCovered && rules.length === it.here.mfa.length)
-          it.fail(`no MFA is enforced for all of ${path}`, {
+        if (!isCovered && rules.length === view.here.mfa.length)
+          view.fail(`no MFA is enforced for all of ${path}`, {
             advice: 'Tokens of earlier logins stay valid without a second factor. Revoke them afterwards.',
           });
       }
@@ -137,20 +137,20 @@ export const loginChecks: readonly Check[] = [
     needs: 'every namespace',
     severity: 'low',
     title: 'Auth methods are not listed publicly, and their tokens expire',
-    run(it) {
-      for (const { path, config } of it.see(it.here.authMethods) ?? []) {
+    run(view) {
+      for (const { path, config } of view.see(view.here.authMethods) ?? []) {
         if (config.listing_visibility === 'unauth')
-          it.fail(`${path} is listed without a token`, {
+          view.fail(`${path} is listed without a token`, {
             command: ['write', `sys/${path}tune`, 'listing_visibility=hidden'],
           });
-        const seconds = config.max_lease_ttl || (leaseTimes(it, config)?.max_lease_ttl ?? 0);
+        const seconds = config.max_lease_ttl || (leaseTimes(view, config)?.max_lease_ttl ?? 0);
         // The server rejects a maximum TTL below the default TTL, so a longer default must be lowered too.
         const fields = [
           'max_lease_ttl',
           ...(config.default_lease_ttl > defaultMaxTtlSeconds ? ['default_lease_ttl'] : []),
         ];
         if (seconds > defaultMaxTtlSeconds)
-          it.fail(`a token of ${path} may last ${lifetimeText(seconds)}`, {
+          view.fail(`a token of ${path} may last ${lifetimeText(seconds)}`, {
             advice: 'Tokens that exist keep their expiry. Revoke those that have longer left.',
             command: [
               'write',
@@ -162,9 +162,9 @@ export const loginChecks: readonly Check[] = [
             onlyIf: path === 'auth/token/' ? lockoutPrecondition : undefined,
           });
       }
-      const permissions = new NamespacePolicies(it);
-      for (const token of issuedTokens(it))
-        if (token.ttl > defaultMaxTtlSeconds) failToken(it, permissions, token, staysValidText(token.ttl));
+      const permissions = new NamespacePolicies(view);
+      for (const token of issuedTokens(view))
+        if (token.ttl > defaultMaxTtlSeconds) failToken(view, permissions, token, staysValidText(token.ttl));
     },
   },
   {
@@ -173,30 +173,30 @@ export const loginChecks: readonly Check[] = [
     severity: 'high',
     title: 'Tokens of Kubernetes, JWT and certificate logins are short-lived and not administrators',
     advice: shortAndNarrow,
-    run: it => checkLoginTokens(it, loginTypes, loginRoles(it)),
+    run: view => checkLoginTokens(view, loginTypes, loginRoles(view)),
   },
 ];
 
 function checkLoginTokens(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   types: readonly string[],
   roles: SeenList<SurveyedLoginRole & Partial<SurveyedAppRole>>,
 ): void {
-  const permissions = new NamespacePolicies(it);
-  const limit = Math.ceil(it.limits.loginHours * 3600);
+  const permissions = new NamespacePolicies(view);
+  const limit = Math.ceil(view.limits.loginHours * 3600);
   const isExempt = (policies: readonly string[]): boolean =>
     types.includes('approle') && permissions.onlyGeneratesRoot(policies);
-  for (const [path, role] of it.each(roles)) {
+  for (const [path, role] of view.each(roles)) {
     const policies = policiesOf(role);
     if (isExempt(policies)) continue;
-    if (issuesBatchTokens(it, path, role)) reportUnknownBatchTokens(it, path);
-    const { first = 0, total = 0 } = loginLifetime(it, path, role) ?? {};
+    if (issuesBatchTokens(view, path, role)) reportUnknownBatchTokens(view, path);
+    const { first = 0, total = 0 } = loginLifetime(view, path, role) ?? {};
     const renewed = total > first ? `, and ${lifetimeText(total)} if it is renewed` : '';
     const kept = Object.entries(role.resetByWrite ?? {}).map(([field, value]) => `${field}=${value}`);
     // Some auth methods reject every write to a role while its period exceeds the mount's maximum TTL.
     if (role.token_period > first) kept.push(`token_period=${durationText(first)}`);
     if (total > limit)
-      it.fail(`a token of ${path} lasts ${lifetimeText(first)}${renewed}`, {
+      view.fail(`a token of ${path} lasts ${lifetimeText(first)}${renewed}`, {
         severity: first > limit ? 'high' : 'medium',
         advice: replaceTokens,
         // token_explicit_max_ttl caps all other TTLs, and also limits periodic tokens.
@@ -207,15 +207,15 @@ function checkLoginTokens(
           role.secret_id_ttl || role.secret_id_num_uses ? permissions.preconditionFor(policies) : undefined,
       });
     const privilege = unintendedPrivilege(permissions, policies);
-    if (privilege !== undefined) it.fail(`${path} grants ${privilege}`, { advice: replaceTokens });
+    if (privilege !== undefined) view.fail(`${path} grants ${privilege}`, { advice: replaceTokens });
   }
-  for (const [token, role] of loginTokens(it, types, roles)) {
+  for (const [token, role] of loginTokens(view, types, roles)) {
     if (isExempt(token.policies)) continue;
-    const seconds = remainingLifetime(it, token, role);
+    const seconds = remainingLifetime(view, token, role);
     if (seconds > limit)
-      failToken(it, permissions, token, staysValidText(seconds), token.ttl > limit ? 'high' : 'medium');
+      failToken(view, permissions, token, staysValidText(seconds), token.ttl > limit ? 'high' : 'medium');
     const privilege = unintendedPrivilege(permissions, token.policies);
-    if (privilege !== undefined) failToken(it, permissions, token, `has ${privilege}`);
+    if (privilege !== undefined) failToken(view, permissions, token, `has ${privilege}`);
   }
 }
 

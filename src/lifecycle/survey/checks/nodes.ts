@@ -10,11 +10,11 @@ export const nodeChecks: readonly Check[] = [
     title: 'Every node is reachable and part of the cluster',
     advice:
       'Start the node if it is down, or fix the connection to it. planRecovery(survey) returns the steps.',
-    run(it) {
-      for (const node of it.nodes) {
-        if (node.cutOff) it.fail(`${nameOf(node)} cannot reach the leader`);
+    run(view) {
+      for (const node of view.nodes) {
+        if (node.cutOff) view.fail(`${nameOf(node)} cannot reach the leader`);
         else if (!isUnsealed(node) && node.state !== 'sealed')
-          it.fail(`${nameOf(node)} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`);
+          view.fail(`${nameOf(node)} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`);
       }
     },
   },
@@ -25,9 +25,9 @@ export const nodeChecks: readonly Check[] = [
     title: 'The cluster has a leader',
     advice:
       'Do not initialize, wipe or restore anything yet. planRecovery(survey) returns the least destructive steps.',
-    run(it) {
-      const nodes = it.surveyedNodes;
-      const { autopilot } = it.survey;
+    run(view) {
+      const nodes = view.surveyedNodes;
+      const { autopilot } = view.survey;
       // Only a leader can report the autopilot state, even through a standby, so a response proves that there
       // is one.
       if (nodes.some(({ state }) => state === 'active') || autopilot.value) return;
@@ -36,12 +36,12 @@ export const nodeChecks: readonly Check[] = [
       const blocked = nodes.find(
         ({ state, seal }) => state === 'unclear' && seal.unseen?.code === 'PROTOCOL',
       );
-      if (untrusted) it.unknown('the TLS handshake failed, and it may be the leader', untrusted);
-      else if (blocked) it.unknown(`it may be the leader (${blocked.problem})`, blocked);
+      if (untrusted) view.unknown('the TLS handshake failed, and it may be the leader', untrusted);
+      else if (blocked) view.unknown(`it may be the leader (${blocked.problem})`, blocked);
       else if (named && autopilot.unseen?.code === 'PERMISSION_DENIED')
-        it.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
+        view.unknown(`it follows ${named.follows}, which is not among the nodes of the client`, named);
       else
-        it.fail(
+        view.fail(
           `no node is active; ${nodes.filter(isUnsealed).length} of ${nodes.length} are reachable and unsealed`,
         );
     },
@@ -52,14 +52,17 @@ export const nodeChecks: readonly Check[] = [
     severity: 'medium',
     title: 'The clocks agree',
     advice: 'Turn on NTP on the node, and on this machine: timedatectl set-ntp true',
-    run(it) {
-      for (const node of it.nodes) {
+    run(view) {
+      for (const node of view.nodes) {
         const skew = node.clockSkewSeconds;
-        if (skew === undefined) it.unknown('it did not report its time', node);
-        else if (Math.abs(skew) > it.limits.clockSkewSeconds)
-          it.fail(`${nameOf(node)} is ${Math.abs(skew)} s ${skew > 0 ? 'ahead of' : 'behind'} this machine`, {
-            severity: Math.abs(skew) > 60 ? 'high' : 'medium',
-          });
+        if (skew === undefined) view.unknown('it did not report its time', node);
+        else if (Math.abs(skew) > view.limits.clockSkewSeconds)
+          view.fail(
+            `${nameOf(node)} is ${Math.abs(skew)} s ${skew > 0 ? 'ahead of' : 'behind'} this machine`,
+            {
+              severity: Math.abs(skew) > 60 ? 'high' : 'medium',
+            },
+          );
       }
     },
   },
@@ -69,15 +72,18 @@ export const nodeChecks: readonly Check[] = [
     severity: 'medium',
     title: 'Every disk has enough free space',
     advice: 'Free space or grow the disk. Look at the audit log and at old snapshots first.',
-    run(it) {
-      for (const [name, { disks }, node] of it.ofNodeSettings(({ host }) => host)) {
-        if (disks.length === 0) it.unknown('sys/host-info lists no disk', node);
+    run(view) {
+      for (const [name, { disks }, node] of view.ofNodeSettings(({ host }) => host)) {
+        if (disks.length === 0) view.unknown('sys/host-info lists no disk', node);
         for (const { path, freeBytes, usedBytes } of disks) {
           const percent = (100 * freeBytes) / (freeBytes + usedBytes);
-          if (percent < it.limits.diskFreePercent)
-            it.fail(`${name}: ${path} has ${Math.floor(percent)}% free (${Math.floor(freeBytes / 1e6)} MB)`, {
-              severity: percent < 5 ? 'high' : 'medium',
-            });
+          if (percent < view.limits.diskFreePercent)
+            view.fail(
+              `${name}: ${path} has ${Math.floor(percent)}% free (${Math.floor(freeBytes / 1e6)} MB)`,
+              {
+                severity: percent < 5 ? 'high' : 'medium',
+              },
+            );
         }
       }
     },
@@ -88,9 +94,9 @@ export const nodeChecks: readonly Check[] = [
     severity: 'medium',
     title: 'No host has swap',
     advice: 'Encrypt the swap, or set MemorySwapMax=0 in the systemd unit, or run: swapoff -a',
-    run(it) {
-      for (const [name, { swapBytes }] of it.ofNodeSettings(({ host }) => host))
-        if (swapBytes > 0) it.fail(`${name} has ${Math.ceil(swapBytes / 1e6)} MB of swap`);
+    run(view) {
+      for (const [name, { swapBytes }] of view.ofNodeSettings(({ host }) => host))
+        if (swapBytes > 0) view.fail(`${name} has ${Math.ceil(swapBytes / 1e6)} MB of swap`);
     },
   },
 ];

@@ -18,13 +18,13 @@ export const operationChecks: readonly Check[] = [
     title: 'Leases are few, and can be revoked',
     advice:
       'Find the mount that issues them. Shorten its TTLs, or fix its connection and revoke the leases again.',
-    run(it) {
-      const stuck = it.see(it.settings?.irrevocableLeases) ?? 0;
-      if (stuck > 0) it.fail(`${stuck} ${stuck === 1 ? 'lease' : 'leases'} could not be revoked`);
-      const metrics = it.leader && it.see(it.settings?.metrics);
+    run(view) {
+      const stuck = view.see(view.settings?.irrevocableLeases) ?? 0;
+      if (stuck > 0) view.fail(`${stuck} ${stuck === 1 ? 'lease' : 'leases'} could not be revoked`);
+      const metrics = view.leader && view.see(view.settings?.metrics);
       if (metrics === undefined) return;
-      if (metrics.leases === undefined) it.unknown('sys/metrics has no count of leases yet');
-      else if (metrics.leases > it.limits.leases) it.fail(`there are ${metrics.leases} leases`);
+      if (metrics.leases === undefined) view.unknown('sys/metrics has no count of leases yet');
+      else if (metrics.leases > view.limits.leases) view.fail(`there are ${metrics.leases} leases`);
     },
   },
   {
@@ -33,14 +33,14 @@ export const operationChecks: readonly Check[] = [
     severity: 'low',
     title: 'Requests have a rate limit',
     advice: 'Choose a rate above what your busiest client needs in a second.',
-    run(it) {
-      const names = it.see(it.settings?.rateLimits);
+    run(view) {
+      const names = view.see(view.settings?.rateLimits);
       if (names === undefined) return;
       const quotas =
-        it.settings?.rateLimitPaths ?? names.map(path => ({ path, ...olderSurvey('the paths of quotas') }));
-      const paths = Array.from(it.each(quotas), ([, path]) => path);
+        view.settings?.rateLimitPaths ?? names.map(path => ({ path, ...olderSurvey('the paths of quotas') }));
+      const paths = Array.from(view.each(quotas), ([, path]) => path);
       if (paths.includes('') || paths.length < quotas.length) return;
-      it.fail(
+      view.fail(
         paths.length > 0
           ? `there is a rate limit only for ${paths.join(', ')}`
           : 'there is no rate limit quota',
@@ -56,26 +56,27 @@ export const operationChecks: readonly Check[] = [
     severity: 'high',
     title: 'There is a recent verified backup',
     advice: 'Take one now with takeBackup, and find out why the schedule did not.',
-    run(it) {
-      const { clusterId } = it.survey;
-      const all = it.options.backups?.backups;
+    run(view) {
+      const { clusterId } = view.survey;
+      const all = view.options.backups?.backups;
       const own = all?.filter(backup => backup.clusterId === clusterId) ?? [];
-      const isRecent = (takenAt: string): boolean => it.daysSince(takenAt) * 24 <= it.limits.backupAgeHours;
+      const isRecent = (takenAt: string): boolean =>
+        view.daysSince(takenAt) * 24 <= view.limits.backupAgeHours;
       const newest = own
         .map(({ takenAt }) => takenAt)
         .sort()
         .at(-1);
-      if (all === undefined && !hasRaftStorage(it.survey))
-        it.manual(`check the backups of the storage "${it.survey.storage}"; snapshots need raft`);
+      if (all === undefined && !hasRaftStorage(view.survey))
+        view.manual(`check the backups of the storage "${view.survey.storage}"; snapshots need raft`);
       else if (all === undefined)
-        it.manual('check your backups, or pass the result of listBackups as "backups"');
-      else if (clusterId === undefined) it.unknown('the id of the cluster');
-      else if (newest === undefined) it.fail('there is no verified backup of this cluster');
-      else if (!isRecent(newest)) it.fail(`the newest backup was taken at ${newest}`);
+        view.manual('check your backups, or pass the result of listBackups as "backups"');
+      else if (clusterId === undefined) view.unknown('the id of the cluster');
+      else if (newest === undefined) view.fail('there is no verified backup of this cluster');
+      else if (!isRecent(newest)) view.fail(`the newest backup was taken at ${newest}`);
       else {
-        reportFutureDate(it, 'the newest backup', newest);
+        reportFutureDate(view, 'the newest backup', newest);
         checkBackupShares(
-          it,
+          view,
           own.filter(({ takenAt }) => isRecent(takenAt)),
         );
       }
@@ -87,13 +88,13 @@ export const operationChecks: readonly Check[] = [
     severity: 'high',
     title: 'A restore was tested recently',
     advice: 'Restore the newest backup on a throw-away server with restoreDrill.',
-    run(it) {
-      const { lastDrillAt } = it.options;
-      const drill = hasRaftStorage(it.survey) ? 'run restoreDrill' : 'test a restore of the storage';
-      if (lastDrillAt === undefined) it.manual(`${drill}, and pass its date as "lastDrillAt"`);
-      else if (it.daysSince(lastDrillAt) > it.limits.drillAgeDays)
-        it.fail(`the last drill was ${Math.floor(it.daysSince(lastDrillAt))} days ago`);
-      else reportFutureDate(it, 'the last drill', lastDrillAt);
+    run(view) {
+      const { lastDrillAt } = view.options;
+      const drill = hasRaftStorage(view.survey) ? 'run restoreDrill' : 'test a restore of the storage';
+      if (lastDrillAt === undefined) view.manual(`${drill}, and pass its date as "lastDrillAt"`);
+      else if (view.daysSince(lastDrillAt) > view.limits.drillAgeDays)
+        view.fail(`the last drill was ${Math.floor(view.daysSince(lastDrillAt))} days ago`);
+      else reportFutureDate(view, 'the last drill', lastDrillAt);
     },
   },
   {
@@ -101,29 +102,31 @@ export const operationChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'info',
     title: 'The hosts are hardened',
-    run: it =>
-      it.manual('check the user of the server, file modes, core dumps, SSH, the firewall, and other tenants'),
+    run: view =>
+      view.manual(
+        'check the user of the server, file modes, core dumps, SSH, the firewall, and other tenants',
+      ),
   },
   {
     id: 'OUT-2',
     needs: 'the cluster',
     severity: 'info',
     title: 'The audit log reaches a store that cannot be changed',
-    run: it => it.manual('make a request, and find it in that store'),
+    run: view => view.manual('make a request, and find it in that store'),
   },
   {
     id: 'OUT-3',
     needs: 'the cluster',
     severity: 'info',
     title: 'Every holder still has a working key share',
-    run: it => it.manual('run rehearseShares each quarter'),
+    run: view => view.manual('run rehearseShares each quarter'),
   },
   {
     id: 'OUT-4',
     needs: 'the cluster',
     severity: 'info',
     title: 'Restarts, load and the runbook were tested',
-    run: it => it.manual('restart each node in turn, test with your peak load, and print the runbook'),
+    run: view => view.manual('restart each node in turn, test with your peak load, and print the runbook'),
   },
 ];
 
@@ -131,22 +134,22 @@ export const operationChecks: readonly Check[] = [
  * Checks that a recent backup uses the current key shares. A restored backup needs the shares from the time
  * it was taken, and their holders may have destroyed them after a rekey.
  */
-function checkBackupShares(it: Inspection, recent: readonly BackupManifest[]): void {
+function checkBackupShares(view: Inspection, recent: readonly BackupManifest[]): void {
   const seen: Seen<KeyMark> | undefined =
-    it.settings && (it.settings.keyMark ?? olderSurvey('the generation of the key shares'));
-  const seal = it.surveyedNodes.find(({ state }) => state === 'active')?.seal.value;
+    view.settings && (view.settings.keyMark ?? olderSurvey('the generation of the key shares'));
+  const seal = view.surveyedNodes.find(({ state }) => state === 'active')?.seal.value;
   const current = seen?.value ?? (seal && { seal: seal.type, shares: seal.n, threshold: seal.t });
   const results = recent.map(({ mark }) => compareKeyGenerations(mark, current));
   if (results.includes('same')) return;
   if (current !== undefined && !results.includes('unknown'))
-    it.fail(
+    view.fail(
       `every recent backup needs key shares that were replaced; the cluster has ${describeKeyGeneration(current)}`,
       {
         advice: 'Keep the old key shares as long as you keep the backups that need them.',
       },
     );
-  else if (it.see(seen) !== undefined)
-    it.unknown(
+  else if (view.see(seen) !== undefined)
+    view.unknown(
       current?.generation === undefined
         ? 'the generation of the key shares; that needs "read" on sys/storage/raft/snapshot'
         : 'whether a recent backup has the current key shares; take a new one',
@@ -157,7 +160,7 @@ function checkBackupShares(it: Inspection, recent: readonly BackupManifest[]): v
  * Reports a date in the future as unknown, because a wrong year or clock would otherwise pass until that
  * date. One day of tolerance allows for time zones.
  */
-function reportFutureDate(it: Inspection, what: string, time: Date | string): void {
-  if (it.daysSince(time) < -1)
-    it.unknown(`${what} is dated ${new Date(time).toISOString()}, after the survey; check that date`);
+function reportFutureDate(view: Inspection, what: string, time: Date | string): void {
+  if (view.daysSince(time) < -1)
+    view.unknown(`${what} is dated ${new Date(time).toISOString()}, after the survey; check that date`);
 }

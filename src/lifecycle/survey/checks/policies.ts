@@ -26,11 +26,11 @@ export const policyChecks: readonly Check[] = [
     title: 'Only administrator policies grant administrator privileges',
     advice:
       'Narrow the policy, and revoke the tokens and secret IDs that were created with its privileges. If it is meant for administrators, name it in adminPolicies.',
-    run(it) {
-      const permissions = new NamespacePolicies(it);
+    run(view) {
+      const permissions = new NamespacePolicies(view);
       for (const name of permissions.names()) {
         const privilege = permissions.isAdmin(name) ? undefined : permissions.adminPrivilegeOf([name]);
-        if (privilege !== undefined) it.fail(`the policy "${name}" lets a token ${privilege}`);
+        if (privilege !== undefined) view.fail(`the policy "${name}" lets a token ${privilege}`);
       }
     },
   },
@@ -40,12 +40,12 @@ export const policyChecks: readonly Check[] = [
     severity: 'medium',
     title: 'The default policy has no added permissions',
     advice: 'Move these rules into a policy of their own.',
-    run(it) {
-      for (const { path, capabilities } of new NamespacePolicies(it).blocksOf('default') ?? []) {
+    run(view) {
+      for (const { path, capabilities } of new NamespacePolicies(view).blocksOf('default') ?? []) {
         const usual: readonly string[] = shipped.find(([pattern]) => pattern.test(path))?.[1] ?? [];
         const added = capabilities.filter(capability => !usual.includes(capability));
         if (added.length > 0 && !added.includes('deny'))
-          it.fail(`every token has ${added.join(', ')} on ${path}`);
+          view.fail(`every token has ${added.join(', ')} on ${path}`);
       }
     },
   },
@@ -56,12 +56,12 @@ export const policyChecks: readonly Check[] = [
     title: 'No role can read an entire KV mount',
     advice:
       'Give each service a folder, and allow only that. If you take a policy from a role, revoke the tokens that have it.',
-    run(it) {
-      const permissions = new NamespacePolicies(it);
-      const mounts = it
+    run(view) {
+      const permissions = new NamespacePolicies(view);
+      const mounts = view
         .subtree()
         .flatMap(([namespace, { mounts }]) =>
-          (it.see(mounts) ?? [])
+          (view.see(mounts) ?? [])
             .filter(isKv)
             .map(({ path, version }) => ({ path: namespace + path, version })),
         );
@@ -74,17 +74,17 @@ export const policyChecks: readonly Check[] = [
           )
           .map(({ path }) => path);
       };
-      const roles = [...it.here.appRoles, ...loginRoles(it)];
-      for (const [name, role] of it.each(roles)) {
-        for (const path of readBy(policiesOf(role))) it.fail(`${name} can read all of ${path}`);
-        if (issuesBatchTokens(it, name, role)) reportUnknownBatchTokens(it, name);
+      const roles = [...view.here.appRoles, ...loginRoles(view)];
+      for (const [name, role] of view.each(roles)) {
+        for (const path of readBy(policiesOf(role))) view.fail(`${name} can read all of ${path}`);
+        if (issuesBatchTokens(view, name, role)) reportUnknownBatchTokens(view, name);
       }
-      for (const [token, role] of loginTokens(it, ['approle', ...loginTypes], roles)) {
+      for (const [token, role] of loginTokens(view, ['approle', ...loginTypes], roles)) {
         // A mount that was already reported for the role is skipped, because narrowing the role's policy also
         // restricts its tokens.
         const ofRole = role === undefined ? [] : readBy(policiesOf(role));
         for (const path of readBy(token.policies))
-          if (!ofRole.includes(path)) failToken(it, permissions, token, `can read all of ${path}`);
+          if (!ofRole.includes(path)) failToken(view, permissions, token, `can read all of ${path}`);
       }
     },
   },

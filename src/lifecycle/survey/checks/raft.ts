@@ -13,19 +13,19 @@ export const raftChecks: readonly Check[] = [
     title: 'The cluster has at least three voters',
     advice:
       'Run three or five nodes with storage "raft". "operator migrate" moves data there, and addNode adds a node. If raft is only the ha_storage, use vault.raft.join.',
-    run(it) {
-      const { storage = '', members } = it.survey;
-      const count = voters(it);
+    run(view) {
+      const { storage = '', members } = view.survey;
+      const count = voters(view);
       if (count !== undefined && count < 3)
-        it.fail(count === 1 ? 'there is 1 voter' : `there are ${count} voters`);
-      else if (storage.startsWith('inmem') || (storage.startsWith('file') && !hasPeers(it.survey)))
-        it.fail(`the storage "${storage}" holds only one node`);
+        view.fail(count === 1 ? 'there is 1 voter' : `there are ${count} voters`);
+      else if (storage.startsWith('inmem') || (storage.startsWith('file') && !hasPeers(view.survey)))
+        view.fail(`the storage "${storage}" holds only one node`);
       else if (members.value === null)
-        it.manual(
+        view.manual(
           `check that the storage "${storage}" survives the loss of a machine, and any ha_storage too`,
         );
-      else if (members.value && !hasRaftStorage(it.survey))
-        it.manual(
+      else if (members.value && !hasRaftStorage(view.survey))
+        view.manual(
           `check that the storage "${storage}" survives the loss of a machine; raft only elects the leader`,
         );
     },
@@ -36,10 +36,10 @@ export const raftChecks: readonly Check[] = [
     severity: 'medium',
     title: 'The number of voters is odd',
     advice: 'Add a voter with addNode, or remove one with removeNode.',
-    run(it) {
-      const count = voters(it);
+    run(view) {
+      const count = voters(view);
       if (count !== undefined && count % 2 === 0)
-        it.fail(`${count} voters tolerate no more failures than ${count - 1}`);
+        view.fail(`${count} voters tolerate no more failures than ${count - 1}`);
     },
   },
   {
@@ -48,23 +48,25 @@ export const raftChecks: readonly Check[] = [
     severity: 'high',
     title: 'Every member is healthy, and the cluster tolerates a failure',
     advice: 'Do not restart a healthy node now. Recover the unhealthy ones, or add voters.',
-    run(it) {
-      const state = it.see(it.survey.autopilot);
+    run(view) {
+      const state = view.see(view.survey.autopilot);
       if (state === null)
-        it.manual(`the storage "${it.survey.storage}" has no autopilot; check what happens if a node fails`);
+        view.manual(
+          `the storage "${view.survey.storage}" has no autopilot; check what happens if a node fails`,
+        );
       if (!state) return;
       for (const { id, healthy, last_contact } of Object.values(state.servers)) {
         // Autopilot takes a few seconds to notice a failure. A node that is down may have no ID, in which
         // case it could be any unmatched member.
-        const node = it.surveyedNodes.find(one => one.id === id);
-        const down = (node ? [node] : it.surveyedNodes.filter(one => one.id === undefined)).find(
+        const node = view.surveyedNodes.find(one => one.id === id);
+        const down = (node ? [node] : view.surveyedNodes.filter(one => one.id === undefined)).find(
           one => !isUnsealed(one),
         );
         if (!healthy)
-          it.fail(`autopilot reports ${id} as unhealthy; the last contact was ${last_contact} ago`);
-        else if (down) it.unknown(`it is ${down.state}, and autopilot may not have noticed yet`, down);
+          view.fail(`autopilot reports ${id} as unhealthy; the last contact was ${last_contact} ago`);
+        else if (down) view.unknown(`it is ${down.state}, and autopilot may not have noticed yet`, down);
       }
-      if (state.failure_tolerance < 1) it.fail('the cluster stops if one more voter fails');
+      if (state.failure_tolerance < 1) view.fail('the cluster stops if one more voter fails');
     },
   },
   {
@@ -74,22 +76,22 @@ export const raftChecks: readonly Check[] = [
     title: 'The members are the expected ones',
     advice:
       'Add a missing node with addNode. Find out who owns an unexpected member, then remove it with removeNode.',
-    run(it) {
-      const { members } = it.survey;
-      const { expectedMembers } = it.options;
-      const ids = it.see(members)?.map(({ node_id }) => node_id);
+    run(view) {
+      const { members } = view.survey;
+      const { expectedMembers } = view.options;
+      const ids = view.see(members)?.map(({ node_id }) => node_id);
       if (ids === undefined) {
         if (members.value === null && expectedMembers?.length)
-          it.fail('the storage is not raft, so there are no members');
+          view.fail('the storage is not raft, so there are no members');
       } else if (expectedMembers === undefined) {
-        const known = new Set(it.surveyedNodes.map(({ id }) => id));
+        const known = new Set(view.surveyedNodes.map(({ id }) => id));
         for (const id of ids)
-          if (!known.has(id)) it.unknown(`the member ${id} matches no node of the client`);
+          if (!known.has(id)) view.unknown(`the member ${id} matches no node of the client`);
       } else {
         for (const id of ids)
-          if (!expectedMembers.includes(id)) it.fail(`${id} is a member, and is not expected`);
+          if (!expectedMembers.includes(id)) view.fail(`${id} is a member, and is not expected`);
         for (const id of expectedMembers)
-          if (!ids.includes(id)) it.fail(`${id} is expected, and is not a member`);
+          if (!ids.includes(id)) view.fail(`${id} is expected, and is not a member`);
       }
     },
   },
@@ -98,9 +100,9 @@ export const raftChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'medium',
     title: 'Autopilot removes dead members, and not too soon',
-    run(it) {
-      const config = it.see(it.survey.autopilotConfiguration);
-      const count = voters(it);
+    run(view) {
+      const config = view.see(view.survey.autopilotConfiguration);
+      const count = voters(view);
       if (!config || count === undefined) return;
       const threshold = config.dead_server_last_contact_threshold;
       const command = [
@@ -112,11 +114,11 @@ export const raftChecks: readonly Check[] = [
         `-min-quorum=${Math.max(3, count, Number(config.min_quorum))}`,
         `-dead-server-last-contact-threshold=${durationMs(threshold) > 86_400_000 ? threshold : '24h'}`,
       ];
-      if (!config.cleanup_dead_servers) it.fail('dead members are never removed', { command });
+      if (!config.cleanup_dead_servers) view.fail('dead members are never removed', { command });
       else if (config.min_quorum < count)
-        it.fail(`autopilot may shrink ${count} voters to ${config.min_quorum}`, { command });
+        view.fail(`autopilot may shrink ${count} voters to ${config.min_quorum}`, { command });
       else if (durationMs(threshold) < 300_000)
-        it.fail(`a member is removed after only ${threshold}`, { command });
+        view.fail(`a member is removed after only ${threshold}`, { command });
     },
   },
   {
@@ -125,15 +127,15 @@ export const raftChecks: readonly Check[] = [
     severity: 'medium',
     title: 'All nodes run one version and keep up',
     advice: 'Finish the upgrade. For a node that lags, check its disk and its network to the leader.',
-    run(it) {
-      reportDifferences(it, 'runs', node => node.version);
-      const maxLag = it.see(it.survey.autopilotConfiguration)?.max_trailing_logs;
+    run(view) {
+      reportDifferences(view, 'runs', node => node.version);
+      const maxLag = view.see(view.survey.autopilotConfiguration)?.max_trailing_logs;
       // Nodes that use raft only as their `ha_storage` replicate no data, and report no index.
-      if (maxLag === undefined || !hasRaftStorage(it.survey)) return;
-      for (const node of it.nodes) {
-        if (node.lagEntries === undefined) it.unknown('its lag is not known', node);
+      if (maxLag === undefined || !hasRaftStorage(view.survey)) return;
+      for (const node of view.nodes) {
+        if (node.lagEntries === undefined) view.unknown('its lag is not known', node);
         else if (node.lagEntries > maxLag)
-          it.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`);
+          view.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`);
       }
     },
   },
@@ -144,36 +146,36 @@ export const raftChecks: readonly Check[] = [
     title: 'The nodes are one cluster with one leader',
     advice:
       'Check again in 30 s: an election looks like this. If it stays, stop the writes and follow planRecovery(survey).',
-    run(it) {
-      reportDifferences(it, 'is in the cluster', node => node.clusterId);
-      const active = it.nodes.filter(({ state }) => state === 'active');
-      if (active.length > 1) it.fail(`${active.map(nameOf).join(' and ')} each claim to be the leader`);
-      if (it.nodes.length === 1) return;
-      const leader = it.leader?.follows;
-      for (const node of it.nodes)
-        if (node.follows === undefined) it.unknown('which leader it follows', node);
+    run(view) {
+      reportDifferences(view, 'is in the cluster', node => node.clusterId);
+      const active = view.nodes.filter(({ state }) => state === 'active');
+      if (active.length > 1) view.fail(`${active.map(nameOf).join(' and ')} each claim to be the leader`);
+      if (view.nodes.length === 1) return;
+      const leader = view.leader?.follows;
+      for (const node of view.nodes)
+        if (node.follows === undefined) view.unknown('which leader it follows', node);
         else if (node.state === 'standby' && leader && node.follows !== leader)
-          it.fail(`${nameOf(node)} follows ${node.follows}, but the leader is ${leader}`, {
+          view.fail(`${nameOf(node)} follows ${node.follows}, but the leader is ${leader}`, {
             severity: 'high',
           });
     },
   },
 ];
 
-function voters(it: Inspection): number | undefined {
-  return it.see(it.survey.members)?.filter(({ voter }) => voter).length;
+function voters(view: Inspection): number | undefined {
+  return view.see(view.survey.members)?.filter(({ voter }) => voter).length;
 }
 
 function reportDifferences(
-  it: NodesInspection,
+  view: NodesInspection,
   verb: string,
   part: (node: SurveyedNode) => string | undefined,
 ): void {
-  const { nodes } = it;
+  const { nodes } = view;
   const differ = new Set(nodes.flatMap(node => part(node) ?? [])).size > 1;
   for (const node of nodes) {
     if (part(node) === undefined)
-      it.unknown(`the node is ${node.state}, and did not report this value`, node);
-    else if (differ) it.fail(`${nameOf(node)} ${verb} ${part(node)}`);
+      view.unknown(`the node is ${node.state}, and did not report this value`, node);
+    else if (differ) view.fail(`${nameOf(node)} ${verb} ${part(node)}`);
   }
 }

@@ -14,8 +14,8 @@ export const versionChecks: readonly Check[] = [
     title: 'No node runs a version with a known serious defect',
     advice:
       'Take a snapshot. Then upgrade to the newest release: the standbys one by one, and the leader last.',
-    run(it) {
-      for (const node of it.nodes) checkVersion(it, node);
+    run(view) {
+      for (const node of view.nodes) checkVersion(view, node);
     },
   },
   {
@@ -23,17 +23,17 @@ export const versionChecks: readonly Check[] = [
     needs: 'the cluster',
     severity: 'info',
     title: 'The list of known defects is recent',
-    run(it) {
-      const date = defectsAsOf[it.survey.product ?? 'vault'];
-      if (it.daysSince(date) > 180) it.unknown(`defects found after ${date}; update this package`);
+    run(view) {
+      const date = defectsAsOf[view.survey.product ?? 'vault'];
+      if (view.daysSince(date) > 180) view.unknown(`defects found after ${date}; update this package`);
     },
   },
 ];
 
-function checkVersion(it: Inspection, node: SurveyedNode): void {
+function checkVersion(view: Inspection, node: SurveyedNode): void {
   const { product, version = '' } = node;
   if (product === undefined || !/^\d+\.\d+\.\d+/.test(version)) {
-    it.unknown('it did not report its version', node);
+    view.unknown('it did not report its version', node);
     return;
   }
   const getsBackports = product === 'openbao' || isEnterprise(version);
@@ -42,8 +42,8 @@ function checkVersion(it: Inspection, node: SurveyedNode): void {
     if (hasChange(version, fixedIn) || (defect.isEnterprise && !isEnterprise(version))) continue;
     const fix = getsBackports ? fixedIn.find(one => compareVersions(version, one) < 0) : fixedIn.at(-1);
     if (unconfirmedBefore !== undefined && compareVersions(version, unconfirmedBefore) < 0)
-      it.unknown(`whether ${version} has a defect that ${fix} fixes: ${what}`);
-    else it.fail(`${nameOf(node)} runs ${version}; before ${fix}, ${what}`);
+      view.unknown(`whether ${version} has a defect that ${fix} fixes: ${what}`);
+    else view.fail(`${nameOf(node)} runs ${version}; before ${fix}, ${what}`);
   }
-  it.caveat(`the list of known defects is as of ${defectsAsOf[product]}; check for later advisories`);
+  view.caveat(`the list of known defects is as of ${defectsAsOf[product]}; check for later advisories`);
 }

@@ -12,13 +12,15 @@ import { durationText } from './lifetime.ts';
 import type { NamespacePolicies } from './permissions.ts';
 
 /** Returns the existing secret IDs, each with the current settings of its role. */
-export function secretIds(it: NamespaceInspection): readonly [SurveyedSecretId, SurveyedAppRole][] {
-  const roles = new Map([...it.each(it.here.appRoles)].filter(([, role]) => role.bind_secret_id));
+export function secretIds(view: NamespaceInspection): readonly [SurveyedSecretId, SurveyedAppRole][] {
+  const roles = new Map([...view.each(view.here.appRoles)].filter(([, role]) => role.bind_secret_id));
   if (roles.size === 0) return [];
-  return [...it.each(it.here.secretIds ?? [{ path: '', ...olderSurvey('secret IDs') }])].flatMap(([, id]) => {
-    const role = roles.get(id.role);
-    return role === undefined ? [] : [[id, role]];
-  });
+  return [...view.each(view.here.secretIds ?? [{ path: '', ...olderSurvey('secret IDs') }])].flatMap(
+    ([, id]) => {
+      const role = roles.get(id.role);
+      return role === undefined ? [] : [[id, role]];
+    },
+  );
 }
 
 /**
@@ -26,13 +28,15 @@ export function secretIds(it: NamespaceInspection): readonly [SurveyedSecretId, 
  * their path prefix contains one of these mounts.
  */
 export function issuedTokens(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   mounts?: readonly SurveyedMount[],
 ): readonly IssuedToken[] {
-  const tokens = it.here.issuedTokens ?? [{ path: '', ...olderSurvey('the tokens that roles have issued') }];
+  const tokens = view.here.issuedTokens ?? [
+    { path: '', ...olderSurvey('the tokens that roles have issued') },
+  ];
   const isElsewhere = ({ path, unseen }: SeenList<IssuedToken>[number]): boolean =>
     unseen?.code === 'NOT_ASKED' && mounts?.every(mount => !mount.path.startsWith(path)) === true;
-  return Array.from(it.each(tokens.filter(entry => !isElsewhere(entry))), ([, token]) => token);
+  return Array.from(view.each(tokens.filter(entry => !isElsewhere(entry))), ([, token]) => token);
 }
 
 /**
@@ -40,45 +44,45 @@ export function issuedTokens(
  * `undefined` if the role was deleted.
  */
 export function loginTokens(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   types: readonly string[],
   roles: SeenList<SurveyedLoginRole>,
 ): readonly [IssuedToken, SurveyedLoginRole | undefined][] {
   // Disabling an auth method revokes its tokens. Deleting a role does not.
-  const mounts = (it.see(it.here.authMethods) ?? []).filter(({ type }) => types.includes(type));
+  const mounts = (view.see(view.here.authMethods) ?? []).filter(({ type }) => types.includes(type));
   if (mounts.length === 0) return [];
   // A token's metadata can keep the role name in the letter case that the login used.
-  const byPath = new Map(Array.from(it.each(roles), ([path, role]) => [path.toLowerCase(), role]));
-  return issuedTokens(it, mounts).flatMap(token => {
+  const byPath = new Map(Array.from(view.each(roles), ([path, role]) => [path.toLowerCase(), role]));
+  return issuedTokens(view, mounts).flatMap(token => {
     const { role = '' } = token;
     if (!mounts.some(({ path }) => role.startsWith(path))) return [];
-    if (role.endsWith('/')) it.unknown(`which role in ${it.namespace}${role} has issued a token`);
+    if (role.endsWith('/')) view.unknown(`which role in ${view.namespace}${role} has issued a token`);
     return [[token, byPath.get(role.toLowerCase())]];
   });
 }
 
 /** Servers do not store batch tokens, so nothing shows what a role allowed when it issued them. */
-export function reportUnknownBatchTokens(it: NamespaceInspection, role: string): void {
-  it.unknown(`the batch tokens of ${it.namespace}${role}, which no API lists`);
+export function reportUnknownBatchTokens(view: NamespaceInspection, role: string): void {
+  view.unknown(`the batch tokens of ${view.namespace}${role}, which no API lists`);
 }
 
 export function failToken(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   permissions: NamespacePolicies,
   token: IssuedToken,
   problem: string,
   severity?: Failure['severity'],
 ): void {
   const issuer = token.role === undefined ? '' : ` from ${token.role}`;
-  it.fail(`the token "${token.displayName}" of ${token.createdAt}${issuer} ${problem}`, {
+  view.fail(`the token "${token.displayName}" of ${token.createdAt}${issuer} ${problem}`, {
     severity,
     command: ['token', 'revoke', '-accessor', token.accessor],
     onlyIf: permissions.preconditionFor(token.policies) ?? 'its client can get a new token',
   });
 }
 
-export function failSecretId(it: NamespaceInspection, id: SurveyedSecretId, problem: string): void {
-  it.fail(`the secret ID of ${id.createdAt} from ${id.role} ${problem}`, {
+export function failSecretId(view: NamespaceInspection, id: SurveyedSecretId, problem: string): void {
+  view.fail(`the secret ID of ${id.createdAt} from ${id.role} ${problem}`, {
     command: ['write', `${id.role}/secret-id-accessor/destroy`, `secret_id_accessor=${id.accessor}`],
     onlyIf: 'its client has a new secret ID',
   });

@@ -10,12 +10,12 @@ const forever = Number.POSITIVE_INFINITY;
  * the server allows. Both are in seconds.
  */
 export function loginLifetime(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   path: string,
   role: SurveyedLoginRole,
 ): { readonly first: number; readonly total: number } | undefined {
-  const mount = mountAt(it, path);
-  const times = mount && leaseTimes(it, mount);
+  const mount = mountAt(view, path);
+  const times = mount && leaseTimes(view, mount);
   if (mount === undefined || times === undefined) return undefined;
   const explicitMaxTtl = role.token_explicit_max_ttl || forever;
   const maxTtl = Math.min(times.max_lease_ttl, role.token_max_ttl || forever, explicitMaxTtl);
@@ -30,21 +30,21 @@ export function loginLifetime(
  * the token. It fails if the role was deleted.
  */
 export function remainingLifetime(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   token: IssuedToken,
   role: SurveyedLoginRole | undefined,
 ): number {
   if (role === undefined || !token.renewable) return token.ttl;
-  const mount = mountAt(it, token.role ?? '');
-  const times = mount && leaseTimes(it, mount);
+  const mount = mountAt(view, token.role ?? '');
+  const times = mount && leaseTimes(view, mount);
   if (times === undefined) return token.ttl;
   const maxTtl = role.token_period ? forever : Math.min(times.max_lease_ttl, role.token_max_ttl || forever);
   return Math.max(token.ttl, Math.min(maxTtl, token.explicit_max_ttl || forever) - token.ageSeconds);
 }
 
 /** Whether a login with this role gets a batch token. */
-export function issuesBatchTokens(it: NamespaceInspection, path: string, role: SurveyedLoginRole): boolean {
-  return isBatch(mountAt(it, path)?.token_type, role.token_type);
+export function issuesBatchTokens(view: NamespaceInspection, path: string, role: SurveyedLoginRole): boolean {
+  return isBatch(mountAt(view, path)?.token_type, role.token_type);
 }
 
 /**
@@ -52,11 +52,11 @@ export function issuesBatchTokens(it: NamespaceInspection, path: string, role: S
  * the role does not issue.
  */
 export function tokenRoleLifetime(
-  it: NamespaceInspection,
+  view: NamespaceInspection,
   role: SurveyedTokenRole,
 ): { readonly service: number; readonly batch: number } {
-  const mount = mountAt(it, 'auth/token/');
-  const maxTtl = (mount && leaseTimes(it, mount))?.max_lease_ttl ?? 0;
+  const mount = mountAt(view, 'auth/token/');
+  const maxTtl = (mount && leaseTimes(view, mount))?.max_lease_ttl ?? 0;
   const explicitMaxTtl = role.token_explicit_max_ttl || forever;
   const service =
     role.token_period && role.renewable !== false
@@ -70,8 +70,8 @@ export function tokenRoleLifetime(
 }
 
 /** Returns a mount's effective TTLs. A TTL of 0 falls back to the system's. */
-export function leaseTimes(it: Inspection, mount: LeaseTimes): LeaseTimes | undefined {
-  const server = it.see(it.settings?.leaseTimes) ?? configuredTimes(it);
+export function leaseTimes(view: Inspection, mount: LeaseTimes): LeaseTimes | undefined {
+  const server = view.see(view.settings?.leaseTimes) ?? configuredTimes(view);
   return (
     server && {
       default_lease_ttl: mount.default_lease_ttl || server.default_lease_ttl,
@@ -84,8 +84,8 @@ export function leaseTimes(it: Inspection, mount: LeaseTimes): LeaseTimes | unde
  * Returns the TTLs from the leader's configuration. They are the only source in a survey from an older
  * release, or one that ran with an older survey policy.
  */
-function configuredTimes(it: Inspection): LeaseTimes | undefined {
-  const config = it.see(it.see(it.leader?.settings)?.config);
+function configuredTimes(view: Inspection): LeaseTimes | undefined {
+  const config = view.see(view.see(view.leader?.settings)?.config);
   return (
     config && {
       default_lease_ttl: config.defaultLeaseSeconds || defaultMaxTtlSeconds,
@@ -94,9 +94,9 @@ function configuredTimes(it: Inspection): LeaseTimes | undefined {
   );
 }
 
-function mountAt(it: NamespaceInspection, path: string): SurveyedMount['config'] | undefined {
-  const mount = it.see(it.here.authMethods)?.find(one => path.startsWith(one.path));
-  if (mount === undefined) it.unknown(`the mount of ${it.namespace}${path}`);
+function mountAt(view: NamespaceInspection, path: string): SurveyedMount['config'] | undefined {
+  const mount = view.see(view.here.authMethods)?.find(one => path.startsWith(one.path));
+  if (mount === undefined) view.unknown(`the mount of ${view.namespace}${path}`);
   return mount?.config;
 }
 

@@ -9,10 +9,10 @@ export function policyName(name: string): string {
 }
 
 /** The roles of the Kubernetes, JWT, OIDC and certificate auth methods. */
-export function loginRoles(it: NamespaceInspection): SeenList<SurveyedLoginRole> {
+export function loginRoles(view: NamespaceInspection): SeenList<SurveyedLoginRole> {
   return (
-    it.here.loginRoles ??
-    (it.see(it.here.authMethods) ?? [])
+    view.here.loginRoles ??
+    (view.see(view.here.authMethods) ?? [])
       .filter(({ type }) => loginTypes.includes(type))
       .map(({ path }) => ({ path, ...olderSurvey(`the roles of ${path}`) }))
   );
