@@ -8,10 +8,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: vault-keys }
 rules:
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [secrets]
     verbs: [create]
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [secrets]
     resourceNames: [vault-keys-1, vault-keys-2]
     verbs: [get, patch]

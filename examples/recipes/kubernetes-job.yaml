@@ -8,8 +8,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: vault-ops }
 rules:
-  - { apiGroups: [''], resources: [secrets], verbs: [create, get, patch] }
-  - apiGroups: [''] # to replace and upgrade pods
+  - { apiGroups: [""], resources: [secrets], verbs: [create, get, patch] }
+  - apiGroups: [""] # to replace and upgrade pods
     resources: [pods, persistentvolumeclaims]
     verbs: [get, list, watch, delete]
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
