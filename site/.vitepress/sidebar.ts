@@ -1,64 +1,36 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
-import { pagesFolder } from '../project.ts';
+import { pagesFolder, textOf } from '../project.ts';
 import { type Task, tasks } from '../tasks.ts';
+import { pageOf } from '../write/manual.ts';
 
 const pages = readdirSync(pagesFolder)
   .filter(name => name.endsWith('.md'))
   .map(name => name.slice(0, -'.md'.length));
 const fileOf = (page: string): string => join(pagesFolder, `${page}.md`);
-const startingWith = (prefix: string): string[] => pages.filter(page => page.startsWith(prefix));
+
+/** The rows of the README's table of pages. A link to a section is left out, because another row has its page. */
+function readmeGroups(): Record<string, string[]> {
+  const [, table = ''] = textOf('README.md').split('\n## Documentation\n');
+  const rows = [...table.matchAll(/^\| (.+?) \| (\[.*)/gm)].map(([, title, links = '']) => {
+    const files = links.match(/(?<=\]\()[^)#]+(?=\))/g) ?? [];
+    return [title, files.flatMap(file => pageOf.get(file)?.replace(/\.md$/, '') ?? [])];
+  });
+  if (rows.length === 0) throw new Error('README.md has no table of pages under "Documentation"');
+  return Object.fromEntries(rows);
+}
+
+const { Everyone = [], Reference = [], ...otherGroups } = readmeGroups();
+const examples = pages.filter(page => page.startsWith('example-'));
 
 /** The guides by reader. A page that no group names appears under "More". */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: ['index', 'getting-started', 'core', 'install', 'troubleshooting'],
-  Services: [
-    'service',
-    'calls',
-    'secrets',
-    'load-config',
-    'sessions',
-    'logins',
-    'tokens',
-    'database',
-    'database-libraries',
-    'transit',
-    'certificates',
-    'connections',
-    'failover',
-    'tls',
-    'gateways',
-    'embedding',
-    'api',
-  ],
-  Tests: ['testing', 'testing-clusters', 'transport'],
-  Operators: [
-    'configuration',
-    'bootstrap',
-    'adopting',
-    'administration',
-    'policies',
-    'members',
-    'upgrade',
-    'kubernetes',
-    'watch',
-    'survey',
-    'audit-log',
-    'backup',
-    'restore',
-    'buckets',
-    'snapshots',
-    'recover-secrets',
-    'recovery',
-    'keys',
-    'key-stores',
-    'shamir',
-  ],
-  Reference: ['reference/index', 'routes', 'errors', 'findings', 'topics', ...startingWith('reference-')],
-  Migration: startingWith('from-'),
-  Examples: ['examples', ...startingWith('example-')],
-  Project: ['releases', 'package-upgrades', 'changelog', 'security', 'benchmarks', 'architecture'],
+  Everyone: ['index', ...Everyone],
+  ...otherGroups,
+  Reference: ['reference/index', 'routes', ...Reference],
+  Examples: [...new Set(['examples', 'example-recipes', 'example-programs', ...examples])],
+  Project: ['benchmarks', 'architecture'],
 };
 
 function itemOf(page: string): DefaultTheme.SidebarItem {

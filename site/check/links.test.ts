@@ -24,6 +24,14 @@ test('no link to a page, an anchor or a file of the repository is dead', context
   assert.deepEqual([...new Set(dead)], []);
 });
 
+test('every file of examples/ that a guide links to is on the site', () => {
+  const links = [...pages].flatMap(([path, { links }]) => (path.startsWith('example-') ? [] : links));
+  assert.deepEqual(
+    links.map(String).filter(link => link.startsWith(`${repository}/blob/main/examples/`)),
+    [],
+  );
+});
+
 test('every page is linked from the home page or from the reference index', () => {
   const linked = ['', 'reference/'].flatMap(path => pages.get(path)?.links.map(({ href }) => href));
   assert.deepEqual(

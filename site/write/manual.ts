@@ -1,9 +1,10 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { repository, root, textOf } from '../project.ts';
+import { listingsOn, sectionOf, starters } from './listings.ts';
 
 /** The page of each Markdown file of the repository that is on the site. */
-const pageOf = new Map<string, string>([
+export const pageOf: ReadonlyMap<string, string> = new Map<string, string>([
   ['README.md', 'index.md'],
   ['CHANGELOG.md', 'changelog.md'],
   ['SECURITY.md', 'security.md'],
@@ -14,16 +15,21 @@ const pageOf = new Map<string, string>([
     .filter(name => name.endsWith('.md'))
     .map(name => [`docs/${name}`, name] as const),
   ...readdirSync(join(root, 'docs/reference')).map(
-    name => [`docs/reference/${name}`, name === 'README.md' ? 'topics.md' : `reference-${name}`] as const,
+    name => [`docs/reference/${name}`, `reference-${name}`] as const,
   ),
-  ...readdirSync(join(root, 'examples'))
-    .map(name => [`examples/${name}/README.md`, `example-${name}.md`] as const)
-    .filter(([file]) => existsSync(join(root, file))),
+  ...starters.map(name => [`examples/${name}/README.md`, `example-${name}.md`] as const),
+]);
+
+/** The openings of the pages that only print files. */
+const openings = new Map([
+  ['example-recipes.md', '# Recipes\n\nThe files of `examples/recipes/`, which the guides link to.\n'],
+  ['example-programs.md', '# Programs\n\nThe [single files](./examples.md#single-files) of `examples/`.\n'],
 ]);
 
 /** Returns the text of each page. Links lead to other pages, or else to the file in the repository. */
 export function manualPages(): Map<string, string> {
-  return new Map([...pageOf].map(([file, page]) => [page, withSiteLinks(file) + programsOf(file)]));
+  const texts = [...pageOf].map(([file, page]) => [page, withSiteLinks(file)] as const);
+  return new Map([...texts, ...openings].map(([page, text]) => [page, text + listingsOn(page)]));
 }
 
 /** Turns the pages that a doc comment names, such as `docs/keys.md#rehearse`, into links. */
@@ -41,16 +47,7 @@ function withSiteLinks(file: string): string {
   return textOf(file).replaceAll(codeOrLink, (code, _, link?: string) => {
     if (link === undefined) return code;
     const target = posix.join(file, '..', link);
-    const page = pageOf.get(target) ?? pageOf.get(posix.join(target, 'README.md'));
+    const page = pageOf.get(target) ?? pageOf.get(posix.join(target, 'README.md')) ?? sectionOf.get(target);
     return page === undefined ? `${repository}/blob/main/${target}` : `./${page}`;
   });
-}
-
-/** The page of a starter ends with the files that its README links to. */
-function programsOf(file: string): string {
-  if (!/^examples\/.+\/README\.md$/.test(file)) return '';
-  const links = textOf(file).matchAll(/\]\((\w[\w/.-]*\.(tsx?|m?js|ya?ml|jsonc))\)/g);
-  return [...links]
-    .map(([, name = '', type]) => `\n## ${name}\n\n~~~${type}\n${textOf(posix.join(file, '..', name))}~~~\n`)
-    .join('');
 }
