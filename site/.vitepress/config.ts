@@ -45,7 +45,8 @@ export default defineConfig({
   markdown,
   vite: { plugins: [darkWithoutScript], build: { chunkSizeWarningLimit: 2000, reportCompressedSize: false } },
   transformPageData({ relativePath, frontmatter }) {
-    if (relativePath.startsWith('reference/')) frontmatter.pageClass = 'reference';
+    if (relativePath.startsWith('reference/')) frontmatter.pageClass = 'reference wide';
+    if (/^(example-|benchmarks)/.test(relativePath)) frontmatter.pageClass = 'wide';
   },
   themeConfig: {
     nav: [
@@ -64,6 +65,8 @@ export default defineConfig({
       options: {
         miniSearch: {
           searchOptions: {
+            // As prefixes, the "I" and "a" of a question would match hundreds of words.
+            prefix: (term, index, terms) => term.length > 2 || index === terms.length - 1,
             // Guides come first, then functions and examples, then types and the changelog.
             boostDocument: id => {
               if (/\/reference\/[^/]+\/#|\/changelog#/.test(id)) return 0.3;

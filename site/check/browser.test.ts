@@ -9,7 +9,7 @@ import axe from 'axe-core';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import sirv from 'sirv';
 import { launchChromium } from '../chromium.ts';
-import { address, builtFolder, root } from '../project.ts';
+import { address, builtFolder, root, textOf } from '../project.ts';
 import { pages } from './built-site.ts';
 
 const browser = await launchChromium();
@@ -33,6 +33,7 @@ after(async () => {
 });
 
 const phone = { width: 360, height: 740 };
+const laptop = { width: 1280, height: 800 };
 
 async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
   const page = await browser.newPage({ baseURL, viewport: { width: 1440, height: 900 }, ...options });
@@ -68,6 +69,47 @@ test('every page has its title and fits a phone, without JavaScript', async () =
   }
 });
 
+test('code neither wraps nor scrolls sideways at 1,280 pixels', async context => {
+  const page = await open('./', { viewport: laptop, javaScriptEnabled: false });
+  // Headless Chromium hides the scrollbar, which takes this much of a reader's window.
+  await page.evaluate(() => document.documentElement.style.setProperty('padding-right', '17px'));
+  let count = 0;
+  for (const [path, { html }] of pages) {
+    const { lines, scrolls } = await page.evaluate(
+      body => {
+        document.body.innerHTML = body;
+        return {
+          lines: [...document.querySelectorAll<HTMLElement>('pre .line')].map(line => ({
+            text: line.textContent,
+            wraps: line.offsetHeight > 1.5 * Number.parseFloat(getComputedStyle(line).lineHeight),
+          })),
+          scrolls: [...document.querySelectorAll('html, pre')].some(box => box.scrollWidth > box.clientWidth),
+        };
+      },
+      html.slice(html.indexOf('<body>')),
+    );
+    // In source files, the formatter leaves comments and strings longer than its 110 columns. These may wrap.
+    const columns = /^(reference\/|example-)/.test(path) ? 110 : Number.POSITIVE_INFINITY;
+    const wrapped = lines.filter(({ text, wraps }) => wraps && text.length <= columns);
+    problems.push(...wrapped.map(({ text }) => `${path} wraps: ${text}`));
+    if (scrolls) problems.push(`${path} scrolls sideways`);
+    count += lines.length;
+  }
+  context.diagnostic(`${count} lines on ${pages.size} pages`);
+  assert.ok(count > 1000);
+});
+
+test('a guide leads to its recipe, whose page has the outline in a menu', async () => {
+  const page = await open('restore', { viewport: laptop });
+  await page.locator('a[href$="example-recipes#roll-back-ts"]').click();
+  const code = await page.locator('#roll-back-ts + div code').textContent();
+  assert.equal(code, textOf('examples/recipes/roll-back.ts').trimEnd());
+  await picture(page, 'recipe');
+  await page.getByRole('button', { name: 'On this page' }).click();
+  await page.locator('.VPLocalNav').getByText('kv-lock.ts').click();
+  await page.waitForURL('example-recipes#kv-lock-ts');
+});
+
 test('dark mode, the menu and the link of an error work on a phone without JavaScript', async () => {
   const page = await open('errors#not_found', {
     viewport: phone,
@@ -91,7 +133,7 @@ test('search finds a code, a guide, a class, a method and functions', async () =
   const hit = (link: string) => page.locator(`.results li:nth-child(-n+5) a[href*="/${link}"]`).first();
   for (const [words, link] of [
     ['QUORUM_AT_RISK', 'errors#'],
-    ['AppRole permission denied', 'troubleshooting#'], // no section has all three words
+    ['AppRole permission denied', 'errors#403-permission-denied'], // it has only two of the words
     ['failover', 'failover#'],
     ['disaster recovery', 'recovery#'],
     ['VaultClient', 'classes/VaultClient#'],
@@ -113,7 +155,7 @@ for (const [question, link] of [
   ['how do I read a secret', 'secrets#how-to-read-or-write-a-secret'],
   ['check if secret exists', 'secrets#check-if-a-secret-exists'],
   ['lost unseal keys', 'recovery#lost-unseal-keys'],
-  ['missing client token', 'troubleshooting#'],
+  ['missing client token', 'errors#missing-client-token'],
 ] as const) {
   test(`search finds "${question}" among its first three results`, async () => {
     const page = await open('./');
@@ -132,7 +174,7 @@ for (const [question, link] of [
 for (const colorScheme of ['light', 'dark'] as const) {
   test(`diagrams are legible on a phone without JavaScript, in ${colorScheme} mode`, async () => {
     const paths = [...pages].flatMap(([path, { html }]) => (html.includes('class="diagram"') ? path : []));
-    assert.deepEqual(paths.sort(), ['architecture', 'bootstrap', 'restore', 'sessions', 'upgrade']);
+    assert.deepEqual(paths.sort(), ['architecture', 'bootstrap', 'sessions', 'upgrade']);
     for (const path of paths) {
       const page = await open(path, { viewport: phone, colorScheme, javaScriptEnabled: false });
       const image = page.locator('.diagram img');
