@@ -1,11 +1,11 @@
 /**
- * Bootstraps a cluster from empty servers. Run the same command again after a failure, a replaced server or a changed plan:
- * it is idempotent.
+ * Bootstraps a cluster from empty servers. Run the same command again after a failure, a replaced server or a
+ * changed plan: it is idempotent.
  *
- *   npx tsx examples/01-bootstrap.ts keys.json node1=https://10.0.0.1:8200 node2=https://10.0.0.2:8200 node3=...
+ *   npx tsx examples/01-bootstrap.ts keys.json node1=https://10.0.0.1:8200 node2=... node3=...
  *
- * The names are the `node_id`s in the servers' configuration. Beside `keys.json` it writes the credentials of each role,
- * such as `keys.json.admin`. Whoever has that file can administer the cluster.
+ * The names are the `node_id`s in the servers' configuration. Beside `keys.json` it writes the credentials of
+ * each role, such as `keys.json.admin`. Whoever has that file can administer the cluster.
  *
  * It ends by revoking the root token, and with it that token's child tokens and leases.
  */

@@ -1,6 +1,6 @@
 /**
- * A service to copy: it logs in with AppRole, reads a secret through a cache, serves health probes, and revokes its token
- * on shutdown.
+ * A service to copy: it logs in with AppRole, reads a secret through a cache, serves health probes, and
+ * revokes its token on shutdown.
  *
  *   VAULT_ADDR=https://vault.internal:8200 ROLE_ID=… SECRET_ID_FILE=/run/secrets/secret-id \
  *     npx tsx examples/02-approle-service.ts
@@ -32,7 +32,8 @@ const settings = demo?.settings ?? settingsFromEnv();
 const shutdown = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => shutdown.abort());
 
-// The same signals abort a login that is still waiting. Later the session must outlive the requests in flight.
+// The same signals abort a login that is still waiting. Later the session must outlive the requests in
+// flight.
 const startup = new AbortController();
 const abortLogin = (): void => startup.abort();
 shutdown.signal.addEventListener('abort', abortLogin);
@@ -81,7 +82,8 @@ await new Promise<void>(resolve =>
   shutdown.signal.addEventListener('abort', () => resolve(), { once: true }),
 );
 
-// Graceful shutdown, as in docs/service.md. Requests in flight get 20 seconds, and need the token until they finish.
+// Graceful shutdown, as in docs/service.md. Requests in flight get 20 seconds, and need the token until they
+// finish.
 http.prependListener('request', (_, response) => response.setHeader('Connection', 'close'));
 setTimeout(() => http.closeAllConnections(), 20_000).unref();
 await new Promise(resolve => http.close(resolve));

@@ -1,5 +1,6 @@
 /**
- * Tests with the fake and node:test: one server in process, one on a port, and a cluster that loses its leader.
+ * Tests with the fake and node:test: one server in process, one on a port, and a cluster that loses its
+ * leader.
  *
  *   node --import tsx --test examples/03-test-with-the-fake.node-test.ts
  */

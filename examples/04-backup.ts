@@ -1,10 +1,10 @@
 /**
- * Takes a verified backup of a cluster, restores it on a throw-away server, unseals that with the key shares, and reads a
- * value there. With real data, that server must reach nothing but its KMS, because it would revoke and rotate
- * credentials in production's databases.
+ * Takes a verified backup of a cluster, restores it on a throw-away server, unseals that with the key shares,
+ * and reads a value there. With real data, that server must reach nothing but its KMS, because it would
+ * revoke and rotate credentials in production's databases.
  *
  *   npx tsx examples/04-backup.ts                       on the fake, in this process
- *   npx tsx examples/04-backup.ts --server openbao      on real servers, `vault` too; only in a clone of the repository
+ *   npx tsx examples/04-backup.ts --server openbao      on real servers, `vault` too; only in a clone
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -45,7 +45,8 @@ try {
   const { keys, token } = await createCluster(cluster.nodes);
   const vault = cluster.vault.withToken(token);
 
-  // In production this runs all the time, also on several machines: only the holder of the lease takes a backup.
+  // In production this runs all the time, also on several machines: only the holder of the lease takes a
+  // backup.
   const store = backupFolder(folder);
   await using backups = backupSchedule(vault, {
     store,
@@ -76,7 +77,8 @@ try {
     { onStep: step => console.log(`  ${step}`) },
   );
   console.log(
-    `restored on a throw-away server: the shares decrypt the checksums (${report.snapshot.sealedSums}) and unseal the server, ` +
+    `restored on a throw-away server: the shares decrypt the checksums ` +
+      `(${report.snapshot.sealedSums}) and unseal the server, ` +
       `and the value is there; ${(report.recoveryMs / 1000).toFixed(1)} s in all`,
   );
   printNextSteps(report);

@@ -1,16 +1,18 @@
 /**
- * A key ceremony that initializes a cluster with one encrypted key share for each of five people, checks that all
- * shares work, replaces a key holder, and uses a root token for one job.
+ * A key ceremony that initializes a cluster with one encrypted key share for each of five people, checks that
+ * all shares work, replaces a key holder, and uses a root token for one job.
  *
  *   npx tsx examples/05-key-ceremony.ts                       on the fake; the program simulates the holders
- *   npx tsx examples/05-key-ceremony.ts --server openbao      on real servers; only in a clone of the repository
- *   npx tsx examples/05-key-ceremony.ts --holders holders.json --folder ceremony node1=https://10.0.0.1:8200 node2=...
- *                                                             on your own empty servers, with people at this terminal
+ *   npx tsx examples/05-key-ceremony.ts --server openbao      on real servers; only in a clone
+ *   npx tsx examples/05-key-ceremony.ts --holders holders.json --folder ceremony node1=URL node2=...
+ *                                                             on your own empty servers, with people present
  *
- * `holders.json` has the names and the public age keys: `[{ "name": "Alice", "age": "age1..." }, ...]`. Someone without a
- * key pair is `{ "name": "Bob", "passphrase": true }`. The last person replaces the one before.
+ * `holders.json` has the names and the public age keys: `[{ "name": "Alice", "age": "age1..." }, ...]`.
+ * Someone without a key pair is `{ "name": "Bob", "passphrase": true }`. The last person replaces the one
+ * before.
  *
- * If the first step fails on your own servers, the root token is saved in `--folder`. Run the same command again.
+ * If the first step fails on your own servers, the root token is saved in `--folder`. Run the same command
+ * again.
  *
  * `--paper` also writes a sheet with a QR code for each holder into `--folder`. It needs `npm install qr`.
  */
@@ -142,7 +144,8 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
       if (error instanceof KeysNotHandedOverError && positionals.length > 0) {
         if (rescued === undefined) await saveUntilDone(rescue, error.takeKeys());
         log(
-          `   ${rescue.name} has the root token and any unsaved shares, in plaintext. Fix the error and run this again.`,
+          `   ${rescue.name} has the root token and any unsaved shares, in plaintext. ` +
+            'Fix the error and run this again.',
         );
       }
       throw error;

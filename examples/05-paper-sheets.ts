@@ -1,6 +1,6 @@
 /**
- * Turns the letters of `holderFiles` into sheets for a printer. The QR code has the encrypted share, so the printer and
- * whoever finds the paper learn nothing. 05-key-ceremony.ts uses it. Needs `npm install qr`.
+ * Turns the letters of `holderFiles` into sheets for a printer. The QR code has the encrypted share, so the
+ * printer and whoever finds the paper learn nothing. 05-key-ceremony.ts uses it. Needs `npm install qr`.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, parse } from 'node:path';

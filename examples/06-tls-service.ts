@@ -1,7 +1,7 @@
 /**
- * A service in a Kubernetes pod that is given no secret. It logs in with its service account, gets dynamic database
- * credentials, encrypts with transit, and serves TLS with a certificate that renews itself.
- * It needs this policy:
+ * A service in a Kubernetes pod that is given no secret. It logs in with its service account, gets dynamic
+ * database credentials, encrypts with transit, and serves TLS with a certificate that renews itself. It needs
+ * this policy:
  *
  *   path "pki/issue/web"       { capabilities = ["update"] }
  *   path "transit/encrypt/app" { capabilities = ["update"] }

@@ -1,6 +1,6 @@
 /**
- * A CLI for operators, built on the package's procedures. Copy it with the folder `07-operator`, which has a file
- * for each command, and adapt it.
+ * A CLI for operators, built on the package's procedures. Copy it with the folder `07-operator`, which has a
+ * file for each command, and adapt it.
  *
  *   npx tsx examples/07-operator.ts --help
  */

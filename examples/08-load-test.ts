@@ -1,13 +1,13 @@
 /**
- * Reads and writes one secret at a fixed rate for a bounded time, and prints latency percentiles and errors. Run it on your
- * own cluster before going live, or after an upgrade. It exits with 1 if a request failed or could not be sent, and
- * with 2 if the test could not start.
+ * Reads and writes one secret at a fixed rate for a bounded time, and prints latency percentiles and errors.
+ * Run it on your own cluster before going live, or after an upgrade. It exits with 1 if a request failed or
+ * could not be sent, and with 2 if the test could not start.
  *
  *   VAULT_ADDR=https://vault.internal:8200 VAULT_TOKEN=... \
  *     npx tsx examples/08-load-test.ts --rate 50 --seconds 30 --write-percent 10 --mount secret
  *
- * The mount is a KV v2 engine. The token needs create, update and read on MOUNT/data/load-test/*, and delete on
- * MOUNT/metadata/load-test/*. The secret has a random name, and is deleted at the end, also after Ctrl-C
+ * The mount is a KV v2 engine. The token needs create, update and read on MOUNT/data/load-test/*, and delete
+ * on MOUNT/metadata/load-test/*. The secret has a random name, and is deleted at the end, also after Ctrl-C
  * or SIGTERM.
  */
 import { randomUUID } from 'node:crypto';

@@ -1,5 +1,6 @@
 /**
- * Bootstraps a cluster from three empty servers, stops its leader while a service reads, and takes a verified snapshot.
+ * Bootstraps a cluster from three empty servers, stops its leader while a service reads, and takes a verified
+ * snapshot.
  *
  *   npm run demo                          on the fake, in this process
  *   npm run demo -- --server openbao      on three real OpenBao processes, after `npm run servers`

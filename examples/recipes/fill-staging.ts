@@ -5,9 +5,9 @@ import { backupFolder, promptShares } from '@org/vault-lifecycle/node';
 /**
  * Fills a running staging cluster with one of production's backups, by default the newest intact one.
  *
- * Staging must reach nothing but its KMS, or it revokes and rotates credentials in production's databases. With
- * auto-unseal, it needs production's KMS key. On OpenBao, it needs production's `auditFiles`, or audit devices
- * with other names. See docs/restore.md#fill-a-staging-copy.
+ * Staging must reach nothing but its KMS, or it revokes and rotates credentials in production's databases.
+ * With auto-unseal, it needs production's KMS key. On OpenBao, it needs production's `auditFiles`, or audit
+ * devices with other names. See docs/restore.md#fill-a-staging-copy.
  */
 export async function fillStaging(
   staging: VaultClient | Session,

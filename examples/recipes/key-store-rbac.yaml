@@ -1,5 +1,5 @@
-# The least-privilege role for kubernetesKeyStore. Apply it in a dedicated namespace. The secrets are immutable,
-# so each rekey needs another name in resourceNames. Unsealing needs only the verb "get".
+# The least-privilege role for kubernetesKeyStore. Apply it in a dedicated namespace. The secrets are
+# immutable, so each rekey needs another name in resourceNames. Unsealing needs only the verb "get".
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: vault-keys }

@@ -1,4 +1,4 @@
-/** The client retries a read for 30 seconds, but Vitest stops a test after five. Fake timers skip the wait. */
+/** The client retries for 30 seconds, but Vitest stops a test after five. Fake timers skip the wait. */
 import { VaultClient } from '@org/vault-lifecycle';
 import { createFakeVault } from '@org/vault-lifecycle/testing';
 import { afterEach, expect, test, vi } from 'vitest';

@@ -1,6 +1,6 @@
 /**
- * Tests a restore and a node's removal on a fake cluster. Elections take as long as on real servers, so these tests
- * use fake timers that advance by themselves, which need Vitest 4.1 or later.
+ * Tests a restore and a node's removal on a fake cluster. Elections take as long as on real servers, so these
+ * tests use fake timers that advance by themselves, which need Vitest 4.1 or later.
  */
 import { buffer } from 'node:stream/consumers';
 import { VaultClient } from '@org/vault-lifecycle';

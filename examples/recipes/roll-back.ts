@@ -7,8 +7,8 @@ import { backupFolder, fileSource, promptShares } from '@org/vault-lifecycle/nod
  * Rolls back a running cluster to a backup in the folder `backups`, and prints how to undo that, also after a
  * rerun. Without a name, it lists the backups. Read docs/restore.md first.
  *
- * If you finish an interrupted restore by hand or give up, delete `backups/undo/unfinished`. Otherwise your next
- * restore counts as a rerun, and prints the undo of the interrupted one.
+ * If you finish an interrupted restore by hand or give up, delete `backups/undo/unfinished`. Otherwise your
+ * next restore counts as a rerun, and prints the undo of the interrupted one.
  */
 export async function rollBack(
   vault: VaultClient | Session,

@@ -36,7 +36,8 @@ import { printableLines, severities, Verdict } from './verdict.ts';
  * const findings = auditCluster(await surveyCluster(vault), {
  *   ignore: [{ id: 'QTA-1', reason: 'the load balancer limits requests', until: '2027-06-30' }],
  * });
- * for (const { id, result, ignored, evidence } of findings) if (result === 'fail' && !ignored) console.log(id, evidence);
+ * for (const { id, result, ignored, evidence } of findings)
+ *   if (result === 'fail' && !ignored) console.log(id, evidence);
  * ```
  */
 export function auditCluster(survey: ClusterSurvey, options: AuditOptions = {}): readonly Finding[] {
