@@ -1,6 +1,9 @@
 import ts from 'typescript';
 import { namedProperties } from '../../support/schemas/derive.ts';
 
+/** The fake uses these members itself, so the types of their results are not exported. */
+const internalMembers = ['rateLimits', 'strike'];
+
 /**
  * These infer a type without valid arguments. `results` has one for each of the last four overloads, and `Function` lets
  * it accept parameters of the type `never`.
@@ -53,8 +56,7 @@ function* reachableResults(checker: ts.TypeChecker, module: ts.Symbol): Generato
       yield `item(${expression})`;
     if (checker.isArrayType(type)) reach(`item(${expression})`, type.getNumberIndexType()!);
     for (const member of namedProperties(type))
-      if (isForUsers(checker, member))
-        reach(`${expression}['${member.name}']`, checker.getTypeOfSymbol(member));
+      if (isForUsers(member)) reach(`${expression}['${member.name}']`, checker.getTypeOfSymbol(member));
   }
 }
 
@@ -75,11 +77,11 @@ function* operationResults(checker: ts.TypeChecker, module: ts.Symbol): Generato
         yield `results(results(sdk.api<'${engine.name}'>)[3].${verb.name}<'${path.name}'>)`;
 }
 
-function isForUsers(checker: ts.TypeChecker, member: ts.Symbol): boolean {
+function isForUsers(member: ts.Symbol): boolean {
   const [declaration] = member.declarations ?? [];
   return (
     declaration?.getSourceFile().fileName.includes('/vault-lifecycle/dist/') === true &&
     !(ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) &&
-    !/Used\s+internally/.test(ts.displayPartsToString(member.getDocumentationComment(checker)))
+    !internalMembers.includes(member.name)
   );
 }
