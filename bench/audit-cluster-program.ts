@@ -28,11 +28,10 @@ async function surveyOf(roles: number, pathOf: (role: string) => string): Promis
   return await surveyCluster(vault, { lookUpTokens: true, timeoutMs: 600_000 });
 }
 
-function cpuSeconds(survey: ClusterSurvey): number {
-  const before = process.cpuUsage();
+function auditSeconds(survey: ClusterSurvey): number {
+  const startMs = performance.now();
   auditCluster(survey);
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1e6;
+  return (performance.now() - startMs) / 1000;
 }
 
 const rows: Record<string, string>[] = [];
@@ -40,7 +39,7 @@ for (const [name, pathOf] of Object.entries(cases)) {
   const row: Record<string, string> = { 'each role': name };
   for (const roles of [200, 2000]) {
     const survey = await surveyOf(roles, pathOf);
-    row[`${roles} roles`] = `${median([survey, survey, survey].map(cpuSeconds)).toFixed(2)} s`;
+    row[`${roles} roles`] = `${median([survey, survey, survey].map(auditSeconds)).toFixed(2)} s`;
   }
   rows.push(row);
 }
