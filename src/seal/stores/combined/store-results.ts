@@ -18,7 +18,9 @@ export async function callStore<Value>(
   work: (store: KeyStore) => Promise<Value>,
 ): Promise<StoreResult<Value>> {
   try {
-    return { store: store.name, value: await work(store) };
+    const value = await work(store);
+    // A store that was passed as a promise has its name only now.
+    return { store: store.name, value };
   } catch (error) {
     return { store: store.name, error };
   }
