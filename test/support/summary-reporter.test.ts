@@ -74,7 +74,9 @@ test('the CI summary lists the errors of file and suite hooks as well as a faile
   });
 });
 
-test('the CI reporter for node:test counts passed and failed tests, and names those that failed', () => {
+test('the CI reporter for node:test counts passed and failed tests, and names those that failed', {
+  tags: 'heavy',
+}, () => {
   const folder = mkdtempSync(join(tmpdir(), 'totals-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [checks, file] = [join(folder, 'checks.mjs'), join(folder, 'totals')];

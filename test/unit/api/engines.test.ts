@@ -4,7 +4,7 @@ import { readDefaultTypes, readResponses, readServers } from '../../../scripts/a
 import { writeTypes } from '../../../scripts/api/write-types.ts';
 import { readTable } from './read-table.ts';
 
-test('src/api/engines.ts matches the output of `npm run api-types`', () => {
+test('src/api/engines.ts matches the output of `npm run api-types`', { tags: 'heavy' }, () => {
   const written = readFileSync(new URL('../../../src/api/engines.ts', import.meta.url), 'utf8');
   expect(writeTypes(readServers(), readResponses(), readDefaultTypes()) === written).toBe(true);
 });

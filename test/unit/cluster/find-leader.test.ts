@@ -98,7 +98,9 @@ describe('findLeader with sealed nodes', () => {
     expect(error).toMatchObject({ code: 'NOT_INITIALIZED' });
   });
 
-  it('keeps waiting while another node is unreachable, because it may become the leader', async () => {
+  it('keeps waiting while another node is unreachable, because it may become the leader', {
+    tags: 'heavy',
+  }, async () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('sealed', 'sealed', 'dead');
     let found: readonly string[] | undefined;

@@ -120,7 +120,7 @@ test('checkStorable accepts objects with toJSON, class instances and shared refe
   });
 });
 
-test('every value that checkStorable accepts survives a JSON round trip', () => {
+test('every value that checkStorable accepts survives a JSON round trip', { tags: 'heavy' }, () => {
   const values = fc.anything({
     withBigInt: true,
     withDate: false,

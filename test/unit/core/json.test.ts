@@ -46,7 +46,7 @@ describe('parseJson', () => {
     expect(parseJson(text)).toEqual({ [`${nul}i5`]: 12345678901234567890n });
   });
 
-  test('reads a string of 20 MB beside a big integer', () => {
+  test('reads a string of 20 MB beside a big integer', { tags: 'heavy' }, () => {
     const long = 'a'.repeat(1e7) + '\n'.repeat(5e6);
     expect(parseJson(`[${JSON.stringify(long)},12345678901234567890]`)).toEqual([
       long,
@@ -75,7 +75,7 @@ describe('stringifyJson', () => {
   });
 });
 
-test('64-bit integers survive a JSON round trip at any depth, beside any strings', () => {
+test('64-bit integers survive a JSON round trip at any depth, beside any strings', { tags: 'heavy' }, () => {
   const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n });
   const text = fc.oneof(
     fc.string({ unit: 'binary' }),

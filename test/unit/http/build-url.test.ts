@@ -113,7 +113,7 @@ describe('buildPath', () => {
     expect(() => buildPath(oneSegment, undefined, undefined)).toThrow('role: must be a string');
   });
 
-  test('returns only paths that URL parsing leaves unchanged', () => {
+  test('returns only paths that URL parsing leaves unchanged', { tags: 'heavy' }, () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 30 }), value => {
         let built: string;

@@ -28,7 +28,7 @@ it('the programs of docs/backup.md verify a snapshot, and match it with its key 
   expect(await run('backup', 'unsealKey', 'verdict.sealedSums', given)).toBe('opened');
 });
 
-it('the drill of docs/backup.md restores a snapshot and reads its canary', async () => {
+it('the drill of docs/backup.md restores a snapshot and reads its canary', { tags: 'heavy' }, async () => {
   const { token, shares, source } = await backedUpCluster();
   const fake = createFakeCluster({ nodes: 1 });
   const sandbox = new VaultClient({

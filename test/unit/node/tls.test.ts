@@ -36,7 +36,9 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       expect(await read(origin, { ca: [stranger.caPem, caPem] })).toBe('ok');
     });
 
-    test('is found in a bundle with a CRL of 10 MB, and a damaged certificate of that size is rejected', async () => {
+    test('is found in a bundle with a CRL of 10 MB, and a damaged certificate of that size is rejected', {
+      tags: 'heavy',
+    }, async () => {
       const { origin } = await loopback((_request, response) => response.end('ok'), { tls });
       const block = (label: string): string =>
         `-----BEGIN ${label}-----\n${'A'.repeat(10_000_000)}\n-----END ${label}-----\n`;

@@ -121,7 +121,9 @@ it('lintPolicy reports which servers reject a policy, the line, and the fix', ()
   expect(() => lintPolicy(text, { product: 'bao' as never })).toThrow('product: must be');
 });
 
-it('lintPolicy throws no error other than InvalidInputError for a randomly corrupted policy', () => {
+it('lintPolicy throws no error other than InvalidInputError for a randomly corrupted policy', {
+  tags: 'heavy',
+}, () => {
   const text = policyOf('secret/+/a* deny; secret/data/* read list');
   fc.assert(
     fc.property(fc.nat(text.length), fc.nat(9), fc.string({ maxLength: 4 }), (at, cut, added) => {

@@ -57,7 +57,9 @@ it('Grants resolves a request to the same grant as a scan of all blocks', () => 
   );
 });
 
-it('lintPolicy reports the same overridden denies as a comparison of all pairs of blocks', () => {
+it('lintPolicy reports the same overridden denies as a comparison of all pairs of blocks', {
+  tags: 'heavy',
+}, () => {
   fc.assert(
     fc.property(policies, text => {
       const findings = lintPolicy(text).filter(({ rule }) => rule === 'deny-overridden');

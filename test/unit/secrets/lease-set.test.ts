@@ -231,7 +231,9 @@ describe('LeaseSet', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('stays within the concurrency limit when revocations are slow, and revokes all old credentials', async () => {
+  it('stays within the concurrency limit when revocations are slow, and revokes all old credentials', {
+    tags: 'heavy',
+  }, async () => {
     const set = open({ concurrency: 4 });
     for (let created = 0; created < 50; created++) await set.issue('database/creds/app');
     fault = what =>

@@ -105,7 +105,7 @@ describe('a session', () => {
     await session.close();
   });
 
-  it('renews a periodic token for a year and logs in once', async () => {
+  it('renews a periodic token for a year and logs in once', { tags: 'heavy' }, async () => {
     server.role.period = 86_400;
     const session = await open();
     for (let days = 0; days < 365; days++) {
@@ -567,7 +567,7 @@ describe('a session during an outage', () => {
     await session.close();
   });
 
-  it('lets the caller abort a request that waits for a token', async () => {
+  it('lets the caller abort a request that waits for a token', { tags: 'heavy' }, async () => {
     const session = await open();
     server.fault = () => ({ code: 'ECONNREFUSED' });
     await clock.advance(6 * hour);

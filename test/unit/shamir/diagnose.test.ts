@@ -1,5 +1,3 @@
-// @module-tag heavy
-
 import { describe, expect, it } from 'vitest';
 import { combine, type Diagnosis, diagnose, recover, reissue, split } from '../../../src/shamir/index.ts';
 import { locateErrors } from '../../../src/shamir/locate-errors.ts';
@@ -242,7 +240,10 @@ describe('diagnose and recover', () => {
   });
 });
 
-describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + trials * 20 }, () => {
+describe(`recover in ${trials} trials (seed ${seed})`, {
+  tags: 'heavy',
+  timeout: 240_000 + trials * 20,
+}, () => {
   const shapes = [
     [4, 2],
     [5, 2],
@@ -327,7 +328,7 @@ describe(`recover in ${trials} trials (seed ${seed})`, { timeout: 240_000 + tria
   });
 });
 
-describe('diagnose, on random wrong shares,', { timeout: 240_000 }, () => {
+describe('diagnose, on random wrong shares,', { tags: 'heavy', timeout: 240_000 }, () => {
   it('names the same smallest set of wrong shares as a brute-force search, whenever it reaches a verdict', () => {
     const dice = new Dice(seed + 8);
     let ambiguous = 0;
@@ -390,7 +391,7 @@ describe('diagnose, on random wrong shares,', { timeout: 240_000 }, () => {
   });
 });
 
-describe('forged shares', () => {
+describe('forged shares', { tags: 'heavy' }, () => {
   /** Liars add one polynomial that is zero at `threshold - 1` honest shares: those and the liars agree. */
   function collude(
     dice: Dice,

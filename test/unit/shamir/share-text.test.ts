@@ -46,7 +46,7 @@ describe('parseShare', () => {
     expect(parseShare('00'.repeat(32))).toEqual(new Uint8Array(32));
   });
 
-  it('accepts only hex and base64 characters among the first 0x3000 code points', () => {
+  it('accepts only hex and base64 characters among the first 0x3000 code points', { tags: 'heavy' }, () => {
     for (let code = 0; code < 0x3000; code++) {
       const character = String.fromCharCode(code);
       if (/\s/.test(character)) continue;

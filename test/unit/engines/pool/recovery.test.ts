@@ -136,7 +136,9 @@ describe('pgPool requests no new user', () => {
 });
 
 describe('pgPool with a database that rejects one new user after another', () => {
-  it('doubles the delay before it requests the next user, up to eight minutes', async () => {
+  it('doubles the delay before it requests the next user, up to eight minutes', {
+    tags: 'heavy',
+  }, async () => {
     const { clock, database, events, query } = await setUpPool({ connectionTimeoutMillis: 100 });
     database.rejects = () => '28P01';
     while (clock.monotonicMs() < 1_560_000) {

@@ -142,7 +142,7 @@ describe('backupSchedule', () => {
     expect(runner.schedule.ageMs()).toBeLessThan(60_000);
   });
 
-  it('does not apply jitterMs again to the retry of a failed backup', async () => {
+  it('does not apply jitterMs again to the retry of a failed backup', { tags: 'heavy' }, async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1, 12));
     const store = new MemoryStore();
     const chances = [0.5, 0.5, 0.1];

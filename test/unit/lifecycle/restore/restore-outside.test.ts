@@ -210,7 +210,7 @@ describe('the comparison of audit devices', () => {
     await expect(restoring).rejects.toThrow(/steps remain: read the logs .* check the audit configuration/);
   });
 
-  it('can be overruled in a drill', async () => {
+  it('can be overruled in a drill', { tags: 'heavy' }, async () => {
     const { snapshot: source, shares } = await backUpWith(file);
     const { fake, nodeOf } = emptyCluster({ nodes: 1, audit: [moved] });
     const nodes = [{ ...nodeOf('node1'), restart: async () => fake.restart('node1') }];

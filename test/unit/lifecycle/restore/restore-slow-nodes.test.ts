@@ -17,7 +17,9 @@ function delayed(cluster: ScriptedCluster, delayMs: (request: TransportRequest) 
 }
 
 describe.concurrent('restoreSnapshot with slow nodes', () => {
-  it('finds a leader that responds more slowly than its standbys, as findLeader does', async ({ expect }) => {
+  it('finds a leader that responds more slowly than its standbys, as findLeader does', {
+    tags: 'heavy',
+  }, async ({ expect }) => {
     const cluster = three();
     const { address } = cluster.node(0);
     const vault = delayed(cluster, ({ origin, path }) =>
@@ -27,9 +29,9 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
     expect((await restoreSnapshot(vault, archive)).state).toBe('applied');
   });
 
-  it('succeeds, and reports the follower as "away", if a slow follower hangs after the upload', async ({
-    expect,
-  }) => {
+  it('succeeds, and reports the follower as "away", if a slow follower hangs after the upload', {
+    tags: 'heavy',
+  }, async ({ expect }) => {
     const cluster = three();
     const vault = delayed(cluster, ({ origin }) =>
       origin !== cluster.node(2).address ? 0 : cluster.uploads.length === 0 ? 1400 : 60_000,

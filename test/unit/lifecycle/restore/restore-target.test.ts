@@ -24,7 +24,7 @@ it.each([
   expect(seconds).toBeLessThan(maxSeconds);
 });
 
-it("a fake cluster's own snapshot is accepted after every node was replaced", async () => {
+it("a fake cluster's own snapshot is accepted after every node was replaced", { tags: 'heavy' }, async () => {
   const { fake, shares, token } = unsealedCluster();
   const clientOf = (nodes: readonly { readonly url: string }[]) => {
     const [address = '', ...others] = nodes.map(({ url }) => url);

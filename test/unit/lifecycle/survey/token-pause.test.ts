@@ -1,5 +1,3 @@
-// @module-tag heavy
-
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { findRootTokens, surveyCluster } from '../../../../src/lifecycle/index.ts';

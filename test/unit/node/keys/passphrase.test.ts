@@ -150,7 +150,9 @@ it('a keyStores group throws KeysExistError before any passphrase prompt if one 
   expect(terminal.output.shown).toBe('');
 });
 
-it('the letter to a holder with a passphrase explains how to decrypt the share, and a later run does not prompt', async () => {
+it('the letter to a holder with a passphrase explains how to decrypt the share, and a later run does not prompt', {
+  tags: 'heavy',
+}, async () => {
   const keys = { keys: ['01'.repeat(33), '02'.repeat(33)] };
   await storeWith({}, () => new Secret(good)).save(keys);
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');

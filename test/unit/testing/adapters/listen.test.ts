@@ -249,7 +249,7 @@ describe('slow clients of a listening fake', () => {
     );
   });
 
-  test('do not block other clients if they never read their responses', async () => {
+  test('do not block other clients if they never read their responses', { tags: 'heavy' }, async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     const { url } = kept(await vault.listen());
     const socket = connect(Number(new URL(url).port), '127.0.0.1');

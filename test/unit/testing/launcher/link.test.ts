@@ -14,7 +14,9 @@ const standIn = join(folder, 'launcher.cjs');
 writeFileSync(standIn, 'console.log([process.env.VAULT_FAKE_FLAVOR, ...process.argv.slice(2)].join())');
 const link = (...args: string[]) => run(`..${standIn}`, ['link', ...args]);
 
-test('vault-fake link is idempotent, and writes vault and bao scripts that pass on their flavor and arguments', async context => {
+test('vault-fake link is idempotent, and writes vault and bao scripts that pass on their flavor and arguments', {
+  tags: 'heavy',
+}, async context => {
   needsPosix(context, 'shell scripts');
   const bin = join(folder, 'test/bin');
   await link(bin);

@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 
-it('under a pagination_limit, the accessors of secret IDs are complete or denied, in any order', async () => {
+it('under a pagination_limit, the accessors of secret IDs are complete or denied, in any order', {
+  tags: 'heavy',
+}, async () => {
   const outcomes = new Set<unknown>();
   for (let seed = 1; seed <= 60; seed++) {
     const fake = createFakeVault({ seed });

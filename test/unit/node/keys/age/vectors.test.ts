@@ -31,7 +31,7 @@ function vectors(): Vector[] {
   });
 }
 
-it('age decryption passes the official test vectors', () => {
+it('age decryption passes the official test vectors', { tags: 'heavy' }, () => {
   const ours = vectors().filter(({ fields }) => /^AGE-SECRET-KEY-1/.test(fields.get('identity') ?? ''));
   expect(ours.length).toBeGreaterThan(60);
   for (const { name, fields, file } of ours) {
