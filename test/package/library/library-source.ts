@@ -1,8 +1,8 @@
 import ts from 'typescript';
 import { namedProperties } from '../../support/schemas/derive.ts';
 
-/** The fake uses these members itself, so the types of their results are not exported. */
-const internalMembers = ['rateLimits', 'strike'];
+/** The fake uses these members itself, so the types in their signatures are not exported. */
+const internalMembers = ['brokenDisk', 'buggifies', 'rateLimits', 'storageFails', 'strike'];
 
 /**
  * These infer a type without valid arguments. `results` has one for each of the last four overloads, and `Function` lets
