@@ -74,12 +74,12 @@ export const joinTlsOptions: OptionTable<NonNullable<Join['tls']>> = {
   auto_join: 'undeclared',
   auto_join_scheme: 'undeclared',
   auto_join_port: 'undeclared',
-  ca: { ignored: 'in a join, it is called "leader_ca_cert"' },
-  cert: { ignored: 'in a join, it is called "leader_client_cert"' },
-  key: { ignored: 'in a join, it is called "leader_client_key"' },
-  servername: { ignored: 'in a join, it is called "leader_tls_servername"' },
+  ca: notice('in a join, it is called "leader_ca_cert"'),
+  cert: notice('in a join, it is called "leader_client_cert"'),
+  key: notice('in a join, it is called "leader_client_key"'),
+  servername: notice('in a join, it is called "leader_tls_servername"'),
   // The `join` of a bootstrap or a drill is itself the TLS settings.
-  tls: { ignored: 'move its settings one level up, as in "join.leader_ca_cert"' },
+  tls: notice('move its settings one level up, as in "join.leader_ca_cert"'),
 };
 
 const joinSettings: OptionTable<Omit<Join, 'hasMisplacedCa'>> = {
@@ -88,6 +88,11 @@ const joinSettings: OptionTable<Omit<Join, 'hasMisplacedCa'>> = {
   leaderApiAddress: 'value',
   nonVoter: 'flag',
 };
+
+/** Returns the rule for a misplaced setting. Programs capture all notices of a join by replacing `console.warn`. */
+function notice(advice: string): Rule {
+  return { ignored: advice, print: true };
+}
 
 export function placeOfTls(name: string): string {
   return `pass it as "tls: { ${name} }", beside "shares"`;
@@ -99,12 +104,12 @@ export function placeOfTls(name: string): string {
  */
 export function misplacedSettings(join: Join): AnyTable {
   const apiName = (name: keyof Join): Rule =>
-    join[name] ? 'unused' : { ignored: `pass it as "${name}", beside "shares"` };
+    join[name] ? 'unused' : notice(`pass it as "${name}", beside "shares"`);
   return {
-    ...belongIn(join, Object.keys(joinSettings), name => ({
-      ignored: name === 'tls' ? placeOfTls('leader_ca_cert') : 'pass it with the settings of the join',
-    })),
-    ...belongIn(join.tls, tlsNames, name => ({ ignored: placeOfTls(name) })),
+    ...belongIn(join, Object.keys(joinSettings), name =>
+      notice(name === 'tls' ? placeOfTls('leader_ca_cert') : 'pass it with the settings of the join'),
+    ),
+    ...belongIn(join.tls, tlsNames, name => notice(placeOfTls(name))),
     leader_api_addr: apiName('leaderApiAddress'),
     non_voter: apiName('nonVoter'),
   };

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { addNode, joinNode, replaceNode } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
@@ -22,13 +22,11 @@ it.each(Object.entries(calls))(
   async (_, call) => {
     const cluster = clusterWithSpare();
     const { fake, sent } = cluster;
-    const warnings = captureWarnings();
+    using warn = vi.spyOn(console, 'warn').mockImplementation(() => expect(sent).toEqual([]));
     fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
     const startedMs = fake.clock.now();
-    const joining = call(cluster, { leader_ca_cert, leaderApiAddress: 'https://node1:8200' });
-    expect([warnings.length, sent]).toEqual([1, []]);
-    const error = await failure(joining);
-    expect(warnings).toEqual([expect.stringContaining(inTls)]);
+    const error = await failure(call(cluster, { leader_ca_cert, leaderApiAddress: 'https://node1:8200' }));
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(inTls)]]);
     expect(error.message).toContain(inTls);
     expect(fake.clock.now() - startedMs).toBeLessThan(15_000);
   },
@@ -38,13 +36,13 @@ it.each([
   [{ tls: { leader_ca_cert } }, [expect.stringContaining('"join.leader_ca_cert"')]],
   [{ leader_ca_cert }, []],
 ])("a bootstrap's dry run checks its join %j", async (join: object, expected) => {
-  const warnings = captureWarnings();
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   await emptyServers().run({ join }, { planOnly: true });
-  expect(warnings).toEqual(expected);
+  expect(warn.mock.calls.flat()).toEqual(expected);
 });
 
 it('a join with surplus TLS fields is retried until its timeout', async () => {
-  captureWarnings();
+  using _ = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const cluster = clusterWithSpare();
   cluster.fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
   const startedMs = cluster.fake.clock.now();
@@ -65,9 +63,9 @@ it.each([
 ])(
   'a node that needs neither %j nor the options %j joins, with the warnings %j',
   async (more, options, expected) => {
-    const warnings = captureWarnings();
+    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     await calls['joinNode']?.(clusterWithSpare(), more, options);
-    expect(warnings).toEqual(expected.map(text => expect.stringContaining(text)));
+    expect(warn.mock.calls.flat()).toEqual(expected.map(text => expect.stringContaining(text)));
   },
 );
 
