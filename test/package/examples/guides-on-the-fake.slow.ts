@@ -1,8 +1,9 @@
-/** Runs the short programs of the guides to testing, monitoring and policies against the fake. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Runs the short programs of the guides to testing, monitoring and policies against a fake in their own process. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { edited } from '../../support/edited.ts';
+import { testFolder } from '../../unit/audit/logs.ts';
 import { blockOf, outputOf } from './migration-pages.ts';
 
 /** The variables that a page may assume. They are globals, so that a program can declare its own. */
@@ -22,8 +23,7 @@ const given = `
   }`;
 
 function run(code: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'guide-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, 'shop.hcl'), 'path "sys/leases/renew" { capabilities = ["create"] }');
   return outputOf({ language: 'ts', code: `${given}\n${code}` }, { folder, env: {} });
 }
@@ -52,9 +52,10 @@ test('the exporter of monitoring.md serves Prometheus metrics', async () => {
     server.close();
     break;
   }`;
-  const code = blockOf('monitoring.md', '## Alerts and Prometheus')
-    .code.replace('createServer(', 'const server = createServer(')
-    .replace('9410', '0')
-    .replace('console.log(event);', scrape);
+  const code = edited('the exporter', blockOf('monitoring.md', '## Alerts and Prometheus').code, {
+    'createServer(': 'const server = createServer(',
+    '9410': '0',
+    'console.log(event);': scrape,
+  });
   expect(await run(code)).toMatch(/^text\/plain; version=0\.0\.4 .*^vault_watch_node_state\{/ms);
 });

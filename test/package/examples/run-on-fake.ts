@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { programOf } from '../../e2e/long/manual-on-terminal.ts';
+import { type Edits, edited } from '../../support/edited.ts';
 import { testFolder } from '../../unit/audit/logs.ts';
 import { outputOf } from './migration-pages.ts';
 
@@ -10,15 +11,8 @@ const given = `
   import { session as givenSession } from './examples/recipes/database/session.js';
   Object.assign(globalThis, { session: givenSession, vault: givenSession.vault });`;
 
-/** Throws if an edit does not apply, so that a program never runs with the page's own addresses or paths. */
-export function editedProgram(page: string, words: string, edits: Record<string, string>): string {
-  return Object.entries(edits).reduce(
-    (code, [from, to]) => {
-      if (!code.includes(from)) throw new Error(`the program of ${page} has no ${from}`);
-      return code.replaceAll(from, to);
-    },
-    programOf(page, words),
-  );
+export function editedProgram(page: string, words: string, edits: Edits): string {
+  return edited(`the program of ${page}`, programOf(page, words), edits);
 }
 
 /** Returns what a program prints. It runs in a folder with `files`, and its environment points to a new fake. */

@@ -7,12 +7,11 @@ import { build } from 'esbuild';
 import { createDoomedFolder, removeDoomedFolder } from '../../../servers/reaper.ts';
 import { run } from '../../../servers/run-command.ts';
 import { StopPolling, waitUntil } from '../../../servers/wait-until.ts';
+import { type Edits, edited } from '../../../support/edited.ts';
 import type { Report } from './service.ts';
 
 const page = readFileSync('docs/database.md', 'utf8');
 const libraries = resolve('test/interop/libraries/node_modules');
-
-type Edits = Readonly<Record<string, string>>;
 
 /** The first block of the page that contains `words`, with the reader's edits. */
 export function block(words: string, edits: Edits = {}): string {
@@ -33,13 +32,6 @@ export function grantOf(name: string): string {
   const [grant] = /GRANT .*;/.exec(recipeFile(name)) ?? [];
   if (grant === undefined) throw new Error(`${name} has no GRANT`);
   return grant;
-}
-
-function edited(name: string, code: string, edits: Edits): string {
-  return Object.entries(edits).reduce((text, [from, to]) => {
-    if (!text.includes(from)) throw new Error(`${name} has no ${from}`);
-    return text.replace(from, to);
-  }, code);
 }
 
 export interface Program {
