@@ -1,7 +1,7 @@
 const { randomUUID } = require('node:crypto');
 const { isVaultError } = require('@org/vault-lifecycle');
 
-/** Returns the API key of a customer, and creates one if there is none. Callers that race get the same key. */
+/** Returns a customer's API key, and creates one if there is none. Callers that race get the same key. */
 async function apiKeyOf(vault, customer) {
   const kv = vault.withReads('leader').kv('secret');
   const path = `customers/${customer}`;

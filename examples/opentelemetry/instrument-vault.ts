@@ -4,7 +4,7 @@ import type { HttpEvent } from '@org/vault-lifecycle';
 
 const name = '@org/vault-lifecycle';
 
-/** Reports every client, session, cache and lease of this process. Call it once, after the SDK has started. */
+/** Reports every client, session, cache and lease of this process. Call it once, after the SDK starts. */
 export function instrumentVault(): void {
   const tracer = trace.getTracer(name);
   const meter = metrics.getMeter(name);

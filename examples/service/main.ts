@@ -16,7 +16,7 @@ const Config = z.object({
 const app = Fastify({ logger: true });
 const onEvent = (event: { type: string }) => app.log.info(event, event.type); // events contain no secret
 
-// `await using` revokes the token and the database user when this file ends, so the file waits for SIGTERM below.
+// `await using` revokes the token and the database user when this file ends, so it waits for SIGTERM below.
 await using session = await openSession(new VaultClient(fromEnv()), appRoleFromEnv(), {
   identity: hostname(), // replicas renew at different moments
   onEvent,
@@ -44,7 +44,7 @@ app.setErrorHandler((error, request, reply) => {
 });
 
 app.get('/healthz', () => 'ok');
-app.get('/readyz', () => 'ok'); // also during an outage of Vault, which the configuration and the pool survive
+app.get('/readyz', () => 'ok'); // also during a Vault outage, which the configuration and the pool survive
 app.post('/greetings', request => `${config.current.greeting}, ${request.body}`);
 app.get('/database-user', async () => (await pool.query('SELECT session_user AS name')).rows[0]);
 

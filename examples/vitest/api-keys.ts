@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isVaultError, type VaultClient } from '@org/vault-lifecycle';
 
-/** Returns the API key of a customer, and creates one if there is none. Callers that race get the same key. */
+/** Returns a customer's API key, and creates one if there is none. Callers that race get the same key. */
 export async function apiKeyOf(vault: VaultClient, customer: string): Promise<string> {
   const kv = vault.withReads('leader').kv('secret');
   const path = `customers/${customer}`;

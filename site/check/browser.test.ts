@@ -88,9 +88,7 @@ test('code neither wraps nor scrolls sideways at 1,280 pixels', async context =>
       },
       html.slice(html.indexOf('<body>')),
     );
-    // In source files, the formatter leaves comments and strings longer than its 110 columns. These may wrap.
-    const columns = /^(reference\/|example-)/.test(path) ? 110 : Number.POSITIVE_INFINITY;
-    const wrapped = lines.filter(({ text, wraps }) => wraps && text.length <= columns);
+    const wrapped = lines.filter(({ wraps }) => wraps);
     problems.push(...wrapped.map(({ text }) => `${path} wraps: ${text}`));
     if (scrolls) problems.push(`${path} scrolls sideways`);
     count += lines.length;

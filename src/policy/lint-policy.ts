@@ -54,7 +54,8 @@ const rules: readonly LintRule[] = [
  *
  * @example
  * ```ts
- * const findings = lintPolicy('path "secret/app/*" { capabilities = ["read"] }', { mounts: { secret: 'kv-v2' } });
+ * const policy = 'path "secret/app/*" { capabilities = ["read"] }';
+ * const findings = lintPolicy(policy, { mounts: { secret: 'kv-v2' } });
  * for (const { line, message } of findings) console.log(`line ${line}: ${message}`);
  * ```
  */

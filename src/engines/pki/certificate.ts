@@ -43,7 +43,8 @@ const outages: readonly VaultErrorCode[] = [
  * after `openWithinMs`.
  * @example
  * ```ts
- * const tls = await certificate(session, { role: 'web', request: { common_name: 'app.example.com', ttl: '24h' } });
+ * const request = { common_name: 'app.example.com', ttl: '24h' };
+ * const tls = await certificate(session, { role: 'web', request });
  * httpsServer(tls, {}, (_request, response) => response.end('hello')).listen(8443);
  * ```
  */

@@ -20,7 +20,8 @@ import {
  * import { get } from 'node:https';
  *
  * const tls = await certificate(session, { role: 'web', request: { common_name: 'app.example.com' } });
- * get('https://billing.example.com', { agent: httpsAgent(tls, { trustIssuer: true }) }, reply => reply.resume());
+ * const agent = httpsAgent(tls, { trustIssuer: true });
+ * get('https://billing.example.com', { agent }, reply => reply.resume());
  * ```
  */
 export function httpsAgent(
