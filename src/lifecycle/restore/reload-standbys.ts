@@ -6,7 +6,7 @@ import type { NodeWaits } from '../../cluster/poll-nodes.ts';
 import { eachNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { expectSpare } from '../../cluster/spare-node.ts';
 import { isVaultError, VaultError, type VaultErrorCode } from '../../core/errors.ts';
-import { pollUntil } from '../../core/poll.ts';
+import { Deadline, pollUntil } from '../../core/poll.ts';
 import { sleep } from '../../core/wait.ts';
 import { SharesRejectedError } from '../../seal/errors.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
@@ -64,14 +64,11 @@ export async function verifyShares(
  *
  * A step-down would need no shares, but it reloads only the node that wins the election, and two nodes can pass the
  * leadership back and forth without ever reaching the third.
- *
- * @param mayBeLockedOut - The snapshot may have another raft TLS key, so a reloaded node may never catch up.
  */
 export async function reloadStandbys(
   { vault, call: given }: NodeWaits,
   standbys: readonly string[],
   shares: ShareSource,
-  mayBeLockedOut: boolean,
 ): Promise<Reloaded> {
   const call = { ...given, timeoutMs: Math.max(given.timeoutMs, settleMs) };
   const waits = { vault, call };
@@ -99,8 +96,7 @@ export async function reloadStandbys(
         }
         // The node has loaded the restored raft TLS key. If the others still use another, it is locked out now.
         rejoined = false;
-        // A node that is wrongly taken for locked out costs only the advice to restart every node.
-        leader = await verifiedLeader(waits, mayBeLockedOut ? settleMs : call.timeoutMs);
+        leader = await untilRejoined(waits);
         rejoined = true;
       }
       done.push(address);
@@ -146,6 +142,23 @@ async function unsealWithRetries(
         const message = `${abort.message}; ${node.nodes[0]} may still be sealed (${error.message}), so unseal it`;
         throw new VaultError(abort.code, message, { cause: abort.cause });
       });
+    }
+  }
+}
+
+/**
+ * Like {@link verifiedLeader}, after an unseal. A node that is loading its data does not respond, and gets the whole
+ * timeout. One that responds but makes no progress is locked out and serves old data, so that is reported early. A
+ * mistake costs only the advice to restart every node.
+ */
+async function untilRejoined(waits: NodeWaits): Promise<VaultClient> {
+  const deadline = new Deadline(waits.vault.clock, waits.call.timeoutMs);
+  for (;;) {
+    try {
+      return await verifiedLeader(waits, Math.min(settleMs, deadline.leftMs));
+    } catch (error) {
+      const mayBeLoading = isVaultError(error, 'NOT_CONVERGED') && error.cause !== undefined;
+      if (!mayBeLoading || deadline.leftMs <= 0) throw error;
     }
   }
 }

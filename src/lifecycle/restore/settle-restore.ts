@@ -277,7 +277,7 @@ async function checkStandbys(
   );
   const reloaded =
     restart === undefined && provenShares !== undefined && stale.length > 0 && canSpareNode
-      ? await reloadStandbys(waits, stale, provenShares, replaced.raftTls)
+      ? await reloadStandbys(waits, stale, provenShares)
       : undefined;
   return {
     nodes: nodes.map(({ address, state }): RestoredNode => {

@@ -334,6 +334,27 @@ describe('the reload of standbys (seal, then unseal) that clears their stale cac
     },
   );
 
+  it.each([
+    { loadsMs: 0, isLockedOut: true, age: '0s' },
+    { loadsMs: 50_000, isLockedOut: true, age: '0s' },
+    { loadsMs: 50_000, isLockedOut: false, age: '25h' },
+  ])('waits for a standby only while it loads its data: %j', async ({ loadsMs, isLockedOut, age }) => {
+    const { connect, snapshot, shares, urls, cluster } = await backedUp();
+    cluster.clock.advance(age);
+    let loadedAtMs = 0;
+    const vault = connect(({ origin, path }) => {
+      if (origin !== urls[1]) return undefined;
+      if (path === '/v1/sys/unseal') {
+        loadedAtMs = cluster.clock.now() + loadsMs;
+        if (isLockedOut) cluster.partition(['node1', 'node3'], ['node2']);
+      }
+      return path === '/v1/sys/leader' && cluster.clock.now() < loadedAtMs ? response(504) : undefined;
+    });
+    const { state } = await restoreSnapshot(vault, snapshot, { shares });
+    expect(state).toBe(isLockedOut ? 'restart-needed' : 'applied');
+    expect(cluster.clock.now() - loadedAtMs).toBeLessThan(90_000);
+  });
+
   it('retries an unseal that took a minute to fail', async () => {
     const { connect, snapshot, shares, count, cluster } = await backedUp();
     const vault = connect(({ path }) => {
