@@ -64,7 +64,7 @@ describeOnServers('auditCluster findings for randomly generated roles', flavor =
       certificate: authority.caPem,
       allowed_common_names: 'localhost',
       display_name: 'web',
-      ocsp_max_retries: 1,
+      ...(flavor.product === 'vault' && { ocsp_max_retries: 1 }),
     });
     return compareLoginRoles(root, { type: 'cert', role, login: name => ({ name }) }, mounts);
   });
