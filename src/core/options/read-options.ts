@@ -1,5 +1,4 @@
 import { InvalidInputError } from '../errors.ts';
-import { printWarning } from '../warn.ts';
 import { warnOnce } from '../warn-once.ts';
 import { meaningOf } from './flags.ts';
 import { formOf, isIndexOfMap, isPlain } from './form.ts';
@@ -108,7 +107,6 @@ function readValue(reading: Reading, name: string, rule: Rule, value: unknown, o
     if ('nested' in rule) return readNested({ ...reading, path: `${path}.`, table: rule.nested }, value);
     if (!isSet(value)) return undefined;
     if ('rejected' in rule) reject(reading, name, rule);
-    else if (rule.print) printWarning(`${reading.where}: "${path}" has no effect; ${rule.ignored}`);
     else warnOfKey(reading, name, rule.ignored);
     return undefined;
   }

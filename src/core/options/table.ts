@@ -38,8 +38,6 @@ export interface Rejected {
 /** An option that the call does not have, with better advice than the nearest name. */
 interface Ignored {
   readonly ignored: string;
-  /** Warns with `console.warn` on every call, instead of with one process warning. */
-  readonly print?: boolean;
 }
 
 /** An option whose value has options of its own. */

@@ -7,6 +7,7 @@ import { readOptions } from '../../core/options/read-options.ts';
 import { misplacedIn } from '../../core/options/table.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { belongIn } from '../members/misplaced.ts';
+import { warnOfMisplacedOptions } from '../members/misplaced-join-options.ts';
 import { type AnyBootstrapPlan, checkPlan, planOptions } from './bootstrap-plan.ts';
 import { type BootstrapOptions, bootstrapOptions } from './bootstrap-run.ts';
 import { misplacedPgpKeys } from './init-cluster.ts';
@@ -54,6 +55,7 @@ export function readArguments(
   };
   const options = readOptions(where, givenOptions, optionsTable, client);
   checkDurations(options, 'timeoutMs');
+  warnOfMisplacedOptions(where, { tls: givenPlan.join });
   return options;
 }
 

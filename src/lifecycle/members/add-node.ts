@@ -17,6 +17,7 @@ import { leaderAddressSteps } from './leader-address.ts';
 import { memberIdOf } from './member-id.ts';
 import { type MembershipOptions, type MembershipResult, membershipOptions } from './membership-options.ts';
 import { addSteps, planning, stepReporter } from './membership-progress.ts';
+import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { describePlan, type MembershipPlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -71,8 +72,9 @@ export async function addNode(
 ): Promise<unknown> {
   const client = clientOf(vault);
   const settings = readAddition('addNode', node, join, client);
-  const table = { ...optionsBeside(settings), ...membershipOptions, stepDown: 'unused' } as const;
+  const table = { ...optionsBeside(settings, options), ...membershipOptions, stepDown: 'unused' } as const;
   const own = readOptions('addNode', options, table, client);
+  warnOfMisplacedOptions('addNode', join, options);
   const all = withNewNode(client, node);
   return await reportSilence(own, planning(addSteps, node.id), async (signal, onProgress) => {
     const watched = { ...own, signal, onProgress };

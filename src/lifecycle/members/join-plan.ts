@@ -74,12 +74,12 @@ export const joinTlsOptions: OptionTable<NonNullable<Join['tls']>> = {
   auto_join: 'undeclared',
   auto_join_scheme: 'undeclared',
   auto_join_port: 'undeclared',
-  ca: notice('in a join, it is called "leader_ca_cert"'),
-  cert: notice('in a join, it is called "leader_client_cert"'),
-  key: notice('in a join, it is called "leader_client_key"'),
-  servername: notice('in a join, it is called "leader_tls_servername"'),
-  // The `join` of a bootstrap or a drill is itself the TLS settings.
-  tls: notice('move its settings one level up, as in "join.leader_ca_cert"'),
+  // `warnOfMisplacedOptions` reports these.
+  ca: 'unused',
+  cert: 'unused',
+  key: 'unused',
+  servername: 'unused',
+  tls: 'unused',
 };
 
 const joinSettings: OptionTable<Omit<Join, 'hasMisplacedCa'>> = {
@@ -89,37 +89,28 @@ const joinSettings: OptionTable<Omit<Join, 'hasMisplacedCa'>> = {
   nonVoter: 'flag',
 };
 
-/** Returns the rule for a misplaced setting. Programs capture all notices of a join by replacing `console.warn`. */
-function notice(advice: string): Rule {
-  return { ignored: advice, print: true };
-}
-
 export function placeOfTls(name: string): string {
   return `pass it as "tls: { ${name} }", beside "shares"`;
 }
 
-/**
- * Returns the rules for the settings of this join in any other place. They only warn, because a node can join without
- * them, as through `retry_join`.
- */
-export function misplacedSettings(join: Join): AnyTable {
-  const apiName = (name: keyof Join): Rule =>
-    join[name] ? 'unused' : notice(`pass it as "${name}", beside "shares"`);
+/** Returns the rules for the settings of this join in another argument. `warnOfMisplacedOptions` reports the unused ones. */
+export function misplacedSettings(join: Join, argument: unknown): AnyTable {
+  const reported = [...tlsNames, 'leaderApiAddress', 'leader_api_addr', 'nonVoter', 'non_voter'];
+  const tls = propertiesOf(propertiesOf(argument).tls);
+  if (tlsNames.some(name => tls[name])) reported.push('tls');
   return {
-    ...belongIn(join, Object.keys(joinSettings), name =>
-      notice(name === 'tls' ? placeOfTls('leader_ca_cert') : 'pass it with the settings of the join'),
-    ),
-    ...belongIn(join.tls, tlsNames, name => notice(placeOfTls(name))),
-    leader_api_addr: apiName('leaderApiAddress'),
-    non_voter: apiName('nonVoter'),
+    ...belongIn(join, ['shares', 'tls'], name => ({
+      ignored: name === 'tls' ? placeOfTls('leader_ca_cert') : 'pass it with the settings of the join',
+    })),
+    ...Object.fromEntries(reported.map((name): [string, Rule] => [name, 'unused'])),
   };
 }
 
 /** Returns the rules for the options of a call with this join. If `nonVoter` were ignored, the node would vote. */
-export function optionsBeside(join: Join): AnyTable {
+export function optionsBeside(join: Join, options: unknown): AnyTable {
   const rejected = 'has no effect here; pass it beside "shares"';
   return {
-    ...misplacedSettings(join),
+    ...misplacedSettings(join, options),
     nonVoter: join.nonVoter === true ? 'unused' : { rejected, argument: 'options' },
   };
 }
@@ -134,7 +125,7 @@ export function readJoin<Given extends Join>(
   if (given === undefined || given === null)
     throw new InvalidInputError('join', 'must be { shares }, or {} with auto-unseal');
   const table = {
-    ...misplacedSettings(given),
+    ...misplacedSettings(given, undefined),
     ...joinSettings,
     ...others,
     [wrongForm]: () => 'pass { shares }',

@@ -21,6 +21,7 @@ import { memberIdOf } from './member-id.ts';
 import { type MembershipOptions, type MembershipResult, membershipOptions } from './membership-options.ts';
 import { addSteps, changeSteps, partOfReplacement, planning, stepReporter } from './membership-progress.ts';
 import { belongIn } from './misplaced.ts';
+import { warnOfMisplacedOptions } from './misplaced-join-options.ts';
 import { describePlan } from './quorum.ts';
 import { QuorumAtRiskError } from './quorum-at-risk-error.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -71,16 +72,17 @@ export async function replaceNode(
   const client = clientOf(vault);
   if (typeof change !== 'object' || change === null)
     throw new InvalidInputError('change', 'must be { oldId, node, join }');
-  const changeTable = { ...misplacedSettings(change.join ?? {}), ...changeOptions };
+  const changeTable = { ...misplacedSettings(change.join ?? {}, change), ...changeOptions };
   const given = readOptions('replaceNode', change, changeTable, client);
   const join = readAddition('replaceNode', given.node, given.join, client);
   const table = {
-    ...optionsBeside(join),
+    ...optionsBeside(join, options),
     ...belongIn(given, ['oldId', 'node', 'join'], () => ({ ignored: 'put it into the change' })),
     ...membershipOptions,
     stepDown: 'strict flag',
   } as const;
   const own = readOptions('replaceNode', options, table, client);
+  warnOfMisplacedOptions('replaceNode', given.join, change, options);
   const initial = planning([...addSteps, ...changeSteps], given.node.id);
   return await reportSilence(own, initial, (signal, onProgress) =>
     replace(client, { ...given, join }, { ...own, signal, onProgress }),

@@ -87,3 +87,23 @@ it.each([
   for (const name of ['leaderApiAddress', ...Object.keys(tls)])
     expect(message).not.toContain(`pass "${name}"`);
 });
+
+it('a bootstrap prints a notice once, although it joins several nodes', async () => {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  await emptyServers().run({ join: { ca: leader_ca_cert } as object });
+  expect(warn).toHaveBeenCalledOnce();
+});
+
+it.each([
+  [{ leader_ca_cert }, { leader_ca_cert }, 1, 0],
+  [{ tls: { ca: leader_ca_cert, leader_ca_cert } }, {}, 0, 0],
+  [{ tls: { tls: { ca: leader_ca_cert } } }, {}, 1, 0],
+  [{ tls: { ca: '' } }, {}, 0, 0],
+  [{}, { tls: { ca: leader_ca_cert } }, 0, 1],
+  [{ leaderCaCert: leader_ca_cert }, {}, 0, 1],
+])('a join with %j and %j causes %i notices and %i process warnings', async (more, options, ...counts) => {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const warnings = captureWarnings();
+  await calls['joinNode']?.(clusterWithSpare(), more, options);
+  expect([warn.mock.calls.length, warnings.length]).toEqual(counts);
+});
