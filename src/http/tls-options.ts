@@ -8,7 +8,7 @@ export const tlsOptions: OptionTable<AnyTlsOptions> = {
   servername: 'value',
   insecureSkipVerify: 'strict flag',
   systemContext: 'undeclared',
-  // `warnOfTlsOptions` reports these options of `node:tls`, unless their value changes nothing.
+  // `warnOfTlsOptions` reports these TLS options of Node, unless their value changes nothing.
   rejectUnauthorized: 'undeclared',
   checkServerIdentity: 'undeclared',
   pfx: 'undeclared',
