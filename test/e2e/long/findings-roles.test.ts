@@ -48,9 +48,11 @@ describeOnServers('auditCluster findings for randomly generated roles', flavor =
       verbose_oidc_logging: true,
       max_age: 60,
       clock_skew_leeway: 5,
-      callback_mode: 'direct',
-      oidc_disable_confirmation: true,
-      token_policies_template_claims: true,
+      ...(flavor.product === 'openbao' && {
+        callback_mode: 'direct',
+        oidc_disable_confirmation: true,
+        token_policies_template_claims: true,
+      }),
     };
     return compareLoginRoles(
       root,
