@@ -356,6 +356,7 @@ const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
     }
   },
   async 'a kill at each step, and a second run'(cluster) {
+    const restart = cluster.kms ? 'restart' : 'restart and unseal';
     for (const at of [0, 1, 2, 3]) {
       if (at > 0) await cluster.vault.sys.mounts.disable('secret');
       const { backup } = await interrupt(cluster, at);
@@ -365,9 +366,7 @@ const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
         .toBe(true);
       const { nextSteps } = await cluster.restore(backup, { allowDowntime: true });
       // After two restarts, the old leader is locked out, and looks like any other voter that applies no writes.
-      expect(nextSteps).toEqual(
-        at === 2 ? starting('.* behind: restart and unseal it, .* then restart it') : [],
-      );
+      expect(nextSteps).toEqual(at === 2 ? starting(`.* behind: ${restart} it, .* then restart it`) : []);
       for (const node of cluster.servers.nodes.filter(({ address }) => nextSteps[0]?.startsWith(address))) {
         await cluster.restart(node);
         await cluster.expectAllFollow();
