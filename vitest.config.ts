@@ -180,7 +180,7 @@ function contractProject(id: TargetId, entry: Entry): TestProjectInlineConfigura
 /** The contract tests of the calls that can lose keys, data or the quorum. */
 const safetyContracts = [
   'test/contract/{backup,bootstrap,key-,kv,restore}*.contract.ts',
-  'test/contract/{generations,holder-files,init-unseal,rehearsal,rekey,rekey-failures,*root-token}.contract.ts',
+  'test/contract/{generations,holder-files,init-unseal,pgp,rehearsal,rekey*,*root-token}.contract.ts',
   'test/contract/{cluster-changes,membership,procedures,removed-leader,single-share,unseal-cluster}.contract.ts',
   'test/contract/{failover,lost-writes,retries,snapshot,tls-reload,wrapped-secret-id}.contract.ts',
 ];

@@ -106,6 +106,13 @@ describe('migrateSeal restarts no node', () => {
   });
 });
 
+it('migrateSeal stops after one restart if two addresses reach the same standby', async () => {
+  const { migrate, steps, edits } = site();
+  edits['seal-status'] = node => node === 'node3' && steps.length > 0 && { type: 'transit', migration: true };
+  const { message } = await failure(migrate());
+  expect([message, steps]).toEqual([expect.stringContaining('seem to reach one server'), ['node2+']]);
+});
+
 it("migrateSeal restarts standbys by node ID, whatever the caller's order", async () => {
   const { nodes, shares, restart, steps } = site();
   await migrateSeal(nodes.toReversed(), { from: 'shamir', to: 'transit', shares, restart });

@@ -90,7 +90,7 @@ it.each([
 
 it('a bootstrap prints a notice once, although it joins several nodes', async () => {
   using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  await emptyServers().run({ join: { ca: leader_ca_cert } as object });
+  await emptyServers({ nodes: 3 }).run({ join: { ca: leader_ca_cert } as object });
   expect(warn).toHaveBeenCalledOnce();
 });
 

@@ -70,6 +70,7 @@ describe('the key shares of openSnapshot', () => {
       yield* all;
     }
     expect(await errorOf(openSnapshot(file, { shares: stored(keys) }))).toMatch(/^SHARES_REJECTED .*2 of 3/);
+    expect(await errorOf(openSnapshot(file, { shares: keys }))).toMatch(/^SHARES_REJECTED .*2 of 3/);
     expect(await errorOf(openSnapshot(ofSingle, { shares: stored(shares) }))).toMatch(
       /^SHARES_REJECTED .*1 of 1/,
     );
