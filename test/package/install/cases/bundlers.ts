@@ -43,8 +43,7 @@ export const bundlers: Cases = {
     await project.run(
       `${webpack} ./main.js --target node --no-optimization-minimize --output-filename '[name].cjs'`,
     );
-    // The page uses four subpaths, and exceeds the 244 KiB that webpack recommends. Other tests limit bundle sizes.
-    await project.run(`${webpack} ./page.js --target web --no-performance -o out`);
+    await project.run(`${webpack} ./page.js --target web -o out`);
     await project.expect(
       `webpack --mode none ./one-copy.cjs --target node -o mixed --output-filename '[name].cjs' && node mixed/main.cjs`,
     );
