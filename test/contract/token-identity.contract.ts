@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { startLdap } from '../support/logins/directory-stand-ins.ts';
 import { jwtIssuer } from '../support/logins/jwt-issuer.ts';
 import { fact } from './facts.ts';
@@ -126,9 +126,12 @@ it.for(['disabled', 'deleted'])(
     const entity = `identity/entity/id/${entity_id}`;
     await (state === 'deleted' ? root.delete(entity) : root.write(entity, { disabled: true }));
     expect((await capabilities()).error).toMatch(/^400 .* invalid token$/);
+    const lookUp = () => root.attempt('POST', 'auth/token/lookup', { token: client_token });
     for (const status of [200, 403]) {
       expect((await root.as(client_token).attempt('GET', 'auth/token/lookup-self')).status).toBe(403);
-      expect((await root.attempt('POST', 'auth/token/lookup', { token: client_token })).status).toBe(status);
+      // After its last use, a token is revoked in the background. Until then, it has -1 uses.
+      await vi.waitFor(async () => expect((await lookUp()).data?.['num_uses']).not.toBe(-1), 10_000);
+      expect((await lookUp()).status).toBe(status);
     }
   },
 );
