@@ -43,11 +43,17 @@ export const bundlers: Cases = {
     await project.run(
       `${webpack} ./main.js --target node --no-optimization-minimize --output-filename '[name].cjs'`,
     );
-    await project.run(`${webpack} ./page.js --target web -o out`);
+    // The case `webpack-size` checks the size.
+    await project.run(`${webpack} ./page.js --target web -o out --no-performance`);
     await project.expect(
       `webpack --mode none ./one-copy.cjs --target node -o mixed --output-filename '[name].cjs' && node mixed/main.cjs`,
     );
     await runBundles(project, 'dist/main.cjs', 'out/main.js');
+  },
+
+  async 'webpack-size'(project) {
+    await project.install('webpack');
+    await project.run('webpack --mode production --fail-on-warnings ./page.js --target web -o out');
   },
 
   async rollup(project) {
