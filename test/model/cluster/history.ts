@@ -180,6 +180,7 @@ function generalize({ site }: Model, line: string): string {
   return machines
     .reduce((text, id) => text.replaceAll(site.address(id), id), line)
     .replaceAll(/node\d(-rebuilt)?/g, 'NODE')
+    .replaceAll(/(?<=NODE@127\.0\.0\.1:)\d+/g, 'PORT')
     .replace(/Rollback: .*(never start)/, 'Rollback: $1')
     .replaceAll(/[\w.-]+\.snap/g, 'BACKUP')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
