@@ -1,4 +1,5 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
+import { isOutage } from '../../cluster/node-failure.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { readSeal } from '../node-seal.ts';
@@ -9,7 +10,7 @@ import { readSeal } from '../node-seal.ts';
  */
 export function sameKeyAdvice(to: string): string | undefined {
   if (to === 'shamir') return undefined;
-  return `all nodes need the same key for the seal "${to}". The node that takes over encrypts the root key with its own, so compare the "seal" blocks of all nodes, and delete no KMS key`;
+  return `every node needs the same key for the seal "${to}". The node that takes over encrypts the root key with its own, so compare the nodes' "seal" blocks, and delete no KMS key`;
 }
 
 /** Puts {@link sameKeyAdvice} first in the error of a restarted node, if its state fits a key that it cannot use. */
@@ -21,7 +22,8 @@ export async function withSameKeyAdvice(
 ): Promise<unknown> {
   const advice = sameKeyAdvice(to);
   if (advice === undefined || !isVaultError(error, 'NOT_CONVERGED')) return error;
-  const { seal } = await readSeal(vault, signal);
+  const { seal, error: failure } = await readSeal(vault, signal);
+  if (failure !== undefined && !isOutage(failure)) return error;
   // A server exits if it cannot reach its key, and stays sealed if that key does not decrypt its data.
   const fits = seal === undefined || (seal.sealed && seal.initialized && seal.type === to && !seal.migration);
   if (!fits) return error;

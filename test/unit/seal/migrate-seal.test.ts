@@ -130,7 +130,7 @@ it('migrateSeal reports a node that takes long to catch up', async () => {
 });
 
 describe('migrateSeal says that all nodes need the same key', () => {
-  const first = /^migrateSeal: all nodes need the same key/;
+  const first = /^migrateSeal: every node needs the same key/;
 
   it.each([
     ['shamir', 'transit', ['shares-proven']],
@@ -159,6 +159,13 @@ describe('migrateSeal says that all nodes need the same key', () => {
       expect(first.test(message)).toBe(says);
     },
   );
+
+  it('unless the request for the status of the restarted node is denied', async () => {
+    const { migrate, steps, errors } = site();
+    errors['seal-status'] = node => steps.includes(`${node}+`) && [403, 'permission denied'];
+    const { message } = await failure(migrate({}, briefly));
+    expect(message).toMatch(/^migrateSeal: node2 did not come back: .*permission denied/);
+  });
 });
 
 describe('migrateSeal stops', () => {
