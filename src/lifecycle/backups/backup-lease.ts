@@ -98,13 +98,7 @@ export class BackupLease {
     };
     const renew = async (): Promise<void> => {
       const requestedMs = clock.monotonicMs();
-      let renewed = await this.#write('held', fence, version, released.signal);
-      if (renewed === undefined) {
-        // The conflict may be with our own earlier write, whose response was lost.
-        const current = await this.#read(released.signal);
-        const ours = current.record?.owner === this.#owner && current.record.fence === fence;
-        renewed = ours ? await this.#write('held', fence, current.version, released.signal) : undefined;
-      }
+      const renewed = await this.#writeIfOurs('held', fence, version, released.signal);
       if (renewed === undefined) throw markLost('was lost to another runner');
       version = renewed;
       renewedMs = requestedMs;
@@ -141,9 +135,9 @@ export class BackupLease {
         released.abort();
         await renewing;
         if (lost.signal.aborted) return;
-        await enqueue(
-          async () => void (await this.#write('free', fence, version, undefined).catch(expectRequestError)),
-        );
+        await enqueue(async () => {
+          await this.#writeIfOurs('free', fence, version, undefined).catch(expectRequestError);
+        });
       },
     };
   }
@@ -177,6 +171,20 @@ export class BackupLease {
       if (isVaultError(error, 'NOT_FOUND')) return { version: 0, record: undefined };
       throw error;
     }
+  }
+
+  /** Like `#write`, but gets past a conflict with our own renewal, which was aborted or whose response was lost. */
+  async #writeIfOurs(
+    state: LeaseRecord['state'],
+    fence: number,
+    version: number,
+    signal: AbortSignal | undefined,
+  ): Promise<number | undefined> {
+    const written = await this.#write(state, fence, version, signal);
+    if (written !== undefined) return written;
+    const current = await this.#read(signal);
+    const isOurs = current.record?.owner === this.#owner && current.record.fence === fence;
+    return isOurs ? await this.#write(state, fence, current.version, signal) : undefined;
   }
 
   /** Writes the lease and returns its new version, or `undefined` if another write came first. */

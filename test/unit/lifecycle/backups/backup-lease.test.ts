@@ -176,6 +176,22 @@ describe('a backupSchedule runner that holds the backup lease (a lock in KV)', (
     expect(runner.store.files.size).toBe(0);
   });
 
+  it.each([
+    ['free', 'its own renewal', {}],
+    ['held', "another owner's write", { owner: 'another' }],
+    ['held', 'a write with a higher fencing token', { fence: 2 }],
+  ])('leaves the lease %s if %s arrives just before the release', async (state, _, change) => {
+    const runner = new Runner();
+    runner.onLeaseRequest = () => {
+      if (!runner.events.some(({ type }) => type === 'saved')) return;
+      runner.onLeaseRequest = () => {};
+      runner.overwriteLease({ ...runner.lease, ...change });
+    };
+    await runner.start();
+    expect(runner.events.map(({ type }) => type)).toEqual(['started', 'saved', 'planned']);
+    expect(runner.lease).toMatchObject({ state, ...change });
+  });
+
   it('releases the lease if the backup store cannot be listed', async () => {
     const runner = new Runner();
     vi.spyOn(runner.store, 'list')
