@@ -161,10 +161,11 @@ export class BackupLease {
 
   async #read(
     signal: AbortSignal | undefined,
+    timeoutMs?: number,
   ): Promise<{ readonly version: number; readonly record: LeaseRecord | undefined }> {
     try {
       const kv = await this.#kvAtLeader(signal);
-      const { data, metadata } = await kv.read<LeaseRecord>(this.#plan.path, { signal });
+      const { data, metadata } = await kv.read<LeaseRecord>(this.#plan.path, { signal, timeoutMs });
       const usable = data !== null && Number.isSafeInteger(data.fence) && Number.isFinite(data.ttlMs);
       return { version: metadata.version, record: usable ? data : undefined };
     } catch (error) {
@@ -182,7 +183,7 @@ export class BackupLease {
   ): Promise<number | undefined> {
     const written = await this.#write(state, fence, version, signal);
     if (written !== undefined) return written;
-    const current = await this.#read(signal);
+    const current = await this.#read(signal, this.#requestTimeoutMs);
     const isOurs = current.record?.owner === this.#owner && current.record.fence === fence;
     return isOurs ? await this.#write(state, fence, current.version, signal) : undefined;
   }

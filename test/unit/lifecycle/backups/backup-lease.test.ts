@@ -182,14 +182,16 @@ describe('a backupSchedule runner that holds the backup lease (a lock in KV)', (
     ['held', 'a write with a higher fencing token', { fence: 2 }],
   ])('leaves the lease %s if %s arrives just before the release', async (state, _, change) => {
     const runner = new Runner();
+    const timeouts = new Set<number | undefined>();
     runner.onLeaseRequest = () => {
       if (!runner.events.some(({ type }) => type === 'saved')) return;
-      runner.onLeaseRequest = () => {};
+      runner.onLeaseRequest = ({ timeoutMs }) => timeouts.add(timeoutMs);
       runner.overwriteLease({ ...runner.lease, ...change });
     };
     await runner.start();
     expect(runner.events.map(({ type }) => type)).toEqual(['started', 'saved', 'planned']);
     expect(runner.lease).toMatchObject({ state, ...change });
+    expect([...timeouts]).toEqual([15_000]);
   });
 
   it('releases the lease if the backup store cannot be listed', async () => {
