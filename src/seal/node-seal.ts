@@ -1,4 +1,5 @@
 import type { VaultClient } from '../client.ts';
+import { isOutage } from '../cluster/node-failure.ts';
 import { type NodeState, readNode, roleOf } from '../cluster/node-state.ts';
 import { optionalRequest } from '../cluster/query-nodes.ts';
 import { isVaultError } from '../core/errors.ts';
@@ -22,6 +23,11 @@ export async function readSeal(node: VaultClient, signal: AbortSignal | undefine
   // Only an unsealed node responds to this.
   const leader = seal && (await optionalRequest(node, (_, call) => node.sys.leader(call), signal));
   return leader ? { ...state, ...roleOf(leader), seal, error: undefined } : { ...state, seal: state.status };
+}
+
+/** Whether a node could not be queried for a reason that its seal cannot explain, such as an untrusted certificate. */
+export function hasUnrelatedFailure({ error }: NodeState): boolean {
+  return error !== undefined && error.code !== 'SERVER_ERROR' && !isOutage(error);
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Clock } from '../core/clock.ts';
 import { VaultError } from '../core/errors.ts';
 import { messageOf } from '../core/is-error.ts';
 import { runAtMost } from '../core/wait.ts';
-import { type NodeSeal, type NodeWithSeal, readSeal } from './node-seal.ts';
+import { hasUnrelatedFailure, type NodeSeal, type NodeWithSeal, readSeal } from './node-seal.ts';
 import type { ShareSource } from './shares/share-source.ts';
 import { unsealNode } from './unseal-node.ts';
 import { isShuttingDown } from './watch/is-shutting-down.ts';
@@ -119,7 +119,7 @@ export async function unsealRestarted(
   if (status === undefined)
     throw restartError(
       waits,
-      `${id} did not come back: ${describeNode(started)}. ${logAdvice(before)}`,
+      `${id} did not come back: ${describeNode(started)}. ${logAdvice(started, before)}`,
       started.error,
     );
   if (!status.initialized)
@@ -139,7 +139,7 @@ export async function unsealRestarted(
   if (!isUnsealed(unsealed))
     throw restartError(
       waits,
-      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}. ${logAdvice(status)}`,
+      `${id} did not unseal with its "${sealTypeOf(status) ?? 'auto-unseal'}" seal: ${describeNode(unsealed)}. ${logAdvice(unsealed, status)}`,
       unsealed.error,
     );
   return status;
@@ -210,8 +210,8 @@ async function callRestart(
 }
 
 /** A node that cannot use the key of its auto-unseal exits, or stays sealed. Only its log has the KMS's error. */
-function logAdvice(seal: NodeSeal | undefined): string {
-  if (seal?.recovery_seal === false) return 'Read its log';
+function logAdvice(state: NodeWithSeal, seal: NodeSeal | undefined): string {
+  if (seal?.recovery_seal === false || hasUnrelatedFailure(state)) return 'Read its log';
   const condition = seal === undefined ? 'With auto-unseal, check' : 'Check';
   return `Read its log. ${condition} that its "seal" block names the same key as on the other nodes, and that it can reach and use that key`;
 }

@@ -1,8 +1,7 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
 import { amendError } from '../../core/amend-error.ts';
 import { isVaultError } from '../../core/errors.ts';
-import { readSeal } from '../node-seal.ts';
+import { hasUnrelatedFailure, readSeal } from '../node-seal.ts';
 
 /**
  * No response names a node's key. A node with another one passes its first restart, and if it takes over, the cluster's
@@ -22,8 +21,9 @@ export async function withSameKeyAdvice(
 ): Promise<unknown> {
   const advice = sameKeyAdvice(to);
   if (advice === undefined || !isVaultError(error, 'NOT_CONVERGED')) return error;
-  const { seal, error: failure } = await readSeal(vault, signal);
-  if (failure !== undefined && !isOutage(failure)) return error;
+  const state = await readSeal(vault, signal);
+  if (hasUnrelatedFailure(state)) return error;
+  const { seal } = state;
   // A server exits if it cannot reach its key, and stays sealed if that key does not decrypt its data.
   const fits = seal === undefined || (seal.sealed && seal.initialized && seal.type === to && !seal.migration);
   if (!fits) return error;

@@ -160,11 +160,15 @@ describe('migrateSeal says that all nodes need the same key', () => {
     },
   );
 
-  it('unless the request for the status of the restarted node is denied', async () => {
+  it.each([
+    [403, 'permission denied', false],
+    [500, 'internal error', true],
+  ] as const)('if the status of the restarted node fails with %i %s: %s', async (status, text, says) => {
     const { migrate, steps, errors } = site();
-    errors['seal-status'] = node => steps.includes(`${node}+`) && [403, 'permission denied'];
+    errors['seal-status'] = node => steps.includes(`${node}+`) && [status, text];
     const { message } = await failure(migrate({}, briefly));
-    expect(message).toMatch(/^migrateSeal: node2 did not come back: .*permission denied/);
+    expect(message).toMatch(new RegExp(`node2 did not come back: .*${text}`));
+    expect([first.test(message), message.includes('names the same key')]).toEqual([says, says]);
   });
 });
 
