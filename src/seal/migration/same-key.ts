@@ -12,7 +12,7 @@ export function sameKeyAdvice(to: string): string | undefined {
   return `every node needs the same key for the seal "${to}". The node that takes over encrypts the root key with its own, so compare the nodes' "seal" blocks, and delete no KMS key`;
 }
 
-/** Puts {@link sameKeyAdvice} first in the error of a restarted node, if its state fits a key that it cannot use. */
+/** Adds {@link sameKeyAdvice} to the error of a restarted node, if its state fits a key that it cannot use. */
 export async function withSameKeyAdvice(
   error: unknown,
   { vault }: ClusterNode,
@@ -24,8 +24,10 @@ export async function withSameKeyAdvice(
   const state = await readSeal(vault, signal);
   if (hasUnrelatedFailure(state)) return error;
   const { seal } = state;
-  // A server exits if it cannot reach its key, and stays sealed if that key does not decrypt its data.
-  const fits = seal === undefined || (seal.sealed && seal.initialized && seal.type === to && !seal.migration);
+  // A server exits if it cannot reach its key, but also for many other reasons.
+  if (seal === undefined) return amendError(error, { message: `${error.message}. Note that ${advice}` });
+  // It stays sealed if its key does not decrypt its data.
+  const fits = seal.sealed && seal.initialized && seal.type === to && !seal.migration;
   if (!fits) return error;
   return amendError(error, {
     message: `migrateSeal: ${advice}. ${error.message.replace(/^migrateSeal: /, '')}`,

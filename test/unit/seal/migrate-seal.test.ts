@@ -131,6 +131,7 @@ it('migrateSeal reports a node that takes long to catch up', async () => {
 
 describe('migrateSeal says that all nodes need the same key', () => {
   const first = /^migrateSeal: every node needs the same key/;
+  const afterCause = /^migrateSeal: node2 did not come back: .*every node needs the same key/;
 
   it.each([
     ['shamir', 'transit', ['shares-proven']],
@@ -151,14 +152,11 @@ describe('migrateSeal says that all nodes need the same key', () => {
   it.each([
     ['shamir', 'transit', true],
     ['transit', 'shamir', false],
-  ] as const)(
-    'first in the error of a node that does not start, from %s to %s: %s',
-    async (from, to, says) => {
-      const { fake, migrate } = site(from, to);
-      const { message } = await failure(migrate({ restart: ({ id }) => fake.kill(id) }, briefly));
-      expect(first.test(message)).toBe(says);
-    },
-  );
+  ] as const)('after the cause if a node does not start, from %s to %s: %s', async (from, to, says) => {
+    const { fake, migrate } = site(from, to);
+    const { message } = await failure(migrate({ restart: ({ id }) => fake.kill(id) }, briefly));
+    expect([first.test(message), afterCause.test(message)]).toEqual([false, says]);
+  });
 
   it.each([
     [403, 'permission denied', false],
@@ -168,7 +166,7 @@ describe('migrateSeal says that all nodes need the same key', () => {
     errors['seal-status'] = node => steps.includes(`${node}+`) && [status, text];
     const { message } = await failure(migrate({}, briefly));
     expect(message).toMatch(new RegExp(`node2 did not come back: .*${text}`));
-    expect([first.test(message), message.includes('names the same key')]).toEqual([says, says]);
+    expect([afterCause.test(message), message.includes('names the same key')]).toEqual([says, says]);
   });
 });
 
