@@ -8,6 +8,7 @@ import type { RaftJoinRequest } from '../../raft/routes.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { UnsealProgress } from '../../seal/unseal-node.ts';
 import { belongIn } from './misplaced.ts';
+import { misplacedTls, placeOfTls, tlsNames } from './misplaced-join-options.ts';
 
 /** `Key` is the type of the private key in `tls`. The procedures also accept a `Secret`. */
 export interface JoinPlan<Key = string> {
@@ -56,12 +57,14 @@ export interface JoinOptions {
 }
 
 /** The plan of a join, without its client. */
-export interface Join extends Omit<JoinPlan<string | Secret>, 'member'> {
+export interface Join extends JoinSettings {
   /** The caller has put the CA beside `tls` instead of into it, which explains a join that fails. */
   readonly hasMisplacedCa?: boolean;
+  /** A sentence for each misplaced TLS setting, for the error of a join that fails. */
+  readonly misplacedTls?: readonly string[];
 }
 
-const tlsNames = ['leader_ca_cert', 'leader_client_cert', 'leader_client_key', 'leader_tls_servername'];
+type JoinSettings = Omit<JoinPlan<string | Secret>, 'member'>;
 
 /** They are spread into the join request, so its other fields work here too. */
 export const joinTlsOptions: OptionTable<NonNullable<Join['tls']>> = {
@@ -82,22 +85,19 @@ export const joinTlsOptions: OptionTable<NonNullable<Join['tls']>> = {
   tls: 'unused',
 };
 
-const joinSettings: OptionTable<Omit<Join, 'hasMisplacedCa'>> = {
+const joinSettings: OptionTable<JoinSettings> = {
   shares: 'value',
   tls: { nested: joinTlsOptions },
   leaderApiAddress: 'value',
   nonVoter: 'flag',
 };
 
-export function placeOfTls(name: string): string {
-  return `pass it as "tls: { ${name} }", beside "shares"`;
-}
-
 /** Returns the rules for the settings of this join in another argument. `warnOfMisplacedOptions` reports the unused ones. */
 export function misplacedSettings(join: Join, argument: unknown): AnyTable {
-  const reported = [...tlsNames, 'leaderApiAddress', 'leader_api_addr', 'nonVoter', 'non_voter'];
+  const names = Object.values(tlsNames);
+  const reported = [...names, 'leaderApiAddress', 'leader_api_addr', 'nonVoter', 'non_voter'];
   const tls = propertiesOf(propertiesOf(argument).tls);
-  if (tlsNames.some(name => tls[name])) reported.push('tls');
+  if (names.some(name => tls[name])) reported.push('tls');
   return {
     ...belongIn(join, ['shares', 'tls'], name => ({
       ignored: name === 'tls' ? placeOfTls('leader_ca_cert') : 'pass it with the settings of the join',
@@ -130,9 +130,10 @@ export function readJoin<Given extends Join>(
     ...others,
     [wrongForm]: () => 'pass { shares }',
   };
-  const join = readOptions<Omit<Join, 'hasMisplacedCa'>>(where, given, table, client) as Given;
+  const join = readOptions<JoinSettings>(where, given, table, client) as Given;
   return {
     ...join,
+    misplacedTls: misplacedTls(given),
     hasMisplacedCa: Boolean(propertiesOf(given).leader_ca_cert) && !join.tls?.leader_ca_cert,
   };
 }

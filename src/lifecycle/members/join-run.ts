@@ -28,7 +28,7 @@ import {
   maxMisconfiguredJoins,
   removedItselfAdvice,
 } from './join-failure.ts';
-import { type Join, type JoinOptions, type JoinPlan, placeOfTls } from './join-plan.ts';
+import type { Join, JoinOptions, JoinPlan } from './join-plan.ts';
 import { isAboutNodeId, JoinTracker } from './join-tracker.ts';
 import { JoinedNode } from './joined-node.ts';
 import { pollJoin } from './poll-join.ts';
@@ -165,9 +165,9 @@ export class JoinRun {
     const advice = this.#tracker.failureAdvice;
     this.#problem = `${address} did not join (${error.message})`;
     if (isVaultError(error, 'SERVER_ERROR')) this.#problem += '; its log says why';
-    const lacksCa = advice !== undefined && this.#usesTls && this.#plan.hasMisplacedCa === true;
-    if (lacksCa) this.#problem += `. "leader_ca_cert" has no effect there; ${placeOfTls('leader_ca_cert')}`;
-    if (advice !== undefined) this.#problem += `. ${advice}`;
+    const misplaced = advice !== undefined && this.#usesTls ? (this.#plan.misplacedTls ?? []) : [];
+    if (advice !== undefined) this.#problem += `. ${[...misplaced, advice].join('. ')}`;
+    const lacksCa = misplaced.length > 0 && this.#plan.hasMisplacedCa === true;
     const isMisconfigured = lacksCa || (advice !== undefined && !isSameSeal(status, this.#target));
     this.#misconfiguredJoins = isMisconfigured ? this.#misconfiguredJoins + 1 : 0;
     if (this.#misconfiguredJoins >= maxMisconfiguredJoins)

@@ -6,10 +6,9 @@
 
 import { propertiesOf } from '../../core/properties-of.ts';
 import { printWarning } from '../../core/warn.ts';
-import { type Join, placeOfTls } from './join-plan.ts';
 
 /** The TLS settings of a join request, by what a client's own TLS options call them. */
-const tlsNames = {
+export const tlsNames = {
   ca: 'leader_ca_cert',
   cert: 'leader_client_cert',
   key: 'leader_client_key',
@@ -20,7 +19,7 @@ const tlsNames = {
 const optionNames = { leader_api_addr: 'leaderApiAddress', non_voter: 'nonVoter' } as const;
 
 /** @param others - The call's other arguments. */
-export function warnOfMisplacedOptions(where: string, join: Join, ...others: readonly object[]): void {
+export function warnOfMisplacedOptions(where: string, join: object, ...others: readonly object[]): void {
   const problems = misplacedTls(join, ...others);
   for (const [apiName, name] of Object.entries(optionNames)) {
     const given = [apiName, name].find(key => [join, ...others].some(argument => has(argument, key)));
@@ -31,7 +30,7 @@ export function warnOfMisplacedOptions(where: string, join: Join, ...others: rea
 }
 
 /** Returns a sentence for each TLS setting that the joining node would not get. */
-function misplacedTls(join: Join, ...others: readonly object[]): string[] {
+export function misplacedTls(join: object, ...others: readonly object[]): string[] {
   const tls = tlsOf(join);
   return Object.entries(tlsNames).flatMap(([clientName, name]) => {
     if (has(tls, name)) return [];
@@ -42,6 +41,10 @@ function misplacedTls(join: Join, ...others: readonly object[]): string[] {
     if (nested !== undefined) return `"join.tls.${nested}" has no effect here; pass it as "join.${name}"`;
     return has(tls, clientName) ? `"${clientName}" has no effect in a join; it is called "${name}"` : [];
   });
+}
+
+export function placeOfTls(name: string): string {
+  return `pass it as "tls: { ${name} }", beside "shares"`;
 }
 
 function tlsOf(argument: unknown): unknown {

@@ -107,3 +107,29 @@ it.each([
   await calls['joinNode']?.(clusterWithSpare(), more, options);
   expect([warn.mock.calls.length, warnings.length]).toEqual(counts);
 });
+
+it.each([
+  [{ leader_tls_servername: 'vault' }, 1],
+  [{ tls: { ca: leader_ca_cert } }, 1],
+  [{ tls: { tls: { leader_ca_cert } } }, 1],
+  [{ tls: { ca: leader_ca_cert, leader_ca_cert } }, 0],
+])('the error of a failed join with %j names %i misplaced settings', async (more, count) => {
+  using _ = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  for (const call of Object.values(calls)) {
+    const cluster = clusterWithSpare();
+    cluster.fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
+    const join = { ...more, leaderApiAddress: 'https://node1:8200' };
+    const { message } = await failure(call(cluster, join, { timeoutMs: 20_000 }));
+    expect(message.match(/has no effect/g) ?? []).toHaveLength(count);
+  }
+});
+
+it("the error of a bootstrap's failed join names a misplaced setting", async () => {
+  using _ = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const { fake, nodes, run } = emptyServers({ nodes: 2 });
+  fake.faults.on({ path: 'sys/storage/raft/join' }).respond(500);
+  for (const node of nodes) Object.assign(node, { apiAddress: `https://${node.id}:8200` });
+  const plan = { join: { tls: { leader_ca_cert } } as object };
+  const { message } = await failure(run(plan, { timeoutMs: 20_000 }));
+  expect(message).toContain('"join.tls.leader_ca_cert" has no effect');
+});
