@@ -94,13 +94,15 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
     });
 
     it('logs in with OIDC, throws ABORTED on Ctrl-C, and reports a server that is sealed or down', async () => {
-      const { cluster, root, env, cli, program } = await startUser(id);
+      const { cluster, root, rootToken, env, cli, program } = await startUser(id);
       await using provider = await startOidcProvider();
       await root.sys.auth.enable('oidc', { type: 'oidc' });
       const client = { oidc_client_id: 'vault', oidc_client_secret: 'example' };
       await root.write('auth/oidc/config', { oidc_discovery_url: provider.address, ...client });
-      const allowed_redirect_uris = 'http://localhost:8250/oidc/callback';
-      await root.write('auth/oidc/role/developer', { user_claim: 'sub', allowed_redirect_uris });
+      const writeRole = blockOf('docs/logins.md', 'auth/oidc/role/developer');
+      env.VAULT_TOKEN = rootToken;
+      await cli(writeRole.replaceAll(/^vault |\\\n +/g, '').trim());
+      delete env.VAULT_TOKEN;
       const logIn = (onLink = (link: string, _: ChildProcess): unknown => fetch(link)) =>
         program(blockOf('docs/logins.md', 'currentToken').replace("'developer'", '$&, port: 0'), child =>
           child.stderr?.once('data', text => onLink(/http\S+/.exec(text)![0], child)),
@@ -115,6 +117,10 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       delete env.BAO_TOKEN_PATH;
       expect(await logIn()).toBe('');
       expect(await cli(lookUp)).toBe('oidc-ada');
+
+      await cli('token renew -increment=1s');
+      await expect.poll(() => program(whoAmI), { timeout: 20_000 }).toBe('PERMISSION_DENIED');
+      expect([await logIn(), await program(whoAmI)]).toEqual(['', 'oidc-ada']);
 
       const logConnections = `process.getBuiltinModule('diagnostics_channel')
         .subscribe('net.client.socket', () => console.log('connect'));`;
