@@ -4,13 +4,14 @@
  * `setJwks` takes the mount's `jwks_url` or `oidc_discovery_url`, spelled exactly as in its configuration. A
  * mount with `jwt_validation_pubkeys` does not need it.
  */
-import { generateKeyPairSync, sign } from 'node:crypto';
+import { generateKeyPair, sign } from 'node:crypto';
+import { promisify } from 'node:util';
 import { openSession, VaultClient } from '@org/vault-lifecycle';
 import { jwt } from '@org/vault-lifecycle/auth/methods';
 import { createFakeVault } from '@org/vault-lifecycle/testing';
 
 const issuer = 'https://token.actions.githubusercontent.com';
-const pair = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const pair = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 });
 const key = { ...pair.publicKey.export({ format: 'jwk' }), kid: 'one' };
 const fake = createFakeVault();
 fake.setJwks(issuer, { keys: [key] });

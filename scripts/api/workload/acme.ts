@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { fromPem } from '../../../src/testing/x509/pem.ts';
+import { publicJwk } from '../../../test/support/public-jwk.ts';
 import type { Fields, Recorder } from '../recorder.ts';
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
@@ -39,7 +40,7 @@ export async function exerciseAcme(recorder: Recorder): Promise<void> {
 async function order(recorder: Recorder, directory: string, publish: (proof: string) => void): Promise<void> {
   const pki = recorder.at('pki');
   const { publicKey, privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const { crv, kty, x, y } = publicKey.export({ format: 'jwk' });
+  const { crv, kty, x, y } = publicJwk(publicKey);
   const jwk = { crv, kty, x, y };
   const { path: base } = await pki.read('config/cluster');
   const names: Record<string, string> = { role: 'web', issuer_ref: 'root', challenge_type: 'dns-01' };

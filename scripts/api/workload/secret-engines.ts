@@ -1,4 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
+import { publicJwk } from '../../../test/support/public-jwk.ts';
 import type { Recorder } from '../recorder.ts';
 
 /** The two versions of KV, and the cubbyhole. */
@@ -60,7 +61,7 @@ export async function exerciseSsh(recorder: Recorder): Promise<void> {
 /** A new RSA key in the form of `authorized_keys`. */
 function publicKeyForSsh(): string {
   const { publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
-  const { n = '', e = '' } = publicKey.export({ format: 'jwk' });
+  const { n = '', e = '' } = publicJwk(publicKey);
   const part = (bytes: Buffer): Buffer => {
     const length = Buffer.alloc(4);
     length.writeUInt32BE(bytes.length);

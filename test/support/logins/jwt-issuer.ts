@@ -1,4 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
+import { publicJwk } from '../public-jwk.ts';
 
 export interface JwtIssuer {
   readonly publicPem: string;
@@ -17,7 +18,7 @@ export function jwtIssuer(alg: 'ES256' | 'RS256' = 'ES256', kid = 'test'): JwtIs
   return {
     publicPem: publicKey.export({ type: 'spki', format: 'pem' }).toString(),
     privatePem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    jwks: { keys: [{ ...publicKey.export({ format: 'jwk' }), alg, kid, use: 'sig' }] },
+    jwks: { keys: [{ ...publicJwk(publicKey), alg, kid, use: 'sig' }] },
     sign(claims, header) {
       const signed = [
         { alg, typ: 'JWT', kid, ...header },

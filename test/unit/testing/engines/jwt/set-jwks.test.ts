@@ -6,6 +6,7 @@ import { createFakeCluster, createFakeVault, type FakeFlavor } from '../../../..
 import { factsOf } from '../../../../../src/testing/wire/flavor.ts';
 import { failure } from '../../../../support/failure.ts';
 import { jwtIssuer } from '../../../../support/logins/jwt-issuer.ts';
+import { publicJwk } from '../../../../support/public-jwk.ts';
 
 const url = 'https://id.example/keys';
 const [issuer, next] = [jwtIssuer('ES256', 'one'), jwtIssuer('ES256', 'two')];
@@ -98,7 +99,7 @@ describe('setJwks', () => {
   });
 
   const jwk = issuer.jwks.keys[0];
-  const exchangeKey = generateKeyPairSync('x25519').publicKey.export({ format: 'jwk' });
+  const exchangeKey = publicJwk(generateKeyPairSync('x25519').publicKey);
   it.each([
     ['a mount path in place of the JWKS URL', 'jwt', issuer.jwks, 'setJwks url'],
     ['JSON text in place of the key set', url, JSON.stringify(issuer.jwks), 'must be a JWK Set'],
