@@ -11,6 +11,7 @@ import { jwt } from '@org/vault-lifecycle/auth/methods';
 import { createFakeVault } from '@org/vault-lifecycle/testing';
 
 const issuer = 'https://token.actions.githubusercontent.com';
+// Node can deadlock when it exports a JWK from generateKeyPairSync's key.
 const pair = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 });
 const key = { ...pair.publicKey.export({ format: 'jwk' }), kid: 'one' };
 const fake = createFakeVault();
