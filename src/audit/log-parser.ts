@@ -72,6 +72,7 @@ export class LogParser {
     if (line === undefined) return this.#skip('too-long');
     // After `copytruncate`, a writer that is not in append mode continues at its old offset. The NUL bytes
     // before that offset are not lost data.
+    // As a result, a power failure that overwrites the very start of a log with NUL bytes goes unnoticed.
     const text = this.line === 1 ? line.replace(/^\0+(?=[^\0])/, '') : line;
     const record = parseObject(text);
     if (isEntry(record)) return [record];

@@ -1,6 +1,9 @@
 /**
  * Work that a session, a cache or a watch starts by itself must not keep a finished process alive for long.
  * Its signal says so, because the signal reaches every timer and socket of that work.
+ *
+ * A hanging connection attempt or `fetchTransport` request can still delay the exit by `timeoutMs`, unless the
+ * session or cache is closed.
  */
 
 import { maxTimerMs } from './clock.ts';

@@ -1,6 +1,7 @@
 /**
  * Work that keeps credentials valid, or revokes them, must not queue behind the caller's requests. Its signal
  * says so, because the signal also reaches the requests of a caller's function, such as the `issue` of a lease.
+ * That function must pass the signal on, or its requests lose their priority.
  */
 
 import { backgroundController, isBackground } from './background.ts';

@@ -40,6 +40,8 @@ export async function connectionBody(request: Fields, readStored: () => Promise<
   if (!hasDetails && !hasStatements && !alteredByRead.test(urlOf(request))) return request;
 
   const stored = await readStored();
+  // If the token cannot read the connection, edits cannot be detected, so all of `connection_details` is written
+  // back.
   const old = typeof stored === 'string' ? {} : movedFields(stored);
   const edits = Object.entries(movedFields(request)).filter(([name, value]) => !isSame(value, old[name]));
   // Vault's community edition returns an empty `rotation_policy`, but would store it as a setting of the plugin.

@@ -79,6 +79,8 @@ function responderOfSuccess(head: Head, text: string | undefined, body: object |
     if (text && head.header('content-type')?.startsWith('text/html')) return 'no-route';
   }
   // Gateways name themselves. Vault does not, and neither do nock, MSW, `MockAgent` and `node:http`.
+  // A gateway's own 2xx is therefore mistaken for Vault's if it has no `Server` header, or has a field such as
+  // `data`.
   return head.header('server') ? 'unclear' : 'vault';
 }
 

@@ -131,6 +131,7 @@ async function isGatewaysOwn(
     (hasServed || isDenied || hasVaultHeaders(status.response)) && !hasExactVaultHeaders(received.response);
   if (!isAlike(status) && !routesSomePaths) return false;
   // Vault responds with its help text or an error, and does not run the operation.
+  // This later GET can miss a gateway that forwards only some methods or paths, or whose route has just come back.
   return isAlike(await get(`${request.path.split('?')[0]}?help=1`));
 }
 

@@ -3,6 +3,9 @@ import type { AutopilotState } from '../../raft/routes.ts';
 /**
  * Explains why a member has no vote, if that is because of its redundancy zone. Autopilot of Vault Enterprise keeps one
  * voter in each zone, so waiting does not help while another member of the zone votes.
+ *
+ * A bootstrap must therefore list only each zone's voter. A replacement needs `joinNode`, and then the removal of the
+ * old member once the new one is healthy.
  */
 export function describeZoneStandby(
   state: AutopilotState | undefined,

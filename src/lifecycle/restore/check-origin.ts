@@ -38,6 +38,8 @@ export async function findOrigin(
   signal: AbortSignal | undefined,
 ): Promise<Origin> {
   if (records === undefined || meta === undefined) return { is: 'unknown', failure };
+  // A cluster that was rebuilt, or restored from another's snapshot, has a new ID, so its own earlier backups can
+  // count as another cluster's.
   const isRelated = haveCommonRecord(snapshot.records, records);
   if (!isRelated && snapshot.records.has(clusterIdRecord) && records.has(clusterIdRecord))
     return {

@@ -35,6 +35,8 @@ export async function findExternalState(
   { snapshot, cluster, credentialFolders }: Evidence,
   signal: AbortSignal | undefined,
 ): Promise<ExternalState[]> {
+  // Without unseal shares, the stored mount tables cannot be decrypted. Only the current mounts outside namespaces
+  // are then named, and only if the token has `read` on `sys/mounts`.
   const engines = [...(snapshot ?? []), ...(cluster ?? (await requestEngines(leader, signal)))];
   const found = engineTypes.flatMap(([kind, types]): ExternalState[] => {
     const paths = engines.filter(({ type }) => types.test(type)).map(({ path }) => path);

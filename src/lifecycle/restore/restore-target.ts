@@ -59,6 +59,7 @@ export async function confirmLeader(
   let { leader, address } = target;
   for (let samples = 1; ; samples++) {
     const { roles, isBalanced } = await sampleAddress(leader, { signal: options.signal });
+    // A tunnel passes this check, as does a pool with only the active node. A sample can also miss a standby.
     if (!roles.has('standby')) return { leader, address };
     if (isBalanced || samples === maxSamples)
       throw new VaultError(

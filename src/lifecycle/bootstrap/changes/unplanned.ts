@@ -20,6 +20,7 @@ export async function findUnplanned(
   const { plan, nodes, call } = run;
   const parts = plan.emergencyLogin ? [plan, emergencyPlan] : [plan];
   const appRoles = parts.flatMap(part => Object.entries(part.appRoles ?? {}));
+  // The plan does not declare what its `configure` function creates, so those resources count as unplanned.
   const planned = {
     member: nodes.map(node => run.memberOf(node, raft)?.node_id ?? node.id),
     audit: Object.keys(plan.audit ?? {}).map(slashed),

@@ -44,6 +44,7 @@ export function remainingLifetime(
 
 /** Whether a login with this role gets a batch token. */
 export function issuesBatchTokens(view: NamespaceInspection, path: string, role: SurveyedLoginRole): boolean {
+  // Only the current token type is known, so batch tokens from before a change of that type are missed.
   return isBatch(mountAt(view, path)?.token_type, role.token_type);
 }
 
