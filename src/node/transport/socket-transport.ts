@@ -83,6 +83,8 @@ function withFixedTls({ tls, maxSockets = 256, useNodeHttp, proxyOf }: SocketOpt
 
 const unverifiedAdvice =
   'the server\'s certificate is not trusted: "tls.ca" (VAULT_CACERT) lacks its CA or an intermediate one, or has a renewed CA with another serial number than the certificate names';
+const selfSignedAdvice =
+  'the server\'s certificate is not trusted: it is self-signed, or has the same subject as its CA; add each server\'s own certificate to "tls.ca" (VAULT_CACERT)';
 
 /**
  * Reports TLS settings that look wrong and may still work, so that they cannot be rejected: a CA bundle with a
@@ -98,10 +100,14 @@ function explainTlsSettings(tls: AnyTlsOptions | undefined, transport: Transport
   return request =>
     transport(request).catch((error: unknown) => {
       const code = transportErrorCode(error) ?? '';
-      if (damage !== undefined && /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(code))
-        annotateError(error as Error, { advice: `the server's certificate is not trusted; ${damage}` });
-      else if (tls?.ca !== undefined && /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED_CERT_IN/.test(code))
-        annotateError(error as Error, { advice: adviceOfTransport(error) ?? unverifiedAdvice });
+      if (tls?.ca !== undefined && /UNABLE_TO_(?:VERIFY|GET_ISSUER)|SELF_SIGNED/.test(code)) {
+        const byCode = code === 'DEPTH_ZERO_SELF_SIGNED_CERT' ? selfSignedAdvice : unverifiedAdvice;
+        const advice =
+          damage === undefined
+            ? (adviceOfTransport(error) ?? byCode)
+            : `the server's certificate is not trusted; ${damage}`;
+        annotateError(error as Error, { advice });
+      }
       if (stray !== undefined && code.includes('ALTNAME'))
         annotateError(error as Error, { advice: `"tls.servername" (VAULT_TLS_SERVER_NAME) ${stray}` });
       throw error;

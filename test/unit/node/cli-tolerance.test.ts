@@ -57,7 +57,10 @@ describe.each(transports)('with %s', (_, options) => {
       };
     };
     const [same, other] = [await serve('vault'), await serve('server')];
-    expect(await outcome(same.origin, { ca: ca.caPem })).toMatch(/subject.*own certificate/);
+    expect(await outcome(same.origin, { ca: ca.caPem })).toMatch(
+      /^(?!.*pass its CA).*subject.*own certificate/,
+    );
+    expect(await outcome(same.origin)).toContain('pass its CA');
     expect(await outcome(same.origin, { ca: same.cert })).toBe('works');
     expect(await outcome(other.origin, { ca: ca.caPem })).toBe('works');
     expect(await outcome(other.origin)).toMatch(/^(?!.*subject).*pass its CA/);
