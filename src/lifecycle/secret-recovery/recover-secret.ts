@@ -1,7 +1,9 @@
 import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { isSame } from '../../core/json.ts';
-import { readForWarning } from '../../http/ignore-failure.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
+import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { differencesOf } from '../../secrets/folders/compare-copy.ts';
 import { readLive } from '../../secrets/folders/open-folder.ts';
 import { lifetimeOf } from '../../secrets/folders/write-copy.ts';
@@ -162,16 +164,19 @@ async function dropsVersion(job: SecretJob, { metadata }: TargetState): Promise<
   // kept serves as a lower bound.
   const ofEngine = job.config?.max_versions ?? Object.keys(metadata.versions).length;
   const own = metadata.max_versions;
-  const limit = own > 0 && (own >= ofEngine || (await prefersOwnLimit(job))) ? own : ofEngine || 10;
-  const lastDropped = metadata.current_version + 1 - limit;
-  return Object.entries(metadata.versions).some(
-    ([number, { destroyed }]) => Number(number) <= lastDropped && !destroyed,
-  );
+  const dropsAt = (limit: number): boolean =>
+    Object.entries(metadata.versions).some(
+      ([number, { destroyed }]) => Number(number) <= metadata.current_version + 1 - limit && !destroyed,
+    );
+  return dropsAt(Math.max(own, ofEngine) || 10) || (own > 0 && dropsAt(own) && (await prefersOwnLimit(job)));
 }
 
 /** From OpenBao 2.7.3, a secret's `max_versions` applies even if that of its engine is larger. */
 async function prefersOwnLimit({ vault, call }: SecretJob): Promise<boolean> {
-  const { version, commit_date } = await readForWarning(vault, { ...call, route: 'GET /sys/seal-status' });
+  const reply = await vault
+    .send(addedCheck({ ...call, route: 'GET /sys/seal-status' }))
+    .catch(undefinedIf(isBlocked));
+  const { version, commit_date } = propertiesOf(reply?.body);
   return commit_date !== undefined && compareVersions(String(version), '2.7.3') >= 0;
 }
 

@@ -90,6 +90,22 @@ it.each([
   ]);
 });
 
+it.each([
+  ['stops if a version is at stake', 500, 1, 1, /seal-status.*500/],
+  ['writes if no version is at stake', 500, 3, 2, /^write$/],
+  ['writes if the path is blocked', 403, 1, 2, /^write$/],
+])("without the server's version, recoverSecrets %s", async (_, status, max_versions, version, outcome) => {
+  const { fake, kv, through, backup } = await backedUp(vault =>
+    vault.kv('secret').writeConfig({ max_versions: 5 }),
+  );
+  await kv.writeMetadata('app/db', { max_versions });
+  await kv.delete('app/db');
+  fake.faults.on({ path: 'sys/seal-status' }).respond(status, { errors: ['no'] });
+  const recovery = recoverSecrets(through(fake.transport), backup, db);
+  expect(await recovery.then(({ secrets }) => secrets[0]?.action, String)).toMatch(outcome);
+  expect((await kv.readMetadata('app/db')).current_version).toBe(version);
+});
+
 it('recoverSecrets with "includeDeleted" recovers a soft-deleted, non-current version to another path', async () => {
   const { vault, kv, backup } = await backedUp(async vault => {
     await vault.kv('secret').delete('app/db');
