@@ -9,7 +9,7 @@ import type { WatchEvent } from './watch-event.ts';
  * ```ts
  * import { formatNdjson, watchCluster } from '@org/vault-lifecycle/lifecycle';
  *
- * for await (const event of watchCluster(vault, { format: 1 })) process.stdout.write(formatNdjson(event));
+ * for await (const event of watchCluster(session, { format: 1 })) process.stdout.write(formatNdjson(event));
  * ```
  */
 export function formatNdjson(event: WatchEvent | AuditAlert): string {

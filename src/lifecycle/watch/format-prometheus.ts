@@ -42,7 +42,7 @@ const reserved = ['cluster_id', 'id', 'node', 'severity', 'state', 'type', 'vers
  * @example
  * ```ts
  * let metrics = '';
- * const watch = watchCluster(vault, {
+ * const watch = watchCluster(session, {
  *   format: 1,
  *   onStatus(status) {
  *     metrics = formatPrometheus(status, { labels: { cluster: 'production' } });
