@@ -4,6 +4,7 @@ import { isSame } from '../../core/json.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { isBlocked, undefinedIf } from '../../http/ignore-failure.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
+import type { Reply } from '../../http/request/call.ts';
 import { differencesOf } from '../../secrets/folders/compare-copy.ts';
 import { readLive } from '../../secrets/folders/open-folder.ts';
 import { lifetimeOf } from '../../secrets/folders/write-copy.ts';
@@ -53,9 +54,11 @@ export async function recoverSecret(job: SecretJob): Promise<RecoveredSecret | '
 
   if (found === 'different' && !overwrite) return report('keep');
   if (found === 'deleted' && !overwrite && (await dropsVersion(job, before))) {
-    advise(
-      'a new version may push out the oldest one (max_versions); undelete the secret, or pass "overwrite"',
-    );
+    const isDestroyed = before.metadata?.versions[before.metadata.current_version]?.destroyed;
+    const remedy = isDestroyed
+      ? 'to accept that, pass "overwrite"'
+      : 'undelete the secret, or pass "overwrite"';
+    advise(`a new version may push out the oldest one (max_versions); ${remedy}`);
     return report('keep');
   }
   const setsMetadata = overwrite || before.metadata === undefined || isUnfinished(job, before, otherMetadata);
@@ -172,12 +175,22 @@ async function dropsVersion(job: SecretJob, { metadata }: TargetState): Promise<
 }
 
 /** From OpenBao 2.7.3, a secret's `max_versions` applies even if that of its engine is larger. */
-async function prefersOwnLimit({ vault, call }: SecretJob): Promise<boolean> {
-  const reply = await vault
-    .send(addedCheck({ ...call, route: 'GET /sys/seal-status' }))
-    .catch(undefinedIf(isBlocked));
+async function prefersOwnLimit(job: SecretJob): Promise<boolean> {
+  const check = addedCheck({ ...job.call, route: 'GET /sys/seal-status' });
+  const read = (): Promise<Reply | undefined> => job.vault.send(check).catch(undefinedIf(mayBeBlocked));
+  // The path is blocked if it fails again after the server has served another. Otherwise there was an outage.
+  const reply = (await read()) ?? (await readTarget(job).then(read));
+  if (reply === undefined)
+    job.advise(
+      "sys/seal-status is blocked, so the server's version is unknown; from OpenBao 2.7.3, a new version pushes out the oldest one (max_versions)",
+    );
   const { version, commit_date } = propertiesOf(reply?.body);
   return commit_date !== undefined && compareVersions(String(version), '2.7.3') >= 0;
+}
+
+/** A gateway or a mock can also block a path with a 400, or by breaking the connection. */
+function mayBeBlocked(error: unknown): boolean {
+  return isBlocked(error) || isVaultError(error, 'INVALID_REQUEST') || isVaultError(error, 'NETWORK');
 }
 
 function hasOtherDeleted({ original }: SecretJob, { metadata }: TargetState): boolean {

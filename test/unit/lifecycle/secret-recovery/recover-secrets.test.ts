@@ -76,6 +76,16 @@ it('recoverSecrets without "overwrite" writes nothing if max_versions would then
 });
 
 it.each([
+  ['deleted', /; undelete the secret, or pass "overwrite"$/],
+  ['destroyed', /; to accept that, pass "overwrite"$/],
+])('recoverSecrets gives advice that works for a %s secret at its max_versions', async (state, advice) => {
+  const { vault, kv, backup } = await backedUp(vault => vault.kv('secret').writeConfig({ max_versions: 2 }));
+  await kv.write('app/db', { word: 'newer' });
+  await (state === 'deleted' ? kv.delete('app/db') : kv.destroy('app/db', [2]));
+  expect((await recoverSecrets(vault, backup, db)).nextSteps[0]).toMatch(advice);
+});
+
+it.each([
   ['2.7.2', 'write'],
   ['2.7.3', 'keep'],
 ])("on OpenBao %s, a secret's own lower max_versions makes recoverSecrets %s", async (version, action) => {
@@ -91,20 +101,42 @@ it.each([
 });
 
 it.each([
-  ['stops if a version is at stake', 500, 1, 1, /seal-status.*500/],
-  ['writes if no version is at stake', 500, 3, 2, /^write$/],
-  ['writes if the path is blocked', 403, 1, 2, /^write$/],
-])("without the server's version, recoverSecrets %s", async (_, status, max_versions, version, outcome) => {
-  const { fake, kv, through, backup } = await backedUp(vault =>
-    vault.kv('secret').writeConfig({ max_versions: 5 }),
-  );
-  await kv.writeMetadata('app/db', { max_versions });
-  await kv.delete('app/db');
-  fake.faults.on({ path: 'sys/seal-status' }).respond(status, { errors: ['no'] });
-  const recovery = recoverSecrets(through(fake.transport), backup, db);
-  expect(await recovery.then(({ secrets }) => secrets[0]?.action, String)).toMatch(outcome);
-  expect((await kv.readMetadata('app/db')).current_version).toBe(version);
-});
+  ['stops after a server error', [500], 1, 1, /seal-status.*500/],
+  ['writes if no version is at stake', [500], 3, 2, /^write $/],
+  ['keeps the secret after a short outage', ['reset', 200], 1, 1, /^keep /],
+  ['writes and says so if the path is denied', [403, 403], 1, 2, /^write .*is blocked/],
+  ['writes and says so if a gateway rejects the path', [400, 400], 1, 2, /^write .*is blocked/],
+  ['writes and says so if only that path breaks', ['reset', 'reset'], 1, 2, /^write .*is blocked/],
+])(
+  "if reading the server's version fails, recoverSecrets %s",
+  async (_, statuses, limit, version, outcome) => {
+    const { fake, vault, kv, through, backup } = await backedUp(vault =>
+      vault.kv('secret').writeConfig({ max_versions: 5 }),
+    );
+    await kv.writeMetadata('app/db', { max_versions: limit });
+    await kv.delete('app/db');
+    const newer = { ...(await vault.sys.sealStatus()), version: '2.7.3' };
+    let status: number | string | undefined;
+    const client = through(async request => {
+      // A status lasts until the client reads the secret again.
+      if (request.path.endsWith('metadata/app/db')) status = statuses.shift();
+      if (!request.path.endsWith('sys/seal-status')) return await fake.transport(request);
+      if (typeof status === 'string') throw Object.assign(new Error(status), { code: 'ECONNRESET' });
+      if (status !== undefined)
+        fake.faults
+          .on({ path: 'sys/seal-status' })
+          .respond(status, status === 200 ? newer : { errors: ['no'] });
+      return await fake.transport(request);
+    });
+    const seen = await recoverSecrets(client, backup, db).then(
+      ({ secrets, nextSteps }) =>
+        `${secrets[0]?.action} ${nextSteps.filter(step => step.includes('seal-status'))}`,
+      String,
+    );
+    expect(seen).toMatch(outcome);
+    expect((await kv.readMetadata('app/db')).current_version).toBe(version);
+  },
+);
 
 it('recoverSecrets with "includeDeleted" recovers a soft-deleted, non-current version to another path', async () => {
   const { vault, kv, backup } = await backedUp(async vault => {
