@@ -24,6 +24,7 @@ apiVersion: batch/v1
 kind: Job
 metadata: { name: vault-bootstrap }
 spec:
+  backoffLimit: 0 # a repeated replacement would delete the pod's volume again
   template:
     spec:
       serviceAccountName: vault-ops

@@ -137,7 +137,7 @@ it('docs/engines.md moves every version of a transit key, and its two settings c
   const [old, fresh] = [unique('transit'), unique('transit')];
   for (const path of [old, fresh]) await root.sys.mounts.enable(path, { type: 'transit' });
   const [from, to] = [transit(root, old), transit(root, fresh)];
-  await from.keys.create('orders');
+  await from.keys.create('orders', { auto_rotate_period: '24h' });
   const ciphertext = await from.encrypt('orders', 'in an old database backup');
   await from.keys.rotate('orders');
   await runProgram('engines', 'keys.restore', {
@@ -152,6 +152,7 @@ it('docs/engines.md moves every version of a transit key, and its two settings c
     await root.write(`${path}/keys/orders/config`, { exportable: false, allow_plaintext_backup: false });
     expect(await transit(root, path).keys.read('orders')).toMatchObject({
       latest_version: 2,
+      auto_rotate_period: 0,
       exportable: true,
       allow_plaintext_backup: true,
     });

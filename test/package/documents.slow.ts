@@ -24,8 +24,7 @@ const given: Readonly<Record<string, string>> = {
     import type { VaultClient as Client } from '@org/vault-lifecycle';
     import type { BackupStore } from '@org/vault-lifecycle/lifecycle';
     declare const vault: Client, token: string, shares: readonly string[], store: BackupStore;
-    declare const sandbox: Client, restart: () => Promise<void>, stop: () => Promise<void>;
-    declare const source: AsyncIterable<Uint8Array>;`,
+    declare const sandbox: Client, restart: () => Promise<void>, stop: () => Promise<void>;`,
   'docs/bootstrap.md': `
     import type { VaultClient as Client } from '@org/vault-lifecycle';
     import type { BootstrapPlan as Plan, KeyStore } from '@org/vault-lifecycle/lifecycle';
@@ -43,6 +42,8 @@ const given: Readonly<Record<string, string>> = {
     import type { AgeHolder } from '@org/vault-lifecycle/node';
     declare const vault: Client, nodes: ClusterNode[], plan: BootstrapPlan, keyStore: KeyStore, policy: string;
     declare const oldHolders: string[], newHolders: AgeHolder[];`,
+  'docs/logins.md': `
+    declare const password: string;`,
   'docs/members.md': `
     import type { VaultClient as Client } from '@org/vault-lifecycle';
     import type { BackupSchedule, ClusterNode } from '@org/vault-lifecycle/lifecycle';

@@ -104,7 +104,8 @@ describeOnServer('openbao-2.7.2', 'the programs of the manual', ({ id: flavor })
     expect(await holds(both, 'before-upgrade.snap', readFileSync(file))).toBe(true);
 
     const store = await run('COMPLIANCE', 'store');
-    for (const name of await store.list()) await byHand(options, { method: 'DELETE', name });
+    for (const name of await store.list())
+      await byHand({ ...options, folder: 'prod' }, { method: 'DELETE', name });
     await vault.kv1('kv').delete('app-0');
     const source = await runProgram('backup', 'findGoodBackup', {
       given: { store },

@@ -65,7 +65,8 @@ test('the handler of KEYS_NOT_HANDED_OVER in docs/errors.md saves shares that un
     onKeys: () => Promise.reject(new Error('the disk is full')),
   }).catch((error: unknown) => error);
   const folder = testFolder();
-  await runProgram('errors', 'takeKeys', { given: { error, folder, join }, edits: [inFolder] });
+  const rescue = runProgram('errors', 'takeKeys', { given: { error, folder, join }, edits: [inFolder] });
+  await expect(rescue).rejects.toBe(error);
   await unsealNode(node.vault, storedShares(await keyFile(join(folder, 'rescued-keys.json'))));
   expect((await node.vault.sys.sealStatus()).sealed).toBe(false);
 });

@@ -68,6 +68,13 @@ it('the wrapped secret ID of docs/logins.md logs in', async () => {
   expect(output).toBe('app');
 });
 
+it('the userpass program of docs/logins.md creates a user who logs in with their policy', async () => {
+  const output = await runOnFake(`const password = 'correct horse';
+    ${programOf('logins.md', 'userpass(')}
+    console.log((await ada.vault.auth.token.lookupSelf()).policies.join());`);
+  expect(output).toBe('default,operate');
+});
+
 it('the rotation of docs/logins.md stores a secret ID that logs in, and destroys the old one', async () => {
   const output = await runOnFake(
     `${programOf('logins.md', 'rotateSecretId')}
