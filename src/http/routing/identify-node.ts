@@ -14,6 +14,7 @@ interface Status {
   readonly version?: string;
   readonly cluster_id?: string;
   readonly storage_type?: string;
+  readonly sealed?: boolean;
   readonly standby?: boolean;
   /** Only Vault sends it. */
   readonly performance_standby?: boolean;
@@ -70,10 +71,11 @@ export async function identify(
 
 /** A client cannot make such a standby forward a request, and with one address it has no other node to turn to. */
 function warnOfOldStandby({ origin }: NodeState, health: Probe): void {
-  const { standby, version } = (health.body ?? {}) as Status;
+  const { sealed, standby, version } = (health.body ?? {}) as Status;
   const info = infoOf(health);
-  // Standbys serve requests themselves from 2.5 on.
+  // Every sealed node calls itself a standby. Standbys serve requests themselves from 2.5 on.
   if (
+    sealed ||
     !standby ||
     info?.edition !== 'openbao' ||
     info.obeysIndex ||
