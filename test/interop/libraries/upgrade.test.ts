@@ -22,7 +22,12 @@ it('upgradeCluster rejects OpenBao 2.6 to 2.7 until the LDAP mounts are removed,
   const { staleReads } = await underLoad(clientOfAll(cluster), login, async () => {
     const report = await upgradeCluster(upgrader, plan, { pauseMs: 1000 });
     expect(report).toMatchObject({ changed: true, unchecked: [], backup: { version: '2.6.2' } });
-    expect(report.nextSteps[0]).toBe('take a new backup of 2.7.2');
+    expect(report.nextSteps.slice(0, 4)).toEqual([
+      expect.stringContaining('MFA login enforcement'),
+      expect.stringContaining('OIDC provider'),
+      expect.stringContaining('official image'),
+      'take a new backup of 2.7.2',
+    ]);
   });
   expect(staleReads).toBe(0);
   expect(restarted).toHaveLength(3);
