@@ -78,7 +78,9 @@ export class Meter {
     const { costs } = this;
     const nowMs = this.#fake.clock.now();
     this.note(`${method} ${path.slice('/v1/'.length)}: ${status}`);
-    if (status !== 403 && Object.keys(headers).some(name => /^x-vault-token$/i.test(name))) costs.tokenUses++;
+    // A path that needs no token does not spend a use of one.
+    const spendsUse = status !== 403 && path !== '/v1/identity/oidc/.well-known/keys';
+    if (spendsUse && Object.keys(headers).some(name => /^x-vault-token$/i.test(name))) costs.tokenUses++;
     if (method !== 'GET' && path.includes('/login')) costs[auth ? 'logins' : 'failedLogins']++;
     if (status === 400 && this.#history.login === 'ldap' && path.includes('/auth/')) costs.failedBinds++;
     if ((lease_id && data) || data?.certificate) costs.issued++;
