@@ -54,6 +54,9 @@ function collect(checkout: string): Files {
   );
   const needed = new Set([...tests, 'setup.ts'].map(name => `test/contract/${name}`));
   const files: Record<string, string> = {};
+  // Tests that run the manual's programs choose their page at run time.
+  for (const name of readdirSync(join(checkout, 'docs')))
+    if (name.endsWith('.md')) files[`docs/${name}`] = readFileSync(join(checkout, 'docs', name), 'utf8');
   for (const path of needed) {
     const resolve = (relative: string): string => posix.join(posix.dirname(path), relative);
     let text = readFileSync(join(checkout, path), 'utf8');
@@ -75,8 +78,13 @@ function collect(checkout: string): Files {
     }
     for (const [subpath, types] of Object.entries(subpaths)) {
       const relative = posix.relative(posix.dirname(path), `src/${types.replace('.d.ts', '.ts')}`);
-      text = text.replaceAll(`import('${relative}')`, `import('@org/vault-lifecycle${subpath.slice(1)}')`);
+      text = text.replaceAll(/(?<=import\('|import \* as \w+ from ')[^']+/g, from =>
+        from === relative ? `@org/vault-lifecycle${subpath.slice(1)}` : from,
+      );
     }
+    // Only the package can resolve "#platform", so internal helpers get the portable one.
+    const platform = posix.relative(posix.dirname(path), 'src/http/platform.ts');
+    text = text.replaceAll("from '#platform'", `from './${platform}'`);
     files[path] = text;
 
     const atRunTime = text.replaceAll(/^(?:import|export) type [^;=]*;/gm, '');

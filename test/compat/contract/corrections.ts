@@ -26,13 +26,6 @@ export const replacements: readonly {
     changelog: false,
   },
   {
-    file: 'test/contract/inspections.ts',
-    from: /(?<=import \* as lifecycle from )'[^']+'/,
-    to: "'@org/vault-lifecycle/lifecycle'",
-    reason: "It imports the release's own source, and has to test the installed package.",
-    changelog: false,
-  },
-  {
     file: 'test/contract/oidc-login.contract.ts',
     from: /\.toMatch\(\/\^Not found.*/,
     to: '.toMatch(/^\\S.*\\n\\S.*\\n\\S/);',
@@ -44,13 +37,6 @@ export const replacements: readonly {
     from: /export const fixtures.*?\n\}\)\);/s,
     to: '',
     reason: 'It loads snapshots that no contract test uses, so the archive does not have them.',
-    changelog: false,
-  },
-  {
-    file: 'src/seal/key-generation/read-key-generation.ts',
-    from: /import \{ nativeChecksums \} from '#platform';/,
-    to: 'const nativeChecksums = {};',
-    reason: 'Only the package can resolve "#platform". The portable checksums give the same result.',
     changelog: false,
   },
 ];
