@@ -186,3 +186,13 @@ testSamples('fakeLeaseSnapshots', 'is restored with its leases', async (sample, 
     expect(await root.withNamespace(namespace).sys.leases.lookup(id)).toMatchObject({ id });
   }
 });
+
+testSamples('fakeSecretIdSnapshots', 'is restored with its capped secret ID', async (sample, { at }) => {
+  const approle = (await restored(sample, at(sample.path))).auth.approle();
+  const { creation_time, expiration_time, secret_id_ttl } = Object(
+    await approle.lookupSecretId('Shop', sample.login.secret_id),
+  );
+  expect(secret_id_ttl).toBe(86_400);
+  expect(Date.parse(expiration_time) - Date.parse(creation_time)).toBe(3_600_000);
+  expect(await approle.login(sample.login)).toHaveProperty('client_token');
+});
