@@ -142,6 +142,7 @@ export class NodeProcess implements FakeNode {
     this.#dropStaleMemory();
     reloadUnsealKey(this);
     migrateKeys(this);
+    if (hasOtherSeal(this)) this.state.hasReadOtherSeal = true;
     // A rekey may have changed the seal configuration, and a standby reports the old one until it becomes active.
     this.state.seal = this.group && sealConfig(this.group.store);
     reloadNamespaces(this);

@@ -43,8 +43,8 @@ export interface NodeState {
   configured: { readonly seal: FakeSeal; readonly previousSeal?: FakeSeal };
   /** Set if the node started on the data of another seal. `sharedKey` is the key that the shares reconstructed. */
   migration: { readonly sharedKey?: Uint8Array } | undefined;
-  /** Whether this process has restored the data of another seal. */
-  restoredOtherSeal: boolean;
+  /** Whether this process has restored the data of another seal, or has become active with it. */
+  hasReadOtherSeal: boolean;
   /** The records of the seal on its disk, if it has missed a rekey, a restore or a migration. */
   oldRecords: Readonly<Record<string, Json | undefined>> | undefined;
   /** The mounts on its disk, if it has missed a restore; `undefined` for one that it lacks. */
@@ -139,7 +139,7 @@ export function freshState(flavor: FakeFlavor): NodeState {
     seal: undefined,
     configured: { seal: shamir },
     migration: undefined,
-    restoredOtherSeal: false,
+    hasReadOtherSeal: false,
     oldRecords: undefined,
     oldMounts: undefined,
     raftTlsKey: undefined,

@@ -1,4 +1,11 @@
-import { putRecoveryKey, putRootKey, putSealConfig, sealConfig, sealType } from '../storage/barrier.ts';
+import {
+  openRecoveryKey,
+  putRecoveryKey,
+  putRootKey,
+  putSealConfig,
+  sealConfig,
+  sealType,
+} from '../storage/barrier.ts';
 import { kmsKey } from './kms.ts';
 import { keepSealRecords, ownDisk } from './local-seal-records.ts';
 import type { FakeNode } from './world.ts';
@@ -29,12 +36,17 @@ export function kmsKeyOfData(node: FakeNode): Uint8Array | undefined {
 /** A node that was unsealed with `migrate` stores the keys under its new seal when it becomes active. */
 export function migrateKeys(node: FakeNode): void {
   const { state, group, world } = node;
-  const sharedKey = state.migration?.sharedKey;
+  const heldKey = state.migration?.sharedKey;
   const config = group && sealConfig(group.store);
-  if (!sharedKey || !group || !config || !state.rootKey) return;
+  if (!heldKey || !group || !config || !state.rootKey) return;
   const { seal } = state.configured;
   const serviceKey = kmsKey(seal);
   if (hasOtherSeal(node)) {
+    // Only a migration from Shamir has no stored key to read, and uses the one that the node was unsealed with.
+    const previousKey = kmsKeyOfData(node);
+    const sharedKey = (previousKey && openRecoveryKey(group.store, previousKey)) ?? heldKey;
+    for (const { state: other } of world.nodes.filter(one => one.group === group))
+      if (previousKey && other.migration?.sharedKey) other.migration = { sharedKey };
     keepSealRecords(world, group);
     putSealConfig(group.store, { ...config, type: seal.type });
     putRootKey(group.store, serviceKey ?? sharedKey, state.rootKey, world.random);

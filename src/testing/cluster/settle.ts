@@ -208,7 +208,7 @@ function replaceStorage(
   for (const node of members) {
     // Standbys keep reporting the recovery configuration that they started with.
     if (node.isActive || !node.unsealsItself) node.state.seal = sealConfig(group.store);
-    node.state.restoredOtherSeal = hasOtherSeal(node);
+    node.state.hasReadOtherSeal = hasOtherSeal(node);
     if (!reloadKeys(node, keyring)) node.sealNow(restore.atMs);
   }
   const { rootKey } = members.find(node => !node.state.sealed)?.state ?? {};

@@ -109,8 +109,12 @@ export function putRecoveryKey(
   store.put(records.recoveryKey, toBase64(sealBytes(serviceKey, key, random.bytes(12))));
 }
 
+export function openRecoveryKey(store: Readable, serviceKey: Uint8Array): Uint8Array | undefined {
+  return openRecord(store, records.recoveryKey, serviceKey);
+}
+
 export function isRecoveryKey(store: Readable, serviceKey: Uint8Array, key: Uint8Array): boolean {
-  const stored = openRecord(store, records.recoveryKey, serviceKey);
+  const stored = openRecoveryKey(store, serviceKey);
   return stored !== undefined && Buffer.compare(stored, key) === 0;
 }
 

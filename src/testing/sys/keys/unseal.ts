@@ -8,9 +8,9 @@ import { errorResponse } from '../../wire/server-error.ts';
 import { sealStatus } from '../status/seal-status.ts';
 
 export function getSealStatus(node: FakeNode): WireResponse {
-  // Vault rereads the stored seal only after a restore. OpenBao's standbys also reread it during a migration.
+  // Vault rereads the stored seal only after a restore, and when it becomes active. OpenBao's standbys also reread it during a migration.
   const { state, world } = node;
-  const readsStored = state.restoredOtherSeal || (world.facts.openbao && !state.sealed);
+  const readsStored = state.hasReadOtherSeal || (world.facts.openbao && !state.sealed);
   if (readsStored && hasOtherSeal(node)) throw errorResponse(otherSealText(node), 500);
   return sealStatusReply(node);
 }
