@@ -1,3 +1,4 @@
+import type { VaultClient } from '../../client.ts';
 import { VaultError } from '../../core/errors.ts';
 import {
   compareKeyGenerations,
@@ -5,6 +6,8 @@ import {
   describeSeal,
   type KeyMark,
 } from '../../seal/key-generation/key-mark.ts';
+import { describePendingMigration } from '../../seal/pending-migration.ts';
+import type { RestoreSnapshotOptions } from './restore-options.ts';
 
 /** Ends all advice to use `force`, because that also turns off the only check of whose snapshot it is. */
 export const forceWarning: string =
@@ -51,6 +54,21 @@ export function checkKeyChange(
   // a migration back to Shamir, servers check with the key from before the first migration.
   const hasGenerations = mark?.generation !== undefined && previousMark?.generation !== undefined;
   return previousMark?.seal === 'shamir' && !hasGenerations ? { ...shares, valid: 'same' } : shares;
+}
+
+/** Rejects a restore whose shares an election would replace, or whose restarts would finish a seal migration. */
+export async function expectNoMigration(
+  vault: VaultClient,
+  { valid, previousMark }: RestoredShares,
+  { restart, signal }: RestoreSnapshotOptions,
+): Promise<void> {
+  if (valid === 'same' && restart === undefined) return;
+  const problem = await describePendingMigration(vault, previousMark, signal);
+  if (problem === undefined) return;
+  throw new VaultError(
+    'RESTORE_NOT_APPLIED',
+    `restoreSnapshot: ${problem}; nothing was changed. Restart each of these nodes without the new "seal" block and unseal it, one at a time, which needs no KMS. Then run this again`,
+  );
 }
 
 export function changesSeal({ mark, previousMark }: RestoredShares): boolean {

@@ -21,7 +21,7 @@ import {
 import { findSealProblem } from './check-seal.ts';
 import { checkVersion } from './check-version.ts';
 import { type ExternalState, findExternalState } from './external-state.ts';
-import { checkKeyChange, type RestoredShares } from './key-change.ts';
+import { checkKeyChange, expectNoMigration, type RestoredShares } from './key-change.ts';
 import { type ClusterState, readCluster } from './read-cluster.ts';
 import { verifyShares } from './reload-standbys.ts';
 import { findReplacedKeys, namespacesWithOtherKeys } from './replaced-keys.ts';
@@ -77,7 +77,10 @@ export async function prepareRestore(
   const shares = provenShares ?? (Array.isArray(options.shares) || mayConflict ? options.shares : undefined);
   const external = await compareTables(checked, snapshot.contents, { ...options, shares });
   const hasPrompted = provenShares === undefined && shares !== undefined && !Array.isArray(shares);
-  if (hasPrompted) checked = { ...checked, ...(await findTarget(vault, options)) };
+  if (hasPrompted) {
+    checked = { ...checked, ...(await findTarget(vault, options)) };
+    await expectNoMigration(vault, checked.shares, options);
+  }
   return { ...(await withConfirmedLeader(checked, options)), provenShares, external };
 }
 
@@ -142,6 +145,7 @@ async function checkTarget(
         : error;
     },
   );
+  await expectNoMigration(vault, shares, options);
   const replaced = findReplacedKeys(contents.keyRecords, cluster.records);
   // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
   const isOpenBao = product === 'openbao' || cluster.records?.has('core/root-key') === true;

@@ -1,5 +1,5 @@
-import { isVaultError } from '../../core/errors.ts';
-import { type NodeSeal, sealFromError } from '../node-seal.ts';
+import type { NodeSeal } from '../node-seal.ts';
+import { hasPendingMigration } from '../pending-migration.ts';
 import { leaderAmong, type MigratingNode } from './migrating-nodes.ts';
 
 /** Returns the type of seal that the cluster's keys are stored under, if an active node shows it. */
@@ -26,25 +26,9 @@ export async function findUnprepared(
   for (const one of nodes) {
     const { seal } = one;
     if (seal?.type !== to || seal.sealed) continue;
-    const isPending = seal.storedType === undefined ? seal.migration : await hasPendingMigration(one, signal);
+    const isPending =
+      seal.storedType === undefined ? seal.migration : await hasPendingMigration(one.node.vault, { signal });
     if (!isPending) unprepared.push(one);
   }
   return unprepared;
-}
-
-/**
- * While its seal differs from the stored one, an OpenBao standby reports no status. It still checks `migrate`
- * before it looks at a key, and this key is too short to be counted as a share.
- */
-async function hasPendingMigration(
-  { node }: MigratingNode,
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  try {
-    return (await node.vault.sys.unseal({ key: 'AA==', migrate: true }, { signal })).migration;
-  } catch (error) {
-    if (isVaultError(error) && /no migration seal found/.test(error.message)) return false;
-    if (sealFromError(error) !== undefined) return true;
-    throw error;
-  }
 }

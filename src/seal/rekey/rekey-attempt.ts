@@ -100,6 +100,11 @@ export class RekeyAttempt {
     return (this.#pending as PendingRekey).api;
   }
 
+  /** The node that has the pending rekey. */
+  get node(): VaultClient {
+    return (this.#pending as PendingRekey).node;
+  }
+
   get nonce(): string {
     return (this.#pending as PendingRekey).nonce;
   }
@@ -186,7 +191,7 @@ export class RekeyAttempt {
       if (before.started) this.cancelled.add(before.nonce ?? '');
       const { nonce = '', required } = started;
       this.#nonces.add(nonce);
-      if (started.verification_required === true) return { api, nonce, required };
+      if (started.verification_required === true) return { node: leader, api, nonce, required };
       await api.cancel(nonce, call);
       throw tagError(
         new VaultError(
@@ -271,6 +276,7 @@ export class RekeyAttempt {
 }
 
 interface PendingRekey {
+  readonly node: VaultClient;
   readonly api: RekeyApi;
   readonly nonce: string;
   readonly required: number;

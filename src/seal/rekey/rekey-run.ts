@@ -16,6 +16,7 @@ import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { reserveSpace } from '../stores/reserve-space.ts';
 import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { collectAndVerify } from './collect-new-shares.ts';
+import { expectNoMigration } from './expect-no-migration.ts';
 import { oldSharesStillValid, readBack, storeNewShares } from './new-shares.ts';
 import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
@@ -60,6 +61,7 @@ export async function replaceShares(
 ): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
   if (stored.length === 0) checkNewShares(plan.newShares ?? []);
+  await expectNoMigration(vault, before, call);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
   if (stored.length === 0 && (await prepareStore(run))) return await createShares(run, status);
   run.mayBeValid = true;
@@ -175,6 +177,8 @@ async function activateShares(
       call,
       state: oldSharesStillValid,
       isStateComplete: true,
+      // Holders can take hours, in which a migration may have begun.
+      beforeVerifying: () => expectNoMigration(vault, run.before, call, attempt.node),
       onFailure,
     });
     const set = newShares.taken.slice(0, plan.secret_threshold);

@@ -18,6 +18,7 @@ import {
   rejectOtherShares,
 } from './check-stored-shares.ts';
 import { collectAndVerify, correctEntries, withoutCheckCode } from './collect-new-shares.ts';
+import { expectNoMigration } from './expect-no-migration.ts';
 import { saveAgain } from './new-shares.ts';
 import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
@@ -45,7 +46,7 @@ export async function resumeRekey(
   if (newShares === undefined) return await testOldShares(vault, plan, store, call);
   const newIntake = openIntake(newShares, plan.secret_threshold, call, 'new');
   try {
-    const pending = await finishRekey(vault, plan, store, newIntake, call);
+    const pending = await finishRekey(vault, plan, store, before, newIntake, call);
     const isOfShares = (mark: KeyMark): boolean =>
       pending === undefined
         ? compareKeyGenerations(mark, before) === 'same'
@@ -119,13 +120,14 @@ async function finishRekey(
   vault: VaultClient,
   plan: RekeyPlan,
   store: StoreEvidence,
+  before: KeyMark,
   newIntake: ShareIntake,
   call: RekeyCall,
 ): Promise<PendingRekey | undefined> {
   const { secret_shares: shares, secret_threshold: threshold } = plan;
-  const { api, status } = await onActiveNode(vault, call, async leader => {
+  const { node, api, status } = await onActiveNode(vault, call, async leader => {
     const { api } = await rekeyRoutes(leader, call.where, { signal: call.signal, timeoutMs: call.timeoutMs });
-    return { api, status: await api.status({ signal: call.signal }) };
+    return { node: leader, api, status: await api.status({ signal: call.signal }) };
   });
   if (!status.verification_nonce || status.n !== shares || status.t !== threshold) {
     expectNoOtherRekey(status, call);
@@ -150,6 +152,7 @@ async function finishRekey(
     async beforeVerifying() {
       await rejectOtherShares(plan, newIntake.taken, store.checks);
       await saveAgain(plan, { clock: vault.clock, signal: call.signal });
+      await expectNoMigration(vault, before, call, node);
     },
   });
   return { id, isOfStore, outcome };

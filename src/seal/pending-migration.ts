@@ -1,0 +1,73 @@
+import type { VaultClient } from '../client.ts';
+import { eachNode, optionalRequest } from '../cluster/query-nodes.ts';
+import { queryCheck } from '../cluster/run-check.ts';
+import { isShamir } from '../cluster/seal-type.ts';
+import { isVaultError } from '../core/errors.ts';
+import { undefinedIf } from '../http/ignore-failure.ts';
+import { addedCheck } from '../http/request/added-check.ts';
+import type { CallOptions } from '../routes.ts';
+import type { KeyMark } from './key-generation/key-mark.ts';
+import { type NodeSeal, sealFromError } from './node-seal.ts';
+
+/**
+ * Says why the key shares must not change now, if a node has a pending migration from Shamir. Such a node keeps the key
+ * that it was unsealed with, and makes it the recovery key when it is elected.
+ *
+ * @param leader - What the active node reports. It reports nothing after the restore of another seal's snapshot, when
+ *   every node looks as if it were migrating.
+ */
+export async function describePendingMigration(
+  vault: VaultClient,
+  leader: KeyMark | undefined,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  if (leader?.seal !== 'shamir') return undefined;
+  const addresses = await Promise.all(
+    eachNode(vault).map(async node => ((await isLeavingShamir(node, signal)) ? node.nodes : [])),
+  );
+  const pending = addresses.flat().join(', ');
+  if (pending === '') return undefined;
+  return `a seal migration is pending on ${pending}, and the next election could undo a change of the key shares`;
+}
+
+async function isLeavingShamir(node: VaultClient, signal: AbortSignal | undefined): Promise<boolean> {
+  const seal = await checkSeal(node, signal);
+  if (!seal?.migration || isShamir(seal)) return false;
+  if (seal.storedType === undefined) return true;
+  // After a migration to Shamir, the former leader has the same error, but nothing to migrate.
+  const isPending = (_: VaultClient, call: CallOptions): Promise<boolean> =>
+    hasPendingMigration(node, addedCheck(call, 'migration'));
+  return (await optionalRequest(node, isPending, signal)) !== false;
+}
+
+/** Returns `undefined` for a node that does not show its seal. One that is down holds no key, so that stops no procedure. */
+export async function checkSeal(
+  node: VaultClient,
+  signal: AbortSignal | undefined,
+): Promise<NodeSeal | undefined> {
+  const { response, error } = await queryCheck(
+    node,
+    (_, call) => node.sys.sealStatus(addedCheck(call, 'migration')).catch(undefinedIf(isUnreachable)),
+    signal,
+  );
+  return response ?? sealFromError(error);
+}
+
+/** Only a connection that breaks is worth another attempt. */
+function isUnreachable(error: unknown): boolean {
+  return isVaultError(error, 'NETWORK') && 'unsent' in error && error.unsent === true;
+}
+
+/**
+ * While its seal differs from the stored one, an OpenBao standby reports no status. It still checks `migrate`
+ * before it looks at a key, and this key is too short to be counted as a share.
+ */
+export async function hasPendingMigration(node: VaultClient, call: CallOptions): Promise<boolean> {
+  try {
+    return (await node.sys.unseal({ key: 'AA==', migrate: true }, call)).migration;
+  } catch (error) {
+    if (isVaultError(error) && /no migration seal found/.test(error.message)) return false;
+    if (sealFromError(error) !== undefined) return true;
+    throw error;
+  }
+}
