@@ -6,22 +6,21 @@ import { isVaultError } from '../core/errors.ts';
 import { undefinedIf } from '../http/ignore-failure.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 import type { CallOptions } from '../routes.ts';
-import type { KeyMark } from './key-generation/key-mark.ts';
 import { type NodeSeal, sealFromError } from './node-seal.ts';
 
 /**
  * Says why the key shares must not change now, if a node has a pending migration from Shamir. Such a node keeps the key
  * that it was unsealed with, and makes it the recovery key when it is elected.
  *
- * @param leader - What the active node reports. It reports nothing after the restore of another seal's snapshot, when
+ * @param seal - The seal type of the active node. It reports none after the restore of another seal's snapshot, when
  *   every node looks as if it were migrating.
  */
 export async function describePendingMigration(
   vault: VaultClient,
-  leader: KeyMark | undefined,
+  seal: string | undefined,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  if (leader?.seal !== 'shamir') return undefined;
+  if (seal !== 'shamir') return undefined;
   const addresses = await Promise.all(
     eachNode(vault).map(async node => ((await isLeavingShamir(node, signal)) ? node.nodes : [])),
   );

@@ -1,6 +1,5 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { SharesRejectedError } from '../errors.ts';
-import type { Rehearsal } from '../shares/rehearse-shares.ts';
 import type { MigratingNode } from './migrating-nodes.ts';
 
 /**
@@ -9,8 +8,9 @@ import type { MigratingNode } from './migrating-nodes.ts';
  */
 export class HeldKeys {
   readonly #caughtUp = new Set<ClusterNode>();
-  /** The nodes that this run has unsealed, and whether each had caught up before. */
-  readonly #unsealed = new Map<ClusterNode, boolean>();
+  readonly #restartedWhenCaughtUp = new Set<ClusterNode>();
+  /** The nodes that this run has unsealed with the plan's shares. */
+  readonly #unsealed = new Set<ClusterNode>();
   /** Whether every share of the plan is proven, so that no node can have been unsealed with another key. */
   areAllSharesProven: boolean = false;
 
@@ -18,30 +18,38 @@ export class HeldKeys {
     for (const { node, appliedIndex } of states) if (appliedIndex !== undefined) this.#caughtUp.add(node);
   }
 
+  /** A node checks shares against its own storage, so one that has caught up accepts only the current ones. */
+  noteRestarted(node: ClusterNode): void {
+    if (this.#caughtUp.has(node)) this.#restartedWhenCaughtUp.add(node);
+  }
+
   noteUnsealed(node: ClusterNode): void {
-    // A node checks shares against its own storage, so one that has caught up accepts only the current ones.
-    this.#unsealed.set(node, this.#caughtUp.has(node));
+    this.#unsealed.add(node);
   }
 
   /** Returns the standbys that may hold, or may yet be unsealed with, another key than the current one. */
   untrusted(states: readonly MigratingNode[]): MigratingNode[] {
     const isTrusted = (node: ClusterNode): boolean =>
-      this.#unsealed.has(node) && (this.areAllSharesProven || this.#unsealed.get(node) === true);
+      this.#restartedWhenCaughtUp.has(node) || (this.areAllSharesProven && this.#unsealed.has(node));
     return states.filter(({ node, active }) => !active && !isTrusted(node));
   }
 }
 
-export const missedRekeyWarning: string =
-  'Do not give it previous shares with "migrate", because an election would make them the recovery keys. Restart it without the new seal, unseal it with them, and run this again';
+/** Replaces the usual advice for a node that rejects the shares. */
+export const previousSharesAdvice: string =
+  'A node that missed a rekey or a restore needs the previous shares once, but not with "migrate", because an election would make them the recovery keys. Restart it without the new seal, unseal it with them, and run this again. Keep its data and all shares';
 
 export const earlierKeyAdvice: string =
-  'If a node that missed a rekey or a restore has finished the migration, the shares from before that are the recovery keys';
+  'If a node that missed a rekey or a restore has migrated the keys, the shares from before that are valid again. Keep every set, and see docs/reference/recovery-steps.md#a-seal-migration-changed-the-shares';
 
-/** @param after - The rehearsal of the plan's shares after the migration, unless the server has rejected them all. */
-export function changedKeysError(leader: ClusterNode, after: Rehearsal | undefined): SharesRejectedError {
-  const valid = after?.proven.join(', ') || 'the shares from before the last rekey or restore';
+/** @param proven - The shares of the plan that work after the migration. */
+export function changedKeysError(leader: ClusterNode, proven: readonly string[] = []): SharesRejectedError {
+  const advice =
+    proven.length > 0
+      ? `The valid ones are now ${proven.join(', ')}. Keep every set, and replace them with rekeyCluster`
+      : earlierKeyAdvice;
   return new SharesRejectedError(
     addressOf(leader),
-    `migrateSeal: the seal was migrated, but by a node that held an earlier key. The recovery keys are now ${valid}, and not the shares that were valid until now. Keep both sets, verify the earlier one with rehearseShares, and replace it with rekeyCluster`,
+    `migrateSeal: the seal was migrated, but the shares that were valid before no longer work. ${advice}`,
   );
 }

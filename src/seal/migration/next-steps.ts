@@ -6,8 +6,8 @@ export function unprovenStep(nodes: readonly ClusterNode[], to: string): string 
   return `Keep the previous seal until each of these nodes has started with only the seal "${to}" configured: ${nodes.map(({ id }) => id).join(', ')}. No such restart was seen: check what "restart" does without "keepPreviousSeal", and run this again if it skipped them.`;
 }
 
-export function uncheckedSharesStep(blockedBy: unknown): string {
-  return `Verify the shares with rehearseShares, and keep earlier ones until then. A node that this run had not unsealed may have migrated the keys, and the check was blocked (${messageOf(blockedBy)}).`;
+export function uncheckedSharesStep(error: unknown): string {
+  return `Verify the shares with rehearseShares, and keep earlier ones until then. A node that this run had not unsealed may have migrated the keys, and the check failed (${messageOf(error)}).`;
 }
 
 export function stepsAfter({ from, to }: Pick<SealMigrationPlan, 'from' | 'to'>): string[] {

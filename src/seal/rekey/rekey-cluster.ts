@@ -104,6 +104,7 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
       vault,
       plan,
       call,
+      leader,
       before: await readKeyGeneration(leader, signal),
       addresses: await readClusterAddresses(vault, leader, signal),
       isRaft: (await leader.sys.sealStatus({ signal })).storage_type === 'raft',

@@ -41,6 +41,8 @@ export interface RekeyRun {
   readonly vault: VaultClient;
   readonly plan: RekeyPlan;
   readonly call: RekeyCall;
+  /** The active node when this run began. */
+  readonly leader: VaultClient;
   /** The key generation of the cluster when this run began. */
   readonly before: KeyMark;
   /** The addresses to record in the new mark. */
@@ -61,7 +63,6 @@ export async function replaceShares(
 ): Promise<RekeyOutcome> {
   const { vault, plan, call, before } = run;
   if (stored.length === 0) checkNewShares(plan.newShares ?? []);
-  await expectNoMigration(vault, before, call);
   if (before.clusterId) await plan.keyStore?.excludeCluster?.(before.clusterId);
   if (stored.length === 0 && (await prepareStore(run))) return await createShares(run, status);
   run.mayBeValid = true;
@@ -110,6 +111,7 @@ async function createShares(run: RekeyRun, status: RekeyStatus): Promise<RekeyOu
     throw new SharesRejectedError(vault.nodes[0] as string, message, { cause: attempt.rejection });
   };
   try {
+    await expectNoMigration(vault, run.leader, call);
     expectNoOtherRekey(status, call);
     if (plan.compromised && old.taken.length < threshold) await expectRotatePermission(vault, call);
     await takeShares(old, threshold, call.onEvent);
@@ -178,7 +180,8 @@ async function activateShares(
       state: oldSharesStillValid,
       isStateComplete: true,
       // Holders can take hours, in which a migration may have begun.
-      beforeVerifying: () => expectNoMigration(vault, run.before, call, attempt.node),
+      beforeVerifying: () =>
+        expectNoMigration(vault, attempt.node, call, 'start again with an empty key store'),
       onFailure,
     });
     const set = newShares.taken.slice(0, plan.secret_threshold);

@@ -46,7 +46,7 @@ export async function resumeRekey(
   if (newShares === undefined) return await testOldShares(vault, plan, store, call);
   const newIntake = openIntake(newShares, plan.secret_threshold, call, 'new');
   try {
-    const pending = await finishRekey(vault, plan, store, before, newIntake, call);
+    const pending = await finishRekey(vault, plan, store, newIntake, call);
     const isOfShares = (mark: KeyMark): boolean =>
       pending === undefined
         ? compareKeyGenerations(mark, before) === 'same'
@@ -120,7 +120,6 @@ async function finishRekey(
   vault: VaultClient,
   plan: RekeyPlan,
   store: StoreEvidence,
-  before: KeyMark,
   newIntake: ShareIntake,
   call: RekeyCall,
 ): Promise<PendingRekey | undefined> {
@@ -144,6 +143,7 @@ async function finishRekey(
       `${call.where}: another rekey is in progress, which did not create the shares in ${plan.keyStore?.name}; it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
     );
   }
+  await expectNoMigration(vault, node, call);
   const outcome = await collectAndVerify(newIntake, {
     api,
     plan,
@@ -152,7 +152,7 @@ async function finishRekey(
     async beforeVerifying() {
       await rejectOtherShares(plan, newIntake.taken, store.checks);
       await saveAgain(plan, { clock: vault.clock, signal: call.signal });
-      await expectNoMigration(vault, before, call, node);
+      await expectNoMigration(vault, node, call);
     },
   });
   return { id, isOfStore, outcome };

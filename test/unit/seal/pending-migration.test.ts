@@ -14,16 +14,17 @@ import {
   unsealNode,
   withRootToken,
 } from '../../../src/lifecycle/index.ts';
-import type { FakeFlavor } from '../../../src/testing/index.ts';
+import { combine, formatShare, parseShare, split } from '../../../src/shamir/index.ts';
+import type { FakeClusterOptions, FakeFlavor } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
 
 type Seal = 'shamir' | 'transit';
 
-function site(flavor: FakeFlavor, from: Seal = 'shamir') {
+function site(flavor: FakeFlavor, from: Seal = 'shamir', options: FakeClusterOptions = {}) {
   const cluster = unsealedCluster(
-    { flavor, seed: 1, seal: { type: from }, timing: { restoreMs: 0 } },
+    { flavor, seed: 1, seal: { type: from }, timing: { restoreMs: 0 }, ...options },
     { shares: 3, threshold: 2 },
   );
   const { fake, vault, nodeOf, token } = cluster;
@@ -95,6 +96,13 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
     it('refuses if the standby is still sealed', async () => {
       const { configure, rekey } = site(flavor);
       configure('node3');
+      expect((await failure(rekey())).code).toBe('CLUSTER_MISMATCH');
+    });
+
+    it('refuses if a gateway blocks sys/unseal', async () => {
+      const { prepare, rekey, fake } = site(flavor);
+      await prepare('node3');
+      fake.faults.on({ path: 'sys/unseal' }).respond(403, '');
       expect((await failure(rekey())).code).toBe('CLUSTER_MISMATCH');
     });
 
@@ -193,6 +201,31 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
     },
   );
 
+  it('rekeyCluster refuses if the cluster has reached Shamir and begun to leave it during the prompts', async () => {
+    const { prepare, rekey, elect, fake, shares, works, nodeOf } = site(flavor, 'transit');
+    async function* prompt() {
+      await prepare('node2');
+      elect('node2');
+      fake.restart('node3', { seal: { type: 'transit' } });
+      await unsealNode(nodeOf('node3').vault, shares, { migrate: true }).catch(() => {});
+      yield* shares;
+    }
+    expect((await failure(rekey({ shares: prompt() }))).code).toBe('CLUSTER_MISMATCH');
+    expect(await works(shares)).toBe(true);
+  });
+
+  it('the rerun of a finished rekey reports the new shares during a migration', async () => {
+    const { prepare, rekey } = site(flavor);
+    let stored: ClusterKeys | undefined;
+    const save = async (keys: ClusterKeys) => {
+      stored = keys;
+    };
+    const keyStore = { name: 'memory', prepare: async () => {}, load: async () => stored, save };
+    await rekey({ keyStore });
+    await prepare('node2', stored?.keys);
+    expect((await rekey({ keyStore })).valid).toBe('new');
+  });
+
   describe('rekeyCluster replaces the shares', () => {
     it.each(['shamir', 'transit'] as const)('after the step-down of a migration from %s', async from => {
       const { prepare, rekey, elect, works, created } = site(flavor, from);
@@ -289,6 +322,17 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
     });
   });
 
+  it("restoreSnapshot undoes the restore of another seal's snapshot", async () => {
+    const { snapshot, vault, works, shares, migrate } = site(flavor);
+    const ofShamir = await snapshot();
+    await migrate();
+    const own = await snapshot();
+    await restoreSnapshot(vault, ofShamir, { force: true });
+    expect((await failure(vault.sys.sealStatus())).message).toContain('does not match');
+    await restoreSnapshot(vault, own, { force: true });
+    expect(await works(shares)).toBe(true);
+  });
+
   it('a backup, a root token, a rehearsal and a rotation go on during a migration from Shamir', async () => {
     const { snapshot, prepare, vault, shares, works } = site(flavor);
     await prepare('node2');
@@ -374,10 +418,59 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       const { run, works, shares, migrate, created } = await electedEarly();
       const { code, message } = await failure(run);
       expect(code).toBe('SHARES_REJECTED');
-      expect(message).toContain('are now shares[3], shares[4], shares[5],');
+      expect(message).toContain('are now shares[3], shares[4], shares[5].');
       expect(message).not.toContain('unfinished');
       expect(await works(shares)).toBe(true);
       expect((await failure(migrate({ shares: created }))).message).toContain('the shares from before that');
+    });
+
+    it('throws if it is elected before its restart', async () => {
+      const { prepare, migrate, created, elect, works, shares } = await missed('node2');
+      await prepare('node2');
+      const onProgress = ({ step }: { step: string }) => step === 'shares-proven' && elect('node2');
+      const { message } = await failure(migrate({ shares: created }, { onProgress }));
+      expect(message).toMatch(/no longer work.*the shares from before that are valid again/);
+      expect(await works(shares)).toBe(true);
+    });
+
+    it('leaves a key that works again once it is split with the threshold of that rekey', async () => {
+      const { prepare, elect, vault, shares } = await missed('node2', {
+        secret_shares: 5,
+        secret_threshold: 4,
+      });
+      await prepare('node2');
+      elect('node2');
+      await expect(rehearseShares(vault, shares)).rejects.toThrow();
+      const again = split(combine(shares.map(parseShare)), { shares: 5, threshold: 4 });
+      expect(
+        (
+          await rehearseShares(
+            vault,
+            again.map(share => formatShare(share, 'hex')),
+          )
+        ).proven,
+      ).toHaveLength(5);
+    });
+
+    it('throws if "restart" skips it, and it is elected', async () => {
+      const made = await missed('node2');
+      await made.prepare('node2');
+      const restart = ({ id }: { id: string }) => void (id === 'node2' || made.configure(id));
+      const run = made.migrate({ shares: made.created, restart }, {}, electing(made, 'node2'));
+      expect((await failure(run)).message).toContain('no longer work');
+    });
+
+    it('throws if it is elected during the rollback', async () => {
+      const { prepare, migrate, created, elect, shares, fake } = await missed('node2');
+      await prepare('node2');
+      const onProgress = ({ step }: { step: string }) => step === 'shares-proven' && elect('node2');
+      const restart: SealMigrationPlan['restart'] = ({ id }, { keepPreviousSeal }) =>
+        fake.restart(id, {
+          seal: { type: 'shamir' },
+          previousSeal: keepPreviousSeal ? { type: 'transit' } : undefined,
+        });
+      const plan = { from: 'transit', to: 'shamir', shares: [...created, ...shares], restart };
+      expect((await failure(migrate(plan, { onProgress }))).message).toContain('are now shares[3],');
     });
 
     it('says in its next steps that the token may not verify the recovery keys', async () => {
@@ -403,6 +496,35 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       expect(made.restarts.slice(0, 3)).toEqual(['node2', 'node3', 'node1']);
     });
 
+    it('restarts each standby once before the step-down if the shares are an iterable', async () => {
+      const { migrate, shares, restarts } = site(flavor);
+      async function* prompt() {
+        yield* shares;
+      }
+      await migrate({ shares: prompt() });
+      expect(restarts.slice(0, 3)).toEqual(['node2', 'node3', 'node1']);
+    });
+
+    it('restarts each standby once before the step-down if "restart" unseals it too', async () => {
+      const { migrate, prepare, configure, fake } = site(flavor);
+      const ids: string[] = [];
+      const restart = ({ id }: { id: string }) => {
+        ids.push(id);
+        return fake.leader()?.id === 'node1' ? prepare(id) : configure(id);
+      };
+      await migrate({ restart });
+      expect(ids.slice(0, 3)).toEqual(['node2', 'node3', 'node1']);
+    });
+
+    it('unseals two standbys first, without which the leader is about to lose its quorum', async () => {
+      const { configure, migrate } = site(flavor);
+      configure('node2');
+      configure('node3');
+      const steps: string[] = [];
+      await migrate({}, { onProgress: ({ step }: { step: string }) => steps.push(step) });
+      expect(steps.slice(0, 3)).toEqual(['unsealed', 'unsealed', 'shares-proven']);
+    });
+
     it('only unseals a standby that an earlier run has restarted', async () => {
       const { configure, migrate, restarts } = site(flavor);
       configure('node2');
@@ -425,4 +547,16 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       expect(await works(shares)).toBe(true);
     });
   });
+});
+
+it('restoreSnapshot refuses if a migration begins while holders enter shares for the audit check', async () => {
+  const device = (file_path: string) => ({ audit: [{ type: 'file', path: 'file', options: { file_path } }] });
+  const other = site('openbao-2.7', 'shamir', { seed: 2, ...device('/logs/audit.log') });
+  const { prepare, vault } = site('openbao-2.7', 'shamir', device('/logs/audit.log'));
+  async function* prompt() {
+    await prepare('node2');
+    yield* other.shares;
+  }
+  const restoring = restoreSnapshot(vault, await other.snapshot(), { force: true, shares: prompt() });
+  expect((await failure(restoring)).message).toContain('is pending');
 });
