@@ -245,7 +245,11 @@ function agedProject(id: FlavorId): TestProjectInlineConfiguration {
 }
 
 /** Each of these runs five clusters at once, which would make other tests miss their deadlines. */
-const historyTests = ['test/e2e/long/histories.test.ts', 'test/e2e/long/model-histories.test.ts'];
+const historyTests = [
+  'test/e2e/long/histories.test.ts',
+  'test/e2e/long/model-histories.test.ts',
+  'test/e2e/long/half-done.test.ts',
+];
 
 function historiesProject(id: FlavorId): TestProjectInlineConfiguration {
   return {
@@ -289,6 +293,7 @@ function interopProject(): TestProjectInlineConfiguration {
 const slowInCi = [
   'test/{package,compat/contract,compat/stored,model/credentials/comparison,servers/vitest}/**/*.slow.ts',
   'test/{compat/public-api,contract/result-types/planted,e2e/failover/fake,model/cluster/fixed-seeds}.slow.ts',
+  'test/model/cluster/half-done/fixed-seeds.slow.ts',
 ];
 
 /** Tests that need no server but much CPU time: many seeded runs, large inputs, compilers and complete programs. */

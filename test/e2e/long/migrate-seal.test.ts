@@ -55,8 +55,12 @@ describeOnServers('migrateSeal on three nodes', flavor => {
     }
   }
 
-  /** Aborts a run after each of its restarts, until one gets past the migration itself. The last run is not aborted. */
+  /**
+   * Aborts a run after each of its restarts, until one gets past the migration itself. The last run is not aborted, nor
+   * is the restart of a standby whose key an earlier run has left unknown.
+   */
   async function migrateInPieces(fullPlan: SealMigrationPlan): Promise<void> {
+    const restarted = new Set<string>();
     let runs = 0;
     for (let migrated = false; !migrated; runs++) {
       const stop = new AbortController();
@@ -67,7 +71,8 @@ describeOnServers('migrateSeal on three nodes', flavor => {
           async restart(node, how) {
             await fullPlan.restart(node, how);
             migrated = !how.keepPreviousSeal;
-            stop.abort();
+            if (migrated || fullPlan.from !== 'shamir' || !restarted.has(node.id)) stop.abort();
+            restarted.add(node.id);
           },
         },
         { signal: stop.signal },

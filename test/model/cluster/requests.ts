@@ -11,6 +11,7 @@ interface NodeResponse {
   readonly n?: number;
   readonly version?: string;
   readonly type?: string;
+  readonly migration?: boolean;
   readonly is_self?: boolean;
   readonly root_token?: string;
   readonly keys?: readonly string[];

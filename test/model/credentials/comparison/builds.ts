@@ -22,13 +22,18 @@ const entry = `
 
 /** Bundles the client from a commit, or else from the working tree. */
 export function buildClient(name: string, commit?: string): Build {
+  return { name, ...bundle<Omit<Build, 'name'>>(entry, commit) };
+}
+
+/** Bundles and loads a module whose imports are relative to the root of a commit, or else of the working tree. */
+export function bundle<Exports>(contents: string, commit?: string): Exports {
   const folder = mkdtempSync(join(tmpdir(), 'client-build-'));
   try {
     if (commit !== undefined) extract(commit, ['src', 'package.json', 'tsconfig.json'], folder);
     const outfile = join(folder, 'client.cjs');
-    const stdin = { contents: entry, resolveDir: commit === undefined ? root : folder };
+    const stdin = { contents, resolveDir: commit === undefined ? root : folder };
     buildSync({ stdin, outfile, bundle: true, platform: 'node', target: 'node20' });
-    return { name, ...createRequire(import.meta.url)(outfile) };
+    return createRequire(import.meta.url)(outfile);
   } finally {
     rmSync(folder, { recursive: true });
   }
