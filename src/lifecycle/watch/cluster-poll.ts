@@ -2,7 +2,7 @@ import { leaderAddressSteps } from '../../cluster/leader-address.ts';
 import { waitAtMost } from '../../core/wait.ts';
 import { warn } from '../../core/warn.ts';
 import type { PollResult } from './problem-finder.ts';
-import { StalledVoters } from './stalled-voters.ts';
+import { StalledMembers } from './stalled-members.ts';
 import type { WatchClusterOptions, WatchSettings } from './watch-options.ts';
 import { viewOf, type WatchedNode, type WatchedRoster } from './watched-node.ts';
 
@@ -25,7 +25,7 @@ export class ClusterPoll {
   readonly #lastCompletedPoll = new Map<WatchedNode, number>();
   #pollNumber = -1;
   #removed: readonly string[] = [];
-  readonly #stalledVoters = new StalledVoters();
+  readonly #stalledMembers = new StalledMembers();
   #stalled: readonly string[] = [];
   readonly #warnings = new Set<string>();
   #snapshot: { readonly ageMs?: number | undefined; readonly error?: unknown } | undefined;
@@ -65,7 +65,7 @@ export class ClusterPoll {
     const leader = this.#leader();
     const reports = this.#nodes.flatMap(node => node.take() ?? []);
     for (const { autopilot, roster } of reports) {
-      this.#stalled = this.#stalledVoters.record(autopilot, atMs);
+      this.#stalled = this.#stalledMembers.record(autopilot, atMs);
       if (roster !== undefined) this.#review(roster);
     }
     const snapshotAgeMs = this.#snapshot?.ageMs;
@@ -78,6 +78,7 @@ export class ClusterPoll {
         snapshotAgeMs,
       },
       stalled: this.#stalled,
+      joining: this.#stalledMembers.joining,
       pollNumber: this.#pollNumber,
       lastCompletePoll: this.#nodes
         .filter(node => node.view?.state !== 'unreachable')

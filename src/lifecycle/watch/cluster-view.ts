@@ -1,3 +1,4 @@
+import { awaitsPromotion } from '../../cluster/awaits-promotion.ts';
 import type { AutopilotState } from '../../raft/routes.ts';
 
 /** The state of one node at one poll. */
@@ -79,13 +80,15 @@ export type Findings = ReadonlyMap<string, ClusterEvent>;
  * If the poll did not read a value, such as the autopilot state or a clock, the conditions that depend on it
  * are carried over.
  *
- * @param stalled - The IDs of the voters that get no raft entries.
+ * @param stalled - The IDs of the members that get no raft entries.
+ * @param joining - The IDs of the non-voters that have just joined, and are expected to be behind.
  */
 export function compareViews(
   before: { readonly view: ClusterView | undefined; readonly findings: Findings },
   now: ClusterView,
   limits: WatchLimits,
   stalled: readonly string[] = [],
+  joining: readonly string[] = [],
 ): { readonly events: readonly ClusterEvent[]; readonly findings: Findings } {
   const events: ClusterEvent[] = [];
   const findings = new Map<string, ClusterEvent>();
@@ -131,7 +134,7 @@ export function compareViews(
   if (now.autopilot === undefined) {
     for (const prefix of ['voter-lost ', 'lag ', 'quorum-at-risk']) keep(prefix);
   } else {
-    compareAutopilot(before.findings, now.autopilot, stalled, limits, hold, events);
+    compareAutopilot(before.findings, now.autopilot, stalled, joining, limits, hold, events);
   }
   return { events, findings };
 }
@@ -140,6 +143,7 @@ function compareAutopilot(
   before: Findings,
   state: AutopilotState,
   stalled: readonly string[],
+  joining: readonly string[],
   limits: WatchLimits,
   hold: (name: string, event: ClusterEvent | undefined) => void,
   events: ClusterEvent[],
@@ -148,17 +152,22 @@ function compareAutopilot(
     (most, server) => Math.max(most, Number(server.last_index)),
     0,
   );
-  for (const id of state.voters) {
+  for (const id of new Set([...state.voters, ...Object.keys(state.servers)])) {
+    if (awaitsPromotion(state, id)) continue;
     const server = state.servers[id];
-    if (server?.healthy !== true) hold(`voter-lost ${id}`, { type: 'voter-lost', id });
-    else if (before.has(`voter-lost ${id}`)) events.push({ type: 'voter-back', id });
+    if (state.voters.includes(id)) {
+      if (server?.healthy !== true) hold(`voter-lost ${id}`, { type: 'voter-lost', id });
+      else if (before.has(`voter-lost ${id}`)) events.push({ type: 'voter-back', id });
+    }
     // A server that has not reported to this leader yet has index 0.
     const entries =
       server === undefined || Number(server.last_index) === 0 ? 0 : newest - Number(server.last_index);
     const isStalled = stalled.includes(id) && Number.isFinite(Number(limits.lagEntries));
-    if (isStalled || entries > limits.lagEntries) hold(`lag ${id}`, { type: 'lag', id, entries });
+    if (isStalled || (entries > limits.lagEntries && !joining.includes(id)))
+      hold(`lag ${id}`, { type: 'lag', id, entries });
   }
-  const failuresTolerated = Math.max(0, state.failure_tolerance - stalled.length);
+  const stalledVoters = stalled.filter(id => state.voters.includes(id));
+  const failuresTolerated = Math.max(0, state.failure_tolerance - stalledVoters.length);
   if (failuresTolerated < 1) hold('quorum-at-risk', { type: 'quorum-at-risk', failuresTolerated });
   else if (before.has('quorum-at-risk')) events.push({ type: 'quorum-safe', failuresTolerated });
 }

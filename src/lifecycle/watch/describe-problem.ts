@@ -47,7 +47,9 @@ export function describeProblem(problem: WatchProblem): string {
     case 'quorum-at-risk':
       return 'the cluster stops if one more voter fails';
     case 'lag':
-      return `${problem.id} is ${problem.entries} raft entries behind`;
+      return problem.entries === 0
+        ? `${problem.id} reports no raft index to the leader`
+        : `${problem.id} is ${problem.entries} raft entries behind`;
     case 'version-skew':
       return `the nodes run different versions: ${problem.versions.join(', ')}`;
     case 'clock-skew':

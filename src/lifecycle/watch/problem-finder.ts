@@ -15,8 +15,10 @@ import type { WatchedNode } from './watched-node.ts';
 /** The latest responses of all nodes. The response of a slow node can be from an earlier poll. */
 export interface PollResult {
   readonly view: ClusterView;
-  /** The IDs of the voters that autopilot calls healthy, although they get no raft entries. */
+  /** The IDs of the members that get no raft entries, except for voters that autopilot calls unhealthy. */
   readonly stalled: readonly string[];
+  /** The IDs of the non-voters that have just joined, and are expected to be behind. */
+  readonly joining: readonly string[];
   readonly pollNumber: number;
   /**
    * The latest poll that every node has responded to, not counting nodes that are known to be unreachable.
@@ -56,6 +58,7 @@ export class ProblemFinder {
       view,
       this.#limits,
       result.stalled,
+      result.joining,
     ).findings;
     if (!this.#findings.has('two-clusters'))
       this.#clusterId = nodes.find(node => node.clusterId)?.clusterId ?? null;
