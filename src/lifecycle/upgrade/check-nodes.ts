@@ -3,7 +3,8 @@ import { expectRaftStorage } from '../../cluster/expect-raft.ts';
 import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode, type NodeState } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed, needsShares, pollNodes } from '../../cluster/poll-nodes.ts';
-import { sealTypeOf } from '../../cluster/seal-type.ts';
+import { isSameSeal, sealTypeOf } from '../../cluster/seal-type.ts';
+import { describeOldSeal } from '../../cluster/unfinished-migration.ts';
 import { changesBetween, unknownBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
@@ -20,7 +21,7 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   const nodes = await pollNodes(
     run,
     () => readNodes(run),
-    seen => seen.every(node => isUnsealed(node) || needsShares(node)),
+    seen => seen.every(node => isUnsealed(node) || needsShares(node)) && isSealKnown(seen),
     graceMs,
   );
   const statuses = nodes.flatMap(({ status }) => status ?? []);
@@ -40,7 +41,31 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   expectRaftStorage(nodes, where, 'Back that storage up with its own tools, and restart the nodes yourself');
   const hasNamespaces =
     product === 'openbao' ? compareVersions(oldest.version, '2.3.0') >= 0 : health.enterprise === true;
-  return { nodes, product, hasNamespaces, oldest, health, changes };
+  const leader = nodes.find(({ active }) => active)?.status;
+  const oldSeals = new Map<string, string>();
+  for (const node of nodes) {
+    const oldSeal = describeOldSeal(node.address, node.status, leader);
+    if (oldSeal !== undefined) oldSeals.set(node.address, oldSeal);
+  }
+  const { type, recovery_seal } = (oldSeals.has(address) && leader) || oldest;
+  return {
+    nodes,
+    product,
+    hasNamespaces,
+    oldest: { ...oldest, type, recovery_seal },
+    oldSeals,
+    health,
+    changes,
+  };
+}
+
+/** If the nodes differ, only the leader shows which seal the cluster has. */
+function isSealKnown(nodes: readonly NodeState[]): boolean {
+  const statuses = nodes.flatMap(({ status }) => status ?? []);
+  return (
+    nodes.some(({ active }) => active) ||
+    statuses.every(one => statuses.every(other => isSameSeal(one, other)))
+  );
 }
 
 export function isUpgraded({ plan: { to } }: UpgradeRun, { status }: NodeState): boolean {

@@ -1,20 +1,22 @@
-import { describeNode } from '../../cluster/node-state.ts';
+import { describeNode, type NodeState } from '../../cluster/node-state.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
+import { oldSealAdvice } from '../../cluster/unfinished-migration.ts';
 import { changesBetween, notesBetween, type VersionChange } from '../../cluster/version-changes.ts';
 import { abbreviate } from './check-lockouts.ts';
-import type { PreparedUpgrade } from './preflight-types.ts';
+import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount } from './read-mounts.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 import { isEnterprise } from './versions.ts';
 
 export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] {
-  const { wrongShares, mounts, product, backup, oldest } = prepared;
+  const { wrongShares, mounts, product, backup, oldest, members, pending } = prepared;
   // After an interruption, only the backup may still have the old version.
   const from = backup?.version ?? oldest.version;
   const to = run.plan.to ?? from;
   const changes = changesBetween(product, from, to);
   return [
     ...prepared.addressSteps,
+    ...oldSealSteps(prepared, run.planOnly ? members : members.filter(member => !pending.includes(member))),
     ...prepared.lockouts,
     ...mounts
       .filter(isPluginMissing)
@@ -29,6 +31,12 @@ export function nextSteps(run: UpgradeRun, prepared: PreparedUpgrade): string[] 
     ...warnings(prepared, from, to),
     ...(run.planOnly ? beforeRun(run, prepared) : afterRun(run, prepared, changes)),
   ];
+}
+
+export function oldSealSteps({ oldSeals }: CheckedNodes, nodes: readonly NodeState[]): string[] {
+  return nodes.flatMap(({ address }) =>
+    oldSeals.has(address) ? `${oldSeals.get(address)}. ${oldSealAdvice}` : [],
+  );
 }
 
 function* warnings({ product, mounts }: PreparedUpgrade, from: string, to: string): Generator<string> {

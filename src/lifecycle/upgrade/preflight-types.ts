@@ -12,10 +12,12 @@ export interface CheckedNodes {
   readonly nodes: readonly NodeState[];
   readonly product: Product;
   readonly hasNamespaces: boolean;
-  /** The status of the node with the oldest version. */
+  /** The status of the node with the oldest version, with the seal that every node must have after its restart. */
   readonly oldest: SealStatus;
   /** The health of that node. */
   readonly health: Health;
+  /** Describes each node that a migration has left on the old seal, by address. */
+  readonly oldSeals: ReadonlyMap<string, string>;
   readonly changes: readonly VersionChange[];
 }
 

@@ -17,6 +17,7 @@ import { checkLockouts } from './check-lockouts.ts';
 import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { checkSeal } from './check-seal.ts';
 import { identifyMembers } from './identify-members.ts';
+import { oldSealSteps } from './next-steps.ts';
 import type { CheckedNodes, PreparedUpgrade } from './preflight-types.ts';
 import { isPluginMissing, type Mount, readMounts } from './read-mounts.ts';
 import { findLeadership } from './rollback.ts';
@@ -57,7 +58,8 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   );
   const lockouts = await checkLockouts(run, checked, mounts, adminEntityId);
   // The report of a real run comes too late to stop it.
-  for (const text of run.planOnly ? [] : [...lockouts, ...addressSteps]) warn(`${where}: ${text}`, 'SERVER');
+  const risks = [...lockouts, ...addressSteps, ...oldSealSteps(checked, members)];
+  for (const text of run.planOnly ? [] : risks) warn(`${where}: ${text}`, 'SERVER');
   const leader = await verifyMembers(run, members.filter(isUnsealed));
   if (needsSealCheck(run, checked, pending)) await checkSeal(run, leader, pending);
   const wrongShares = pending.length > 0 ? await verifyShares(run) : [];
