@@ -1,10 +1,10 @@
 import { isNoMember } from '../../cluster/membership.ts';
-import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import { belongIn } from '../../core/options/table.ts';
+import { availabilityProblems } from '../survey/availability.ts';
 import { wrongAddressSteps } from '../survey/scope.ts';
-import { cannotLead, isUnsealed } from '../survey/survey-node.ts';
+import { cannotLead, isUnsealed, sealOf } from '../survey/survey-node.ts';
 import type { ClusterSurvey } from '../survey/types/survey.ts';
 import { planFindShares, planFromSurvivors, planWithoutSurvivors } from './recover-without-quorum.ts';
 import {
@@ -21,12 +21,13 @@ import {
   situationOf,
   situationOptions,
 } from './recovery-situation.ts';
-import { type Situation, unsealStep } from './unseal-steps.ts';
+import { type Situation, sealedStep, unsealStep } from './unseal-steps.ts';
+import { withOutages, withRisks } from './with-findings.ts';
 
 /**
  * Plans the disaster recovery of a cluster from a survey, and chooses the least invasive action that can
  * restore service. It sends no requests and changes nothing. A node counts as lost only if `lost` names it.
- * Use `renderRunbook` to format the plan.
+ * Use `renderRunbook` to format the plan. Even the action `nothing` has steps if the cluster is at risk.
  *
  * @throws {@link InvalidInputError} if `lost` names an unknown or a running node, or if the plan needs a
  *   node's id and neither `survey` nor `earlier` has it.
@@ -65,21 +66,13 @@ export function planRecovery(
     return leastInvasivePlan(readOptions('planRecovery', known, situationOptions));
   }
   const situation = situationOf(known, readOptions('planRecovery', options, recoveryOptions));
+  const problems = availabilityProblems(known);
   try {
-    const planned = withUnclearNodes(
-      withUnfitNodes(leastInvasivePlan(situation), known, situation),
-      known,
-      situation,
-    );
-    return {
-      ...planned,
-      steps: [
-        ...nonMemberSteps(planned, known),
-        ...planned.steps,
-        ...silentMemberSteps(planned, known),
-        ...wrongAddressSteps(known),
-      ],
-    };
+    let planned = withUnclearNodes(leastInvasivePlan(situation), known, situation);
+    planned = withEmptyNodes(planned, known, situation);
+    planned = withUnfitNodes(withRisks(planned, problems, situation), known, situation);
+    const steps = [...nonMemberSteps(planned, known), ...planned.steps, ...wrongAddressSteps(known)];
+    return withOutages({ ...planned, steps }, problems, leaderWithQuorum(situation));
   } catch (error) {
     // Only peers.json needs a cluster address, and it is never guessed.
     if (!(error instanceof InvalidInputError) || situation.nodes.every(node => node.clusterAddress))
@@ -110,23 +103,29 @@ function nonMemberSteps({ action, on }: RecoveryPlan, { nodes, members }: Cluste
     );
 }
 
-/** Autopilot also calls a member unhealthy while it catches up, or after an election, but has heard from it then. */
-function silentMemberSteps({ action }: RecoveryPlan, { autopilot }: ClusterSurvey): string[] {
-  if (action !== 'nothing') return [];
-  return Object.values(autopilot?.value?.servers ?? {})
-    .filter(({ healthy, last_contact }) => !healthy && durationMs(last_contact, 'last_contact') > 10_000)
-    .map(
-      ({ id, address, last_contact }) =>
-        `the leader has not heard from ${id} for ${last_contact}. Unless that was only just unsealed, check that it runs, and that the nodes reach each other's cluster ports, its own at ${address}`,
-    );
+/** A wiped node does not know its ID, so it may be a member that seems to be down. It may also be a spare. */
+function withEmptyNodes(planned: RecoveryPlan, survey: ClusterSurvey, { nodes }: Situation): RecoveryPlan {
+  const empty = nodes.filter(({ state, id, address }) => state === 'uninitialized' && id === address);
+  const down = nodes.filter(({ state }) => state === 'unreachable');
+  const silent = survey.nodes.filter(({ state }) => state === 'unreachable' || state === 'unclear');
+  // Each member that is down is accounted for if as many addresses do not respond.
+  if (planned.action !== 'restart' || empty.length === 0 || down.length <= silent.length) return planned;
+  const missing = down.filter(({ id }) => silent.every(node => node.id !== id));
+  const [addresses, ids] = [names(empty), missing.map(({ id }) => id).join(' or ')];
+  return {
+    ...planned,
+    reason: `${addresses} is running but empty, and may be ${ids}, which the cluster still lists`,
+    steps: [
+      `check the node_id in the configuration of ${addresses}. If it is ${ids}, that member has lost its data: skip its steps below. Put its data directory back, or else plan again with it as "lost"`,
+      ...planned.steps,
+    ],
+  };
 }
 
 /** An unsealed node that cannot lead needs a restart, but any other action comes first. */
 function withUnfitNodes(planned: RecoveryPlan, survey: ClusterSurvey, situation: Situation): RecoveryPlan {
   const unfit = survey.nodes.filter(cannotLead);
-  if (unfit.length === 0) return planned;
-  const problems = unfit.map(({ problem }) => problem as string);
-  if (planned.action !== 'nothing') return { ...planned, steps: [...planned.steps, ...problems] };
+  if (unfit.length === 0 || planned.action !== 'nothing') return planned;
   const ids = unfit.map(({ id, address }) => id ?? address);
   const restarts = ids.flatMap(id => [
     `fix what the log of ${id} names, and restart it while all other nodes run`,
@@ -140,9 +139,9 @@ function withUnfitNodes(planned: RecoveryPlan, survey: ClusterSurvey, situation:
       action: 'find-shares',
       on: ids,
       reason,
-      steps: [...problems, 'find the key shares before you restart a node, and plan again'],
+      steps: [...planned.steps, 'find the key shares before you restart a node, and plan again'],
     };
-  return { ...planned, action: 'restart', on: ids, reason, steps: [...problems, ...restarts] };
+  return { ...planned, action: 'restart', on: ids, reason, steps: [...planned.steps, ...restarts] };
 }
 
 /** A node that cannot be queried, as with an untrusted certificate, may be healthy. A restart would seal it. */
@@ -154,7 +153,9 @@ function withUnclearNodes(
   const lost = nodes.filter(({ state }) => state === 'lost').map(({ address }) => address);
   const unclear = survey.nodes.filter(({ state, address }) => state === 'unclear' && !lost.includes(address));
   if (unclear.length === 0) return planned;
-  const steps = unclear.map(
+  // The audit has the step for a node that fails because of a seal migration.
+  const unexplained = unclear.filter(node => !sealOf(node, survey.nodes).value?.migration);
+  const steps = unexplained.map(
     ({ address, problem }) => `${address} may be running; fix this failure and plan again: ${problem}`,
   );
   const isAnyDown = nodes.filter(({ state }) => state === 'unreachable').length > unclear.length;
@@ -165,31 +166,51 @@ function withUnclearNodes(
   if (!areOnlyProblem) return { ...planned, steps: [...steps, ...planned.steps] };
   return {
     ...planned,
+    action: unexplained.length === 0 ? 'wait' : planned.action,
     reason: `the state of ${unclear.map(({ address }) => address).join(', ')} is unknown`,
     steps,
   };
 }
 
+/** These nodes may never have been voters. That only becomes clear once the others are unsealed. */
+function isNonMember({ state }: TroubledNode): boolean {
+  return state === 'removed' || state === 'uninitialized';
+}
+
+function votersOf({ nodes }: Situation): { readonly voters: TroubledNode[]; readonly quorum: number } {
+  const voters = nodes.filter(node => node.voter !== false && !isNonMember(node));
+  return { voters, quorum: Math.floor(voters.length / 2) + 1 };
+}
+
+function clusterIdsOf({ nodes }: Situation): string[] {
+  return [...new Set(nodes.flatMap(node => node.clusterId ?? []))];
+}
+
+/** Returns the active node, if the nodes are one cluster and enough of its voters are unsealed. */
+function leaderWithQuorum(situation: Situation): TroubledNode | undefined {
+  const { voters, quorum } = votersOf(situation);
+  const unsealed = voters.filter(({ state }) => state === 'active' || state === 'standby');
+  if (clusterIdsOf(situation).length > 1 || unsealed.length < quorum) return undefined;
+  return situation.nodes.find(({ state }) => state === 'active');
+}
+
 function leastInvasivePlan(situation: Situation): RecoveryPlan {
   const { nodes, sharesAtHand = true } = situation;
-  // These nodes may never have been voters. That only becomes clear once the others are unsealed.
-  const nonMembers = nodes.filter(({ state }) => state === 'removed' || state === 'uninitialized');
-  const voters = nodes.filter(node => node.voter !== false && !nonMembers.includes(node));
+  const { voters, quorum } = votersOf(situation);
   if (nodes.length === 0) throw new InvalidInputError('nodes', 'must name at least one node');
-  const quorum = Math.floor(voters.length / 2) + 1;
   const inState = (...states: TroubledNode['state'][]): TroubledNode[] =>
     nodes.filter(node => states.includes(node.state));
   const votersIn = (...states: TroubledNode['state'][]): TroubledNode[] =>
     voters.filter(node => states.includes(node.state));
 
-  const clusterIds = [...new Set(nodes.flatMap(node => node.clusterId ?? []))];
+  const clusterIds = clusterIdsOf(situation);
   if (clusterIds.length > 1) return separateClusters(nodes, clusterIds);
   if (nodes.every(node => node.state === 'uninitialized' || node.state === 'lost'))
     return planWithoutSurvivors(situation);
 
   const unsealed = votersIn('active', 'standby');
-  const leader = inState('active')[0];
-  if (leader !== undefined && unsealed.length >= quorum) return planWithLeader(situation, leader);
+  const leader = leaderWithQuorum(situation);
+  if (leader !== undefined) return planWithLeader(situation, leader);
   if (unsealed.length >= quorum) {
     return plan(
       'wait',
@@ -197,7 +218,7 @@ function leastInvasivePlan(situation: Situation): RecoveryPlan {
       `${unsealed.length} of ${voters.length} voters are unsealed and ${quorum} are enough; an election takes up to half a minute`,
       [
         `wait 30 s and check again; if there is still no leader, read the server log of ${names(unsealed)}: only the log says which of these causes it is`,
-        ...causesOfNoLeader(unsealed, nonMembers, nodes),
+        ...causesOfNoLeader(unsealed, nodes.filter(isNonMember), nodes),
       ],
     );
   }
@@ -208,7 +229,7 @@ function leastInvasivePlan(situation: Situation): RecoveryPlan {
       'unseal',
       sealed,
       `${unsealed.length} of ${voters.length} voters are unsealed, ${quorum} are needed, and ${sealed.length} are only sealed`,
-      sealed.map(node => unsealStep(situation, withLocation(node, `at ${node.address}`), 'sealed')),
+      sealed.map(node => sealedStep(situation, node, withLocation(node, `at ${node.address}`))),
     );
   }
   const unreachable = votersIn('unreachable');
@@ -221,7 +242,7 @@ function leastInvasivePlan(situation: Situation): RecoveryPlan {
         ...unreachable.map(
           node => `start ${withLocation(node, `(${node.address})`)}, or fix the network to it`,
         ),
-        ...sealed.map(node => unsealStep(situation, node.id, 'sealed')),
+        ...sealed.map(node => sealedStep(situation, node, node.id)),
         ...unreachable.map(node => unsealStep(situation, node.id, 'started')),
       ],
     );
@@ -282,7 +303,7 @@ function planWithLeader(situation: Situation, leader: TroubledNode): RecoveryPla
       'unseal',
       sealed,
       `${leader.id} leads; ${names(sealed)} only need to be unsealed`,
-      sealed.map(node => unsealStep(situation, withLocation(node, `at ${node.address}`), 'sealed')),
+      sealed.map(node => sealedStep(situation, node, withLocation(node, `at ${node.address}`))),
     );
   }
   const unreachable = inState('unreachable');

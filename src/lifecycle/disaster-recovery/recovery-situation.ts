@@ -67,6 +67,7 @@ export function situationOf(survey: ClusterSurvey, options: RecoveryOptions): Si
     snapshot,
     sharesAtHand: autoUnseal || sharesAtHand,
     autoUnseal,
+    migrating: survey.nodes.flatMap(({ address, seal }) => (seal.value?.migration ? address : [])),
   };
 }
 

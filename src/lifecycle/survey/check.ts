@@ -10,6 +10,11 @@ interface CheckOf<Needs, View> {
   readonly title: string;
   /** What an operator must do about a failure, before or instead of running the suggested command. */
   readonly advice?: string;
+  /**
+   * Marks a check of availability, whose failures become steps of `planRecovery`. In an `outage`, the leader serves no
+   * requests. At `risk`, it still does.
+   */
+  readonly impact?: 'outage' | 'risk';
   run(view: View): void;
 }
 

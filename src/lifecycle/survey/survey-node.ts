@@ -3,12 +3,14 @@ import { describeMissedRotation, hasMissedRotation } from '../../cluster/missed-
 import { isOwnFailure } from '../../cluster/node-failure.ts';
 import { describeUnfinishedSetup, hasFailedSetup } from '../../cluster/standby-setup.ts';
 import { describeUnfit } from '../../cluster/unfit-standbys.ts';
+import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import { isTlsFailure } from '../../http/transport.ts';
+import { type NodeSeal, sealFromError } from '../../seal/node-seal.ts';
 import { type Health, readHealth } from '../../sys/health.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import { nodeCertificate } from './node-certificate.ts';
-import { notAsked, type Unseen } from './seen.ts';
+import { notAsked, type Seen, type Unseen } from './seen.ts';
 import type { SurveyReader } from './survey-reader.ts';
 import type { SurveyedNode } from './types/survey.ts';
 
@@ -127,6 +129,17 @@ export async function surveyPosition(
 /** Returns whether a node is unsealed, but has shown that it cannot take over from the leader. */
 export function cannotLead({ state, problem }: SurveyedNode): boolean {
   return state === 'standby' && problem !== undefined;
+}
+
+/**
+ * Returns a node's seal. In a migration, a standby can respond with an error that names its seal, in place of its status.
+ * So does every node after the restore of another seal's snapshot, but then no node is known to be active.
+ */
+export function sealOf({ seal }: SurveyedNode, nodes: readonly SurveyedNode[]): Seen<NodeSeal> {
+  if (seal.unseen?.code !== 'SERVER_ERROR' || !nodes.some(node => node.state === 'active' && node.seal.value))
+    return seal;
+  const value = sealFromError(new VaultError(seal.unseen.code, seal.unseen.reason));
+  return value === undefined ? seal : { value };
 }
 
 export function isUnsealed({ state }: Pick<SurveyedNode, 'state'>): boolean {

@@ -12,6 +12,13 @@ export interface Failure {
   /** A precondition that an operator must verify. If it is set, the command is printed as a comment. */
   readonly onlyIf?: string | undefined;
   readonly namespace?: string | undefined;
+  /**
+   * In a check of availability, the step of a recovery plan. Default: the evidence and the check's advice. It is `false`
+   * for a state that can be normal, as after an election, or that another step covers.
+   */
+  readonly step?: string | false | undefined;
+  /** The ID or address of a node. The plan omits the step if its action comes first because that node does not serve. */
+  readonly node?: string | undefined;
 }
 
 export const severities: readonly FindingSeverity[] = ['critical', 'high', 'medium', 'low', 'info'];
@@ -67,13 +74,15 @@ function fixLine(cli: string, { command, onlyIf, namespace }: Failure): string |
   return onlyIf === undefined ? line : `# Only if ${onlyIf}: ${line}`;
 }
 
-/**
- * Removes duplicates and escapes control characters, because names chosen by the server's users end up in
- * terminals.
- */
+/** Removes duplicates and escapes control characters. */
 export function printableLines(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts)].map(printable);
+}
+
+/** Escapes control characters, because names chosen by the server's users end up in terminals. */
+export function printable(text: string): string {
   const escapeCharacter = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
-  return [...new Set(texts)].map(text => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, escapeCharacter));
+  return text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, escapeCharacter);
 }
 
 function shellLine(cli: string, command: Command): string {

@@ -1,5 +1,6 @@
 import type { Check } from '../check.ts';
 import type { Inspection } from '../inspection.ts';
+import type { Seen } from '../seen.ts';
 import { type Failure, unusedName } from '../verdict.ts';
 
 const secretField =
@@ -124,8 +125,9 @@ export const auditChecks: readonly Check[] = [
     title: 'The leader serves audited requests',
     advice:
       "An audit device or the storage probably hangs or is full. Read the leader's log, and check its disks.",
+    impact: 'outage',
     run(view) {
-      const { auditDevices, members, autopilot, unseen } = view.survey;
+      const { auditDevices, members, autopilot, haNodes, unseen } = view.survey;
       const { leader } = view;
       // sys/leader is not audited, and is requested at the same time. If it fails too, the node or the
       // network is slow, and the audit devices are not to blame.
@@ -136,18 +138,20 @@ export const auditChecks: readonly Check[] = [
       // came from the client's own login.
       const probe = leader?.settings.value?.withoutToken.find(({ path }) => path === 'sys/metrics');
       const isLogin = code === 'TIMEOUT' && probe?.value === false;
-      if (
-        isResponsive &&
-        !isLogin &&
-        !members.value &&
-        !autopilot.value &&
-        (code === 'TIMEOUT' || code === 'SERVER_ERROR')
-      )
-        view.fail(`${leader.address} reports its status, but audited requests fail: ${reason}`);
-      else view.see(auditDevices);
+      // One request can fail by chance, while the others are denied or do not apply to the storage.
+      const haveFailed = hasFailed(auditDevices) && [members, autopilot, haNodes].some(hasFailed);
+      if (isResponsive && !isLogin && !members.value && !autopilot.value && haveFailed) {
+        const evidence = `${leader.address} reports its status, but audited requests fail: ${reason}`;
+        const step = `${evidence}. Read its log, and free a full disk, or start or unblock the receiver of the audit device. Do not restart the node, which would seal it. If other clients are served, check the survey's own login. Then plan again`;
+        view.fail(evidence, { step });
+      } else view.see(auditDevices);
     },
   },
 ];
+
+function hasFailed({ unseen }: Seen<unknown>): boolean {
+  return unseen?.code === 'TIMEOUT' || unseen?.code === 'SERVER_ERROR';
+}
 
 function discards({ target }: { readonly target: string }): boolean {
   return target === 'discard' || target === '/dev/null';

@@ -10,12 +10,18 @@ export const nodeChecks: readonly Check[] = [
     title: 'Every node is reachable and part of the cluster',
     advice:
       'Start the node if it is down, or fix the connection to it. planRecovery(survey) returns the steps.',
+    impact: 'risk',
     run(view) {
       for (const node of view.nodes) {
-        if (cannotLead(node)) view.fail(`${nameOf(node)} cannot lead: ${node.problem}`);
-        else if (node.cutOff) view.fail(`${nameOf(node)} cannot reach the leader`);
-        else if (!isUnsealed(node) && node.state !== 'sealed')
-          view.fail(`${nameOf(node)} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`);
+        const name = nameOf(node);
+        if (cannotLead(node)) view.fail(`${name} cannot lead: ${node.problem}`, { step: node.problem });
+        // A standby also reports this after an election. If it lasts, RFT-3 has the step.
+        else if (node.cutOff) view.fail(`${name} cannot reach the leader`, { step: false });
+        else if (!isUnsealed(node) && node.state !== 'sealed') {
+          const evidence = `${name} is ${node.state}${node.problem ? `: ${node.problem}` : ''}`;
+          const step = `${evidence}. Check that address, and whether its node is still a member`;
+          view.fail(evidence, { step, node: name });
+        }
       }
     },
   },

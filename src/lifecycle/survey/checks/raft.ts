@@ -1,4 +1,7 @@
+import { awaitsPromotion } from '../../../cluster/awaits-promotion.ts';
+import { isNoMember } from '../../../cluster/membership.ts';
 import { durationMs } from '../../../core/duration.ts';
+import type { AutopilotServer, AutopilotState } from '../../../raft/routes.ts';
 import type { Check } from '../check.ts';
 import { type Inspection, type NodesInspection, nameOf } from '../inspection.ts';
 import { hasPeers, hasRaftStorage, wrongAddressSteps } from '../scope.ts';
@@ -48,6 +51,7 @@ export const raftChecks: readonly Check[] = [
     severity: 'high',
     title: 'Every member is healthy, and the cluster tolerates a failure',
     advice: 'Do not restart a healthy node now. Recover the unhealthy ones, or add voters.',
+    impact: 'risk',
     run(view) {
       const state = view.see(view.survey.autopilot);
       if (state === null)
@@ -56,7 +60,8 @@ export const raftChecks: readonly Check[] = [
         );
       if (!state) return;
       let tolerance = state.failure_tolerance;
-      for (const { id, healthy, last_contact } of Object.values(state.servers)) {
+      for (const server of Object.values(state.servers)) {
+        const { id, healthy, last_contact } = server;
         // Autopilot takes a few seconds to notice a failure. A node that is down may have no ID, in which
         // case it could be any unmatched member.
         const node = view.surveyedNodes.find(one => one.id === id);
@@ -64,17 +69,22 @@ export const raftChecks: readonly Check[] = [
           one => !isUnsealed(one),
         );
         if (!healthy)
-          view.fail(`autopilot reports ${id} as unhealthy; the last contact was ${last_contact} ago`);
+          view.fail(`autopilot reports ${id} as unhealthy; the last contact was ${last_contact} ago`, {
+            step: unhealthyStep(view, state, server),
+            node: id,
+          });
         else if (down) view.unknown(`it is ${down.state}, and autopilot may not have noticed yet`, down);
         else if (node && cannotLead(node)) {
-          view.fail(`${id} cannot take over from the leader, although autopilot reports it as healthy`);
+          view.fail(`${id} cannot take over from the leader, although autopilot reports it as healthy`, {
+            step: false,
+          });
           if (state.voters.includes(id)) tolerance--;
         } else if (node?.lagEntries)
           view.caveat(
             `${id} is ${node.lagEntries} ${node.lagEntries === 1 ? 'entry' : 'entries'} behind. Only watchCluster shows whether it catches up`,
           );
       }
-      if (tolerance < 1) view.fail('the cluster stops if one more voter fails');
+      if (tolerance < 1) view.fail('the cluster stops if one more voter fails', { step: false });
       for (const step of wrongAddressSteps(view.survey)) view.manual(step);
     },
   },
@@ -136,6 +146,7 @@ export const raftChecks: readonly Check[] = [
     severity: 'medium',
     title: 'All nodes run one version and keep up',
     advice: 'Finish the upgrade. For a node that lags, check its disk and its network to the leader.',
+    impact: 'risk',
     run(view) {
       reportDifferences(view, 'runs', node => node.version);
       const maxLag = view.see(view.survey.autopilotConfiguration)?.max_trailing_logs;
@@ -144,7 +155,10 @@ export const raftChecks: readonly Check[] = [
       for (const node of view.nodes) {
         if (node.lagEntries === undefined) view.unknown('its lag is not known', node);
         else if (node.lagEntries > maxLag)
-          view.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`);
+          view.fail(`${nameOf(node)} is ${node.lagEntries} entries behind the leader`, {
+            step: lagStep(view, nameOf(node), node.lagEntries),
+            node: nameOf(node),
+          });
       }
     },
   },
@@ -155,10 +169,14 @@ export const raftChecks: readonly Check[] = [
     title: 'The nodes are one cluster with one leader',
     advice:
       'Check again in 30 s: an election looks like this. If it stays, stop the writes and follow planRecovery(survey).',
+    impact: 'risk',
     run(view) {
       reportDifferences(view, 'is in the cluster', node => node.clusterId);
       const active = view.nodes.filter(({ state }) => state === 'active');
-      if (active.length > 1) view.fail(`${active.map(nameOf).join(' and ')} each claim to be the leader`);
+      if (active.length > 1)
+        view.fail(`${active.map(nameOf).join(' and ')} each claim to be the leader`, {
+          step: splitBrainStep(view, active),
+        });
       if (view.nodes.length === 1) return;
       const leader = view.leader?.follows;
       for (const node of view.nodes)
@@ -166,10 +184,47 @@ export const raftChecks: readonly Check[] = [
         else if (node.state === 'standby' && leader && node.follows !== leader)
           view.fail(`${nameOf(node)} follows ${node.follows}, but the leader is ${leader}`, {
             severity: 'high',
+            step: false,
           });
     },
   },
 ];
+
+/** Autopilot also calls a member unhealthy after an election, but has heard from it then. */
+function unhealthyStep(
+  view: Inspection,
+  { servers, leader }: AutopilotState,
+  { id, address, last_contact, last_index }: AutopilotServer,
+): string | false {
+  if (durationMs(last_contact || 0, 'last_contact') > 10_000)
+    return `the leader has not heard from ${id} for ${last_contact}. Unless that was only just unsealed, check that it runs, and that the nodes reach each other's cluster ports, its own at ${address}`;
+  // RFT-6 has the step for a node that reports its lag. One that has not reported to this leader yet has index 0.
+  if (
+    Number(last_index) === 0 ||
+    view.surveyedNodes.some(node => node.id === id && node.lagEntries !== undefined)
+  )
+    return false;
+  const entries = Number(servers[leader]?.last_index) - Number(last_index);
+  return (
+    entries > Number(view.survey.autopilotConfiguration.value?.max_trailing_logs) &&
+    lagStep(view, id, entries)
+  );
+}
+
+function lagStep({ survey: { autopilot } }: Inspection, id: string, entries: number): string | false {
+  if (autopilot.value && awaitsPromotion(autopilot.value, id)) return false;
+  return `${id} is ${entries} entries behind the leader. Unless it has only just started, or this is a burst of writes, check its disk, its log and its network to the leader`;
+}
+
+/** A deposed leader claims to be active for a moment, but is a member. */
+function splitBrainStep(view: NodesInspection, active: readonly SurveyedNode[]): string | false {
+  const members = (view.survey.members.value ?? []).map(
+    ({ node_id }) => view.nodes.find(({ id }) => id === node_id)?.address,
+  );
+  const isOneCluster = new Set(active.map(({ clusterId }) => clusterId)).size === 1;
+  if (!isOneCluster || !active.some(({ address }) => isNoMember(address, members))) return false;
+  return `${active.map(nameOf).join(' and ')} each lead their own members. Stop the writes, take a snapshot of each, and stop the nodes whose data you give up`;
+}
 
 function voters(view: Inspection): number | undefined {
   return view.see(view.survey.members)?.filter(({ voter }) => voter).length;
@@ -185,6 +240,6 @@ function reportDifferences(
   for (const node of nodes) {
     if (part(node) === undefined)
       view.unknown(`the node is ${node.state}, and did not report this value`, node);
-    else if (differ) view.fail(`${nameOf(node)} ${verb} ${part(node)}`);
+    else if (differ) view.fail(`${nameOf(node)} ${verb} ${part(node)}`, { step: false });
   }
 }

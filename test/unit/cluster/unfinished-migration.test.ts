@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { describeOldSeal } from '../../../src/cluster/unfinished-migration.ts';
+import {
+  auditCluster,
+  planRecovery,
+  surveyCluster,
+  type UpgradeReport,
+  unsealCluster,
+  upgradeCluster,
+} from '../../../src/lifecycle/index.ts';
+import type { FakeSeal } from '../../../src/testing/cluster/kms.ts';
+import { failure } from '../../support/failure.ts';
+import { type UnsealedCluster, unsealedCluster } from '../../support/fake-cluster.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
+
+const shamir: FakeSeal = { type: 'shamir' };
+const transit: FakeSeal = { type: 'transit', key: 'unseal' };
+
+/** Migrates Vault by hand, and forgets to restart the former leader, node1. */
+async function leaveOldSeal(from: FakeSeal, to: FakeSeal): Promise<UnsealedCluster> {
+  const cluster = unsealedCluster({ flavor: 'vault-2.0', seal: from });
+  const { fake, nodeOf, shares } = cluster;
+  for (const id of ['node2', 'node3']) {
+    fake.restart(id, { seal: to, previousSeal: from });
+    for (const key of shares.slice(0, 3)) await nodeOf(id).vault.sys.unseal({ key, migrate: true });
+    fake.clock.advance('30s');
+  }
+  fake.stepDown();
+  fake.clock.advance('30s');
+  return cluster;
+}
+
+describe.each([
+  ['to auto-unseal', shamir, transit],
+  ['to Shamir', transit, shamir],
+])('if a migration %s has left the former leader on the old seal', (_, from, to) => {
+  const named = expect.stringContaining(`still has the seal "${from.type}"`);
+  const restartAll = ({ fake, vault, shares }: UnsealedCluster, planOnly = false): Promise<UpgradeReport> =>
+    upgradeCluster(
+      vault,
+      { restart: ({ id }) => fake.restart(id, { seal: to }), ...(to === shamir && { shares }) },
+      { planOnly, pauseMs: 0 },
+    );
+
+  it('the audit, the recovery plan, unsealCluster and the dry run of a rolling restart name it', async () => {
+    const cluster = await leaveOldSeal(from, to);
+    const survey = await surveyCluster(cluster.vault, { depth: 'status', timeoutMs: 60_000 });
+    expect(auditCluster(survey).find(({ id }) => id === 'SEAL-4')).toMatchObject({
+      result: 'fail',
+      evidence: [named],
+    });
+    expect(planRecovery(survey)).toMatchObject({ action: 'nothing', reason: named, steps: [named] });
+    expect((await unsealCluster(cluster.vault, cluster.shares)).nextSteps).toEqual([named]);
+    expect((await restartAll(cluster, true)).nextSteps).toContainEqual(named);
+  });
+
+  it('a rolling restart warns of it, and cures it with the new configuration', async () => {
+    const cluster = await leaveOldSeal(from, to);
+    const warnings = captureWarnings();
+    expect((await restartAll(cluster)).nextSteps).not.toContainEqual(named);
+    expect((await restartAll(cluster, true)).nextSteps).not.toContainEqual(named);
+    expect(warnings).toEqual([named]);
+  });
+});
+
+it('a rolling restart requires the shares of a cluster that was migrated to Shamir before it stops a node', async () => {
+  const { vault } = await leaveOldSeal(transit, shamir);
+  const restart = (): never => expect.unreachable();
+  expect(await failure(upgradeCluster(vault, { restart }))).toMatchObject({ code: 'INVALID_INPUT' });
+});
+
+it('the recovery plan advises no plain unseal of a node that is sealed in a migration, but of any other', async () => {
+  const { fake, vault } = unsealedCluster({ nodes: 5 });
+  fake.restart('node2', { seal: transit });
+  fake.restart('node3');
+  const { steps } = planRecovery(await surveyCluster(vault, { depth: 'status', timeoutMs: 60_000 }));
+  expect(steps.slice(0, 2)).toEqual([
+    expect.stringMatching(/^run migrateSeal/),
+    expect.stringMatching(/^unseal /),
+  ]);
+});
+
+it.each([
+  ['is sealed', { sealed: true }],
+  ['has the new seal before the leader', { migration: true }],
+  ['belongs to another cluster', { cluster_id: 'other' }],
+  ['reports the type of its recovery seal, as OpenBao 2.3 does', { recovery_seal: true }],
+])('a node with another seal type is not left on the old seal if it %s', (_, change) => {
+  const leader = { type: 'transit', recovery_seal: true, sealed: false, migration: false, cluster_id: 'one' };
+  const node = { ...leader, type: 'shamir', recovery_seal: false };
+  expect(describeOldSeal('node1', node, leader)).toContain('node1');
+  expect(describeOldSeal('node1', { ...node, ...change }, leader)).toBeUndefined();
+});
