@@ -9,7 +9,6 @@ import {
   removeNode,
   replaceNode,
   restoreSnapshot,
-  surveyCluster,
   unsealCluster,
   upgradeCluster,
   type WatchStatus,
@@ -44,22 +43,34 @@ export type CallName =
 
 const timeoutMs = 40_000;
 
+export const availabilityChecks: readonly string[] = [
+  'NODE-1',
+  'NODE-2',
+  'SEAL-4',
+  'RFT-3',
+  'RFT-6',
+  'RFT-7',
+  'AUD-8',
+];
+
 /** Drops the next steps that every run has. */
 const troubleIn = (steps: readonly string[]): string[] =>
   steps.filter(step =>
-    /raft address|its setup|whether the cluster.*: the check|wrong shares|is unsealed, but/.test(step),
+    /raft address|its setup|whether the cluster.*: the check|wrong shares|is unsealed, but|seal migration/.test(
+      step,
+    ),
   );
 
 const restartOf =
   (scene: Scene) =>
   async ({ id }: { readonly id: string }) => {
     scene.restarted.push(id);
-    await scene.bed.restart(id);
+    await scene.bed.restart(id, scene.newKmsKey === undefined ? undefined : { kmsKey: scene.newKmsKey });
   };
 
 async function rollingRestart(scene: Scene, planOnly: boolean): Promise<string[]> {
   const { vault, addresses, shape } = scene;
-  const shares = shape.kmsKey === undefined ? scene.shares : undefined;
+  const shares = (scene.newKmsKey ?? shape.kmsKey) === undefined ? scene.shares : undefined;
   const plan = { restart: restartOf(scene), shares, addresses };
   return troubleIn((await upgradeCluster(vault, plan, { planOnly, timeoutMs, pauseMs: 0 })).nextSteps);
 }
@@ -89,12 +100,12 @@ async function watch(scene: Scene): Promise<string[]> {
     for await (const _ of watchCluster(scene.bed.connect(scene.ids, clock), options));
   })();
   for (let turn = 0; turn < 50; turn++) {
-    if (!scene.isQuiet) await scene.write();
+    if (!scene.isQuiet && !scene.hasOutage) await scene.write();
     await scene.bed.passTime(500);
   }
   stop.abort();
   await watching.catch((error: unknown) => expect(error).toMatchObject({ code: 'ABORTED' }));
-  expect(last?.autopilot).toBeDefined();
+  expect(last?.autopilot === undefined).toBe(scene.hasOutage);
   return last?.problems.map(({ message }) => message) ?? [];
 }
 
@@ -108,18 +119,15 @@ export const calls: Readonly<Record<CallName, Call>> = {
     },
   },
   audit: {
-    async run({ vault }) {
-      const findings = auditCluster(await surveyCluster(vault, { timeoutMs }));
-      return findings.flatMap(({ id, result, evidence }) =>
-        ['NODE-1', 'NODE-2', 'RFT-3', 'SEAL-4'].includes(id) && (result === 'fail' || result === 'manual')
-          ? evidence
-          : [],
+    async run(scene) {
+      return auditCluster(await scene.survey()).flatMap(({ id, result, evidence }) =>
+        availabilityChecks.includes(id) && (result === 'fail' || result === 'manual') ? evidence : [],
       );
     },
   },
   planRecovery: {
-    async run({ vault }) {
-      const { action, reason, steps } = planRecovery(await surveyCluster(vault, { timeoutMs }));
+    async run(scene) {
+      const { action, reason, steps } = planRecovery(await scene.survey());
       return action === 'nothing' ? steps : [reason, ...steps];
     },
   },

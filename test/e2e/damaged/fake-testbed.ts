@@ -1,3 +1,4 @@
+import { onAbort } from '../../../src/core/on-abort.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import type { FakeSeal } from '../../../src/testing/cluster/kms.ts';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
@@ -11,7 +12,13 @@ export function fakeTestbed(flavor: FakeFlavor, shape: Shape): Testbed {
   const sealOf = (key: string | undefined): FakeSeal =>
     key === undefined ? { type: 'shamir' } : { type: 'transit', key };
   const { fake, shares, connect } = unsealedCluster(
-    { flavor, seed: 1, seal: sealOf(kmsKey), ...(disableStandbyReads && { disableStandbyReads }) },
+    {
+      flavor,
+      seed: 1,
+      seal: sealOf(kmsKey),
+      unsafeAllowApiAudit: true,
+      ...(disableStandbyReads && { disableStandbyReads }),
+    },
     { shares: 3, threshold: 2 },
   );
   fake.add();
@@ -19,8 +26,10 @@ export function fakeTestbed(flavor: FakeFlavor, shape: Shape): Testbed {
   const replacements = new Map<string, string>();
   if (hasWrongAddress) replacements.set(`"${fake.node('node1').clusterAddress}"`, '"127.0.0.1:1"');
   let withoutSetup: string | undefined;
+  let isAuditBlocked = false;
 
   const transport: Transport = async request => {
+    const { signal } = request;
     const leader = fake.leader();
     if (hasWrongAddress && leader && leader.id !== 'node1') fake.lag('node1', Number.POSITIVE_INFINITY);
     if (request.origin === withoutSetup && leader && request.path === '/v1/sys/internal/ui/mounts') {
@@ -30,6 +39,8 @@ export function fakeTestbed(flavor: FakeFlavor, shape: Shape): Testbed {
         header: name => (name.toLowerCase() === 'location' ? location : undefined),
       };
     }
+    if (isAuditBlocked && !/^\/v1\/sys\/(health|seal-status|leader)\b/.test(request.path))
+      return await new Promise((_, reject) => signal && onAbort(signal, () => reject(signal.reason)));
     const response = await fake.transport(request);
     if (replacements.size === 0 || !/ha-status|raft\/configuration|autopilot\/state/.test(request.path))
       return response;
@@ -72,6 +83,13 @@ export function fakeTestbed(flavor: FakeFlavor, shape: Shape): Testbed {
     },
     stall: async id => fake.lag(id, Number.POSITIVE_INFINITY),
     loseKms: () => void fake.faults.kms(),
+    async breakAudit(how, hasSpare) {
+      for (const path of hasSpare ? ['file', 'spare'] : ['file'])
+        await vault.write(`sys/audit/${path}`, { type: 'file', options: { file_path: `/logs/${path}` } });
+      if (how === 'fails') fake.faults.auditFailure('file');
+      else isAuditBlocked = true;
+    },
+    wipe: async id => fake.wipe(id),
     close: async () => {},
   };
 }

@@ -1,12 +1,14 @@
 import { expect } from 'vitest';
 import { isVaultError } from '../../../src/index.ts';
-import { type CallName, calls } from './calls.ts';
+import { auditCluster, planRecovery } from '../../../src/lifecycle/index.ts';
+import { availabilityChecks, type CallName, calls } from './calls.ts';
 import { Scene } from './scene.ts';
 import type { State } from './states.ts';
 import type { StartTestbed } from './testbed.ts';
 
 /** The warnings that the states cause. Other tests check them, because rows can run side by side. */
-export const expectedWarnings: RegExp = /at its raft address|appears to be of another cluster/;
+export const expectedWarnings: RegExp =
+  /at its raft address|appears to be of another cluster|still has the seal/;
 
 /** Starts a cluster, takes its backup, and brings it into the state. */
 export async function enterState({ shape = {}, enter }: State, start: StartTestbed): Promise<Scene> {
@@ -24,10 +26,14 @@ export async function enterState({ shape = {}, enter }: State, start: StartTestb
 
 /** Runs every call on a cluster in this state, and compares the outcomes with the table. */
 export async function runRow(state: State, start: StartTestbed): Promise<void> {
-  const names = (Object.keys(calls) as CallName[]).filter(name => !state.omits?.includes(name));
+  const names = (Object.keys(calls) as CallName[]).filter(
+    name => (state.only?.includes(name) ?? true) && !state.omits?.includes(name),
+  );
   const outcomes: Record<string, string> = {};
   let scene: Scene | undefined;
   try {
+    scene = await enterState(state, start);
+    await expectAgreement(state, scene);
     for (const name of names) {
       scene ??= await enterState(state, start);
       outcomes[name] = await outcomeOf(name, state, scene);
@@ -41,9 +47,31 @@ export async function runRow(state: State, start: StartTestbed): Promise<void> {
   expect(outcomes).toEqual(Object.fromEntries(names.map(name => [name, state.outcomes?.[name] ?? 'works'])));
 }
 
+/** If the audit fails a check of availability, the plan of the same survey has a step for it. A harmless state has none. */
+export async function expectAgreement(
+  { sign, outcomes, action, isTransient }: State,
+  scene: Scene,
+): Promise<void> {
+  const survey = await scene.survey();
+  const failed = auditCluster(survey).filter(
+    ({ id, result }) => availabilityChecks.includes(id) && result === 'fail',
+  );
+  const plan = planRecovery(survey);
+  const needsStep = (failed.length > 0 && !isTransient) || outcomes?.planRecovery === 'names';
+  expect(plan, failed.flatMap(({ evidence }) => evidence).join('; ')).toMatchObject(
+    needsStep
+      ? {
+          action: action ?? plan.action,
+          steps: expect.arrayContaining([expect.stringMatching(sign?.(scene) ?? /^$/)]),
+        }
+      : { action: 'nothing', steps: [] },
+  );
+}
+
 /** Returns an outcome of the table, or else what has happened. */
 async function outcomeOf(name: CallName, { sign, never }: State, scene: Scene): Promise<string> {
-  const members = await scene.memberIds();
+  const memberIds = async (): Promise<string> => (scene.hasOutage ? '' : String(await scene.memberIds()));
+  const members = await memberIds();
   const { text, hasThrown } = await calls[name].run(scene).then(
     trouble => ({ text: trouble.join('\n'), hasThrown: false }),
     (error: unknown) => {
@@ -52,10 +80,10 @@ async function outcomeOf(name: CallName, { sign, never }: State, scene: Scene): 
     },
   );
   // Whatever the outcome, the cluster must still accept writes.
-  await scene.write();
+  if (!scene.hasOutage) await scene.write();
   if (!hasThrown && text === '') return 'works';
   if (!sign?.(scene).test(text) || never?.test(text)) return `${hasThrown ? 'throws' : 'says'}: ${text}`;
   if (!hasThrown) return 'names';
-  const hasChanged = scene.restarted.length > 0 || String(await scene.memberIds()) !== String(members);
+  const hasChanged = scene.restarted.length > 0 || (await memberIds()) !== members;
   return hasChanged ? 'fails' : 'stops';
 }

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../../src/client.ts';
-import { takeBackup, unsealNode } from '../../../src/lifecycle/index.ts';
+import { type ClusterSurvey, surveyCluster, takeBackup, unsealNode } from '../../../src/lifecycle/index.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 import type { Shape, Testbed } from './testbed.ts';
 
@@ -15,6 +15,11 @@ export class Scene {
   snapshot: Uint8Array = new Uint8Array();
   /** Nobody writes while the cluster is watched. */
   isQuiet = false;
+  /** The leader serves no requests. */
+  hasOutage = false;
+  surveyTimeoutMs = 40_000;
+  /** The KMS key of a migration, which each restart installs. */
+  newKmsKey: string | undefined;
   /** The nodes that the call under test has restarted. */
   readonly restarted: string[] = [];
 
@@ -37,6 +42,10 @@ export class Scene {
     const store = new MemoryStore();
     const { snapshot } = await takeBackup(this.vault, store);
     return store.files.get(snapshot) as Uint8Array;
+  }
+
+  survey(): Promise<ClusterSurvey> {
+    return surveyCluster(this.vault, { timeoutMs: this.surveyTimeoutMs });
   }
 
   async write(): Promise<void> {
@@ -65,7 +74,7 @@ export class Scene {
   async untilHealthy(): Promise<void> {
     await this.until('autopilot calls every member healthy', async () => {
       const state = await this.vault.raft.autopilot.state();
-      return state?.healthy && (await this.vault.sys.haStatus()).length === state.voters.length;
+      return state?.healthy && (await this.vault.sys.haStatus()).length === Object.keys(state.servers).length;
     });
   }
 }

@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { VaultClient } from '../../../src/client.ts';
@@ -14,6 +16,7 @@ import {
   waitUntil,
 } from '../../servers/index.ts';
 import { startKmsStandIn } from '../../servers/start-kms-stand-in.ts';
+import { type Fillable, logPipe } from '../long/faulty-files.ts';
 import type { Shape, Testbed } from './testbed.ts';
 
 export async function serverTestbed(flavor: FlavorId, shape: Shape): Promise<Testbed> {
@@ -54,6 +57,7 @@ export async function serverTestbed(flavor: FlavorId, shape: Shape): Promise<Tes
     await recover(first.address);
     await joinOthers(cluster, vault, keys.slice(0, 2));
   }
+  let pipe: Fillable | undefined;
   const editConfig = (id: string, edit: (config: string) => string): void => {
     const { configPath } = cluster.node(id);
     writeFileSync(configPath, edit(readFileSync(configPath, 'utf8')));
@@ -110,9 +114,35 @@ export async function serverTestbed(flavor: FlavorId, shape: Shape): Promise<Tes
     loseKms() {
       kms.isDown = true;
     },
+    async breakAudit(how, hasSpare) {
+      const enable = (path: string, type: string, options: object): Promise<unknown> =>
+        vault.write(`sys/audit/${path}`, { type, options });
+      if (hasSpare) await enable('spare', 'file', { file_path: 'spare.log' });
+      if (how === 'hangs') {
+        pipe = logPipe(join(first.folder, 'audit.pipe'));
+        await enable('file', 'file', { file_path: pipe.path });
+        await sleep(2000);
+        return pipe.fill();
+      }
+      const sockets: Socket[] = [];
+      const receiver = createServer(socket => sockets.push(socket.resume().on('error', () => {})));
+      await once(receiver.listen(0, '127.0.0.1'), 'listening');
+      await enable('socket', 'socket', { address: `127.0.0.1:${(receiver.address() as AddressInfo).port}` });
+      await sleep(2000);
+      receiver.close();
+      for (const socket of sockets) socket.destroy();
+      // The first write to a closed connection still succeeds.
+      await vault.sys.mounts.list().catch(() => {});
+    },
+    async wipe(id) {
+      const { dataDir } = cluster.node(id);
+      rmSync(dataDir, { recursive: true });
+      mkdirSync(dataDir);
+    },
     async close() {
       await cluster.stop();
       kms.close();
+      pipe?.close();
     },
   };
 }

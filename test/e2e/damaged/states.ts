@@ -1,4 +1,6 @@
 /** The rows of the table: damaged clusters, and the harmless ones that look the same. */
+import { addNode, type RecoveryAction } from '../../../src/lifecycle/index.ts';
+import { sealFromError } from '../../../src/seal/node-seal.ts';
 import { mistyped } from '../../support/wrong-share.ts';
 import type { CallName } from './calls.ts';
 import { Scene } from './scene.ts';
@@ -16,6 +18,11 @@ export interface State {
   readonly name: string;
   readonly shape?: Shape;
   readonly isOnlyOpenBao?: true;
+  readonly isOnlyVault?: true;
+  /** The audit may fail a check of availability for a moment, which needs no step. */
+  readonly isTransient?: true;
+  /** The action of the recovery plan, where it matters. */
+  readonly action?: RecoveryAction;
   /** Brings a healthy cluster into the state, and waits until the servers show it. */
   enter?(scene: Scene, start: StartTestbed): Promise<void>;
   /** What a text has that names the state. */
@@ -26,6 +33,8 @@ export interface State {
   readonly outcomes?: Partial<Record<CallName, Outcome>>;
   /** The calls that make no sense in this state. */
   readonly omits?: readonly CallName[];
+  /** Limits the row to these calls. */
+  readonly only?: readonly CallName[];
 }
 
 const node =
@@ -65,6 +74,50 @@ async function removeWhileDown(scene: Scene): Promise<void> {
   await scene.until('autopilot has forgotten node4', async () => !(await isVoter()));
   await scene.write();
   scene.ids = [...scene.ids, 'node4'];
+}
+
+const observers = ['audit', 'planRecovery', 'watchCluster'] as const;
+const allName = { audit: 'names', planRecovery: 'names', watchCluster: 'names' } as const;
+const sealObservers = ['unsealCluster', 'audit', 'planRecovery', 'rolling restart, dry run'] as const;
+
+async function addNonVoter(scene: Scene): Promise<void> {
+  const { bed, vault, shares } = scene;
+  await addNode(vault, { id: 'node4', vault: bed.connect(['node4']) }, { shares, nonVoter: true });
+  scene.ids = [...scene.ids, 'node4'];
+  await scene.untilHealthy();
+}
+
+/** The member misses more entries than `max_trailing_logs` allows. */
+async function leaveBehind(scene: Scene, id: string): Promise<void> {
+  await scene.vault.raft.autopilot.configure({ max_trailing_logs: 20 });
+  await scene.bed.stall(id);
+  for (let writes = 0; writes < 30; writes++) await scene.write();
+  // The others seem to be as far behind until their next heartbeat.
+  await scene.bed.passTime(10_000);
+}
+
+/** The standbys get the new seal and the shares, as in a migration by hand. */
+async function migrateStandbys(scene: Scene): Promise<void> {
+  const { bed, shares } = scene;
+  scene.newKmsKey = 'new';
+  for (const id of ['node2', 'node3']) {
+    await bed.restart(id, { kmsKey: 'new' });
+    for (const key of shares.slice(0, 2))
+      await bed
+        .connect([id])
+        .sys.unseal({ key, migrate: true })
+        .catch((error: unknown) => {
+          // OpenBao cannot report its status once the last share has unsealed it.
+          if (sealFromError(error) === undefined) throw error;
+        });
+    await bed.passTime(12_000);
+  }
+}
+
+async function leaveOldSeal(scene: Scene): Promise<void> {
+  await migrateStandbys(scene);
+  await scene.vault.sys.stepDown();
+  await scene.bed.passTime(20_000);
 }
 
 export const states: readonly State[] = [
@@ -240,7 +293,175 @@ export const states: readonly State[] = [
       rekeyCluster: 'stops',
     },
   },
+  {
+    name: 'the only audit device fails',
+    async enter(scene) {
+      await scene.bed.breakAudit('fails');
+      scene.hasOutage = true;
+    },
+    sign: () => /audited requests fail/,
+    never: /restart it/,
+    action: 'wait',
+    only: observers,
+    outcomes: allName,
+  },
+  {
+    name: 'the only audit device hangs',
+    async enter(scene) {
+      await scene.bed.breakAudit('hangs');
+      scene.hasOutage = true;
+      scene.surveyTimeoutMs = 4000;
+    },
+    sign: () => /audited requests (?:fail|time out)/,
+    never: /restart it/,
+    action: 'wait',
+    only: ['audit', 'planRecovery'],
+    outcomes: allName,
+  },
+  {
+    name: 'a voter is far behind',
+    enter: scene => leaveBehind(scene, 'node3'),
+    sign: node('node3'),
+    action: 'nothing',
+    only: observers,
+    outcomes: allName,
+  },
+  {
+    name: 'a non-voter is far behind',
+    // Vault's community edition has no non-voters.
+    isOnlyOpenBao: true,
+    async enter(scene) {
+      await addNonVoter(scene);
+      await leaveBehind(scene, 'node4');
+    },
+    sign: node('node4'),
+    never: /one more voter|the voter/,
+    action: 'nothing',
+    only: observers,
+    outcomes: allName,
+  },
+  {
+    name: 'a non-voter gets no raft entries',
+    isOnlyOpenBao: true,
+    async enter(scene) {
+      await addNonVoter(scene);
+      await scene.bed.stall('node4');
+    },
+    sign: node('node4'),
+    never: /one more voter|the voter/,
+    only: observers,
+    outcomes: { watchCluster: 'names' },
+  },
+  {
+    name: 'a non-voter that the client does not list is down',
+    isOnlyOpenBao: true,
+    async enter(scene) {
+      await addNonVoter(scene);
+      await scene.bed.stop('node4');
+      await scene.bed.passTime(15_000);
+      scene.ids = scene.ids.slice(0, 3);
+    },
+    sign: node('node4'),
+    never: /one more voter|the voter/,
+    only: observers,
+    outcomes: allName,
+  },
+  {
+    name: 'a node is sealed in a seal migration',
+    enter: ({ bed }) => bed.restart('node3', { kmsKey: 'new' }),
+    sign: () => /seal migration|node3.*unhealthy/,
+    never: /with the cluster's key shares/,
+    action: 'unseal',
+    only: ['unsealCluster', 'audit', 'planRecovery'],
+    outcomes: monitors,
+  },
+  {
+    name: 'a seal migration waits for its step-down',
+    enter: migrateStandbys,
+    sign: () => /seal migration|seal type of/,
+    never: /still has the seal|may be running/,
+    only: sealObservers,
+    outcomes: { ...monitors, ...restarts },
+  },
+  {
+    name: 'the former leader was left on the old seal',
+    isOnlyVault: true,
+    enter: leaveOldSeal,
+    sign: scene => new RegExp(`(?:${node('node1')(scene).source}) still has the seal "shamir"`),
+    action: 'nothing',
+    only: [...sealObservers, 'rolling restart'],
+    // The restart installs the new seal, which is the cure.
+    outcomes: { ...monitors, 'rolling restart, dry run': 'names' },
+  },
+  {
+    name: 'the former leader was left on the old seal, and reports no status',
+    isOnlyOpenBao: true,
+    enter: leaveOldSeal,
+    sign: () => /seal migration|seal type of/,
+    only: sealObservers,
+    // Its error is the same as that of a standby before the step-down, which a restart would leave sealed.
+    outcomes: { ...monitors, ...restarts },
+  },
+  {
+    name: 'a member was wiped, and runs under its old ID',
+    async enter({ bed }) {
+      await bed.stop('node3');
+      await bed.wipe('node3');
+      await bed.restart('node3');
+      await bed.passTime(20_000);
+    },
+    sign: ({ bed }) =>
+      new RegExp(`${bed.addressOf('node3')}.*(?:uninitialized|not initialized|empty|lost its data)`),
+    only: [...observers, 'unsealCluster'],
+    outcomes: monitors,
+  },
+  {
+    name: 'a member is down, beside an empty spare',
+    async enter(scene) {
+      await scene.bed.stop('node3');
+      await scene.bed.passTime(20_000);
+      scene.ids = [...scene.ids, 'node4'];
+    },
+    sign: node('node3'),
+    never: /empty|lost its data/,
+    action: 'restart',
+    only: observers,
+    outcomes: allName,
+  },
 
+  {
+    name: 'one of two audit devices fails',
+    enter: ({ bed }) => bed.breakAudit('fails', true),
+    only: observers,
+  },
+  { name: 'a non-voter follows', isOnlyOpenBao: true, enter: addNonVoter, only: observers },
+  {
+    name: 'a seal migration is finished',
+    async enter(scene) {
+      await leaveOldSeal(scene);
+      await scene.bed.restart('node1', { kmsKey: 'new' });
+      await scene.bed.passTime(5000);
+      await scene.untilHealthy();
+    },
+    only: [...sealObservers, 'watchCluster'],
+  },
+  {
+    name: 'an election has just ended',
+    async enter(scene) {
+      await scene.vault.sys.stepDown();
+      const successors = ['node2', 'node3'].map(id => scene.bed.connect([id]));
+      await scene.until('another node is active', async () =>
+        (await Promise.all(successors.map(one => one.sys.health()))).some(({ state }) => state === 'active'),
+      );
+    },
+    isTransient: true,
+    only: ['planRecovery', 'watchCluster'],
+  },
+  {
+    name: 'the key has just been rotated',
+    enter: async ({ vault }) => void (await vault.write('sys/rotate', {})),
+    only: observers,
+  },
   {
     name: 'the cluster is quiet',
     async enter(scene) {
@@ -260,6 +481,7 @@ export const states: readonly State[] = [
       for (let writes = 0; writes < 100; writes++) await scene.write();
       await scene.restartAndUnseal('node3');
     },
+    isTransient: true,
     // These follow autopilot, which may call the member unhealthy for some more seconds.
     omits: ['audit', 'removeNode'],
   },
@@ -310,3 +532,7 @@ export const states: readonly State[] = [
     outcomes: { restoreSnapshot: 'stops' },
   },
 ];
+
+export function statesOf(product: 'openbao' | 'vault'): readonly State[] {
+  return states.filter(state => !(product === 'vault' ? state.isOnlyOpenBao : state.isOnlyVault));
+}

@@ -32,6 +32,10 @@ export interface Testbed {
   /** The node goes on sending heartbeats, but gets no raft entries. */
   stall(id: string): Promise<void>;
   loseKms(): void;
+  /** Enables the only audit device, and breaks it. With `hasSpare`, a second one goes on working. */
+  breakAudit(how: 'fails' | 'hangs', hasSpare?: boolean): Promise<void>;
+  /** Empties the data directory of a node that is down. */
+  wipe(id: string): Promise<void>;
   close(): Promise<void>;
 }
 
