@@ -48,10 +48,7 @@ export async function runRow(state: State, start: StartTestbed): Promise<void> {
 }
 
 /** If the audit fails a check of availability, the plan of the same survey has a step for it. A harmless state has none. */
-export async function expectAgreement(
-  { sign, outcomes, action, isTransient }: State,
-  scene: Scene,
-): Promise<void> {
+async function expectAgreement({ sign, outcomes, action, isTransient }: State, scene: Scene): Promise<void> {
   const survey = await scene.survey();
   const failed = auditCluster(survey).filter(
     ({ id, result }) => availabilityChecks.includes(id) && result === 'fail',

@@ -17,7 +17,7 @@ const shamir: FakeSeal = { type: 'shamir' };
 const transit: FakeSeal = { type: 'transit', key: 'unseal' };
 
 /** Migrates Vault by hand, and forgets to restart the former leader, node1. */
-async function leaveOldSeal(from: FakeSeal, to: FakeSeal): Promise<UnsealedCluster> {
+async function leaveOldSeal(from: FakeSeal, to: FakeSeal): Promise<UnsealedCluster<'vault-2.0'>> {
   const cluster = unsealedCluster({ flavor: 'vault-2.0', seal: from });
   const { fake, nodeOf, shares } = cluster;
   for (const id of ['node2', 'node3']) {
@@ -35,7 +35,10 @@ describe.each([
   ['to Shamir', transit, shamir],
 ])('if a migration %s has left the former leader on the old seal', (_, from, to) => {
   const named = expect.stringContaining(`still has the seal "${from.type}"`);
-  const restartAll = ({ fake, vault, shares }: UnsealedCluster, planOnly = false): Promise<UpgradeReport> =>
+  const restartAll = (
+    { fake, vault, shares }: UnsealedCluster<'vault-2.0'>,
+    planOnly = false,
+  ): Promise<UpgradeReport> =>
     upgradeCluster(
       vault,
       { restart: ({ id }) => fake.restart(id, { seal: to }), ...(to === shamir && { shares }) },

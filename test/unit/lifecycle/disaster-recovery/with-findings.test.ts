@@ -7,15 +7,14 @@ import {
   surveyCluster,
 } from '../../../../src/lifecycle/index.ts';
 import type { AutopilotServer } from '../../../../src/raft/routes.ts';
-import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { type UnsealedCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
 
 const quiet = { action: 'nothing', steps: [] };
 const timedOut = { unseen: { code: 'TIMEOUT', reason: 'no response' } } as const;
 
 async function surveyAfter(
-  trouble: (cluster: UnsealedCluster) => unknown = () => {},
-  options: FakeClusterOptions = {},
+  trouble: (cluster: UnsealedCluster<'vault-2.0'>) => unknown = () => {},
+  options: { readonly nodes?: number } = {},
 ): Promise<ClusterSurvey> {
   const cluster = unsealedCluster({ flavor: 'vault-2.0', ...options });
   await trouble(cluster);
@@ -30,7 +29,7 @@ function resultOf(survey: ClusterSurvey, check: string): string | undefined {
   return auditCluster(survey).find(({ id }) => id === check)?.result;
 }
 
-async function failAudit({ vault, fake }: UnsealedCluster): Promise<void> {
+async function failAudit({ vault, fake }: UnsealedCluster<'vault-2.0'>): Promise<void> {
   await vault.write('sys/audit/file', { type: 'file', options: { file_path: '/logs/audit' } });
   fake.faults.auditFailure('file');
 }
