@@ -5,7 +5,7 @@ import { isSameSeal, sealTypeOf } from './seal-type.ts';
 type Seal = Pick<SealStatus, 'type' | 'recovery_seal' | 'sealed' | 'migration' | 'cluster_id'>;
 
 export const oldSealAdvice =
-  "That node cannot lead, and does not start with its old configuration. To finish the migration, restart it with the leader's seal configuration";
+  "That node does not start with its old configuration. To finish the migration, restart it with the leader's seal configuration";
 
 /**
  * Describes an unsealed node whose seal type differs from that of its leader, and returns `undefined` for any other. One

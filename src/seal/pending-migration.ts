@@ -30,13 +30,20 @@ export async function describePendingMigration(
 }
 
 async function isLeavingShamir(node: VaultClient, signal: AbortSignal | undefined): Promise<boolean> {
-  const seal = await checkSeal(node, signal);
-  if (!seal?.migration || isShamir(seal)) return false;
-  if (seal.storedType === undefined) return true;
-  // After a migration to Shamir, the former leader has the same error, but nothing to migrate.
+  const seal = await confirmSeal(node, await checkSeal(node, signal), signal);
+  return seal?.migration === true && !isShamir(seal);
+}
+
+/** A node that a migration has left on the old seal has the same error as a migrating one. This tells them apart. */
+export async function confirmSeal(
+  node: VaultClient,
+  seal: NodeSeal | undefined,
+  signal: AbortSignal | undefined,
+): Promise<NodeSeal | undefined> {
+  if (seal?.storedType === undefined) return seal;
   const isPending = (_: VaultClient, call: CallOptions): Promise<boolean> =>
     hasPendingMigration(node, addedCheck(call, 'migration'));
-  return (await optionalRequest(node, isPending, signal)) !== false;
+  return { ...seal, migration: (await optionalRequest(node, isPending, signal)) !== false };
 }
 
 /** Returns `undefined` for a node that does not show its seal. One that is down holds no key, so that stops no procedure. */

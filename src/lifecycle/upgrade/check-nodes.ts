@@ -9,6 +9,8 @@ import { changesBetween, unknownBetween, type VersionChange } from '../../cluste
 import { compareVersions } from '../../core/compare-versions.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
+import { sealFromError } from '../../seal/node-seal.ts';
+import { confirmSeal } from '../../seal/pending-migration.ts';
 import type { SealStatus } from '../../sys/routes.ts';
 import type { CheckedNodes } from './preflight-types.ts';
 import { rollbackAdvice } from './rollback.ts';
@@ -29,7 +31,14 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   if (oldest === undefined) throw nodesDownError(run, nodes);
   await expectOneCluster(vault, where, call);
   await checkVersions(run, statuses);
-  if (!canContinue(run, nodes)) throw nodesDownError(run, nodes);
+  const leader = nodes.find(({ active }) => active)?.status;
+  const oldSeals = new Map<string, string>();
+  for (const { address, status, error } of nodes) {
+    const seal = status ?? (await confirmSeal(vault.withNode(address), sealFromError(error), call.signal));
+    const oldSeal = describeOldSeal(address, seal, leader);
+    if (oldSeal !== undefined) oldSeals.set(address, oldSeal);
+  }
+  if (!canContinue(run, nodes, oldSeals)) throw nodesDownError(run, nodes);
 
   const { address } = nodes.find(({ status }) => status === oldest) as NodeState;
   const health = await vault.withNode(address).sys.health({ signal: call.signal });
@@ -41,12 +50,6 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
   expectRaftStorage(nodes, where, 'Back that storage up with its own tools, and restart the nodes yourself');
   const hasNamespaces =
     product === 'openbao' ? compareVersions(oldest.version, '2.3.0') >= 0 : health.enterprise === true;
-  const leader = nodes.find(({ active }) => active)?.status;
-  const oldSeals = new Map<string, string>();
-  for (const node of nodes) {
-    const oldSeal = describeOldSeal(node.address, node.status, leader);
-    if (oldSeal !== undefined) oldSeals.set(node.address, oldSeal);
-  }
   const { type, recovery_seal } = (oldSeals.has(address) && leader) || oldest;
   return {
     nodes,
@@ -85,10 +88,16 @@ export function awaitsUnseal(run: UpgradeRun, node: NodeState): boolean {
  * the new version must show that there was such a run. A dry run always needs `takeOver`, because callers
  * also use it to check whether the next node may be stopped.
  */
-function canContinue(run: UpgradeRun, nodes: readonly NodeState[]): boolean {
+function canContinue(
+  run: UpgradeRun,
+  nodes: readonly NodeState[],
+  oldSeals: CheckedNodes['oldSeals'],
+): boolean {
   const [outOfService, second] = nodes.filter(node => !isUnsealed(node));
   if (outOfService === undefined) return true;
   if (second !== undefined || outOfService.status?.initialized === false) return false;
+  // A node on the old seal may report no status, and its restart is the cure.
+  if (oldSeals.has(outOfService.address)) return true;
   return run.takeOver || (!run.planOnly && nodes.some(node => isUpgraded(run, node)));
 }
 

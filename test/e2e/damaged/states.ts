@@ -398,9 +398,8 @@ export const states: readonly State[] = [
     isOnlyOpenBao: true,
     enter: leaveOldSeal,
     sign: () => /seal migration|seal type of/,
-    only: sealObservers,
-    // Its error is the same as that of a standby before the step-down, which a restart would leave sealed.
-    outcomes: { ...monitors, ...restarts },
+    only: [...sealObservers, 'rolling restart'],
+    outcomes: { ...monitors, 'rolling restart, dry run': 'names' },
   },
   {
     name: 'a member was wiped, and runs under its old ID',

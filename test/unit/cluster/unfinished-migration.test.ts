@@ -66,6 +66,26 @@ describe.each([
   });
 });
 
+it('a rolling restart cures a former leader that has led again and reports no status', async () => {
+  const { fake, vault } = await leaveOldSeal(shamir, transit);
+  for (const id of ['node1', 'node2']) {
+    fake.elect(id);
+    fake.clock.advance('30s');
+  }
+  const warnings = captureWarnings();
+  await upgradeCluster(vault, { restart: ({ id }) => fake.restart(id, { seal: transit }) }, { pauseMs: 0 });
+  expect(warnings).toEqual([expect.stringContaining('still has the seal "shamir"')]);
+  expect(await vault.withNode(fake.node('node1').url).sys.sealStatus()).toMatchObject({ type: 'transit' });
+});
+
+it('a rolling restart stops no node while a standby of OpenBao reports no status because it is migrating', async () => {
+  const { fake, vault, nodeOf, shares } = unsealedCluster();
+  fake.restart('node2', { seal: transit });
+  for (const key of shares.slice(0, 3)) await nodeOf('node2').vault.sys.unseal({ key, migrate: true });
+  const restart = (): never => expect.unreachable();
+  expect(await failure(upgradeCluster(vault, { restart, shares }))).toMatchObject({ code: 'NOT_CONVERGED' });
+});
+
 it('a rolling restart requires the shares of a cluster that was migrated to Shamir before it stops a node', async () => {
   const { vault } = await leaveOldSeal(transit, shamir);
   const restart = (): never => expect.unreachable();
