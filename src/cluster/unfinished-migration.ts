@@ -9,15 +9,15 @@ export const oldSealAdvice =
 
 /**
  * Describes an unsealed node whose seal type differs from that of its leader, and returns `undefined` for any other. One
- * that reports a pending migration has the new seal, and is ahead of the leader.
+ * that reports a pending migration has the new seal, and is ahead of the leader. A leader that reports one is itself on the old seal.
  */
 export function describeOldSeal(
   name: string,
   node: Seal | undefined,
   leader: Seal | undefined,
 ): string | undefined {
-  if (node?.sealed !== false || node.migration || leader === undefined || isSameSeal(node, leader))
-    return undefined;
+  if (node?.sealed !== false || node.migration || leader === undefined || leader.migration) return undefined;
+  if (isSameSeal(node, leader)) return undefined;
   if (node.cluster_id && leader.cluster_id && node.cluster_id !== leader.cluster_id) return undefined;
   const [own, leaders] = [node, leader].map(seal => sealTypeOf(seal) ?? 'auto-unseal');
   return `${name} still has the seal "${own}" after a seal migration to "${leaders}"`;

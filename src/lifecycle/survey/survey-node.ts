@@ -132,11 +132,11 @@ export function cannotLead({ state, problem }: SurveyedNode): boolean {
 }
 
 /**
- * Returns a node's seal. In a migration, a standby can respond with an error that names its seal, in place of its status.
- * So does every node after the restore of another seal's snapshot, but then no node is known to be active.
+ * Returns a node's seal. In a migration, a node can respond with an error that names its seal, in place of its status.
+ * So does every node after the restore of another seal's snapshot, but then none is known to be unsealed.
  */
 export function sealOf({ seal }: SurveyedNode, nodes: readonly SurveyedNode[]): Seen<NodeSeal> {
-  if (seal.unseen?.code !== 'SERVER_ERROR' || !nodes.some(node => node.state === 'active' && node.seal.value))
+  if (seal.unseen?.code !== 'SERVER_ERROR' || !nodes.some(node => isUnsealed(node) && node.seal.value))
     return seal;
   const value = sealFromError(new VaultError(seal.unseen.code, seal.unseen.reason));
   return value === undefined ? seal : { value };

@@ -165,6 +165,9 @@ function compareAutopilot(
     const isStalled = stalled.includes(id) && Number.isFinite(Number(limits.lagEntries));
     if (isStalled || (entries > limits.lagEntries && !joining.includes(id)))
       hold(`lag ${id}`, { type: 'lag', id, entries });
+    // An election hides the index of a non-voter that is cut off, and no other event would report it.
+    else if (!state.voters.includes(id) && Number(server?.last_index) === 0 && before.has(`lag ${id}`))
+      hold(`lag ${id}`, before.get(`lag ${id}`));
   }
   const stalledVoters = stalled.filter(id => state.voters.includes(id));
   const failuresTolerated = Math.max(0, state.failure_tolerance - stalledVoters.length);

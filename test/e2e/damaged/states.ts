@@ -402,6 +402,22 @@ export const states: readonly State[] = [
     outcomes: { ...monitors, 'rolling restart, dry run': 'names' },
   },
   {
+    name: 'the former leader was left on the old seal, and leads again',
+    async enter(scene) {
+      await leaveOldSeal(scene);
+      // Each election is a matter of chance, and a node sits out the one after its step-down.
+      for (let turn = 0; !(await scene.bed.connect(['node1']).sys.leader()).is_self; turn++) {
+        if (turn === 30) throw new Error('node1 was not elected again');
+        await scene.vault.sys.stepDown();
+        await scene.bed.passTime(15_000);
+      }
+    },
+    sign: scene => new RegExp(`(?:${node('node1')(scene).source}) is in .*seal migration`),
+    never: /still has the seal/,
+    only: ['unsealCluster', 'audit', 'planRecovery'],
+    outcomes: monitors,
+  },
+  {
     name: 'a member was wiped, and runs under its old ID',
     async enter({ bed }) {
       await bed.stop('node3');

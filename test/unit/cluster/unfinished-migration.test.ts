@@ -66,6 +66,19 @@ describe.each([
   });
 });
 
+it('if the former leader leads again, every call names it, and none the standbys that have migrated', async () => {
+  const { fake, vault, shares } = await leaveOldSeal(shamir, transit);
+  fake.elect('node1');
+  fake.clock.advance('30s');
+  const named = expect.stringMatching(
+    new RegExp(`^(node1|${fake.node('node1').url}) is in .*seal migration`),
+  );
+  const survey = await surveyCluster(vault, { depth: 'status', timeoutMs: 60_000 });
+  expect((await unsealCluster(vault, shares)).nextSteps).toEqual([named]);
+  expect(auditCluster(survey).find(({ id }) => id === 'SEAL-4')?.evidence).toContainEqual(named);
+  expect(planRecovery(survey).steps).toContainEqual(named);
+});
+
 it('a rolling restart cures a former leader that has led again and reports no status', async () => {
   const { fake, vault } = await leaveOldSeal(shamir, transit);
   for (const id of ['node1', 'node2']) {

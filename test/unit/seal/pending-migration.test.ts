@@ -294,7 +294,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
 
       fake.restart('node2', { seal: { type: 'shamir' } });
       await unsealNode(nodeOf('node2').vault, created);
-      expect((await restoreSnapshot(vault, file, { force: true })).shares.valid).toBe('snapshot');
+      expect((await restoreSnapshot(vault, file, { force: true })).shares?.valid).toBe('snapshot');
       elect('node2');
       expect(await works(shares)).toBe(true);
     });
@@ -316,7 +316,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
         'is pending',
       );
       expect(restart).not.toHaveBeenCalled();
-      expect((await restoreSnapshot(vault, file)).shares.valid).toBe('same');
+      expect((await restoreSnapshot(vault, file)).shares?.valid).toBe('same');
       elect('node2');
       expect(await works(shares)).toBe(true);
     });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareViews } from '../../../../src/lifecycle/watch/cluster-view.ts';
+import { compareViews, type Findings } from '../../../../src/lifecycle/watch/cluster-view.ts';
 import { StalledMembers } from '../../../../src/lifecycle/watch/stalled-members.ts';
 import type { AutopilotState } from '../../../../src/raft/routes.ts';
 
@@ -45,6 +45,7 @@ describe('a watch reports the lag of a non-voter', () => {
 
   function lagMinutes(node_type: string, indexAt: Index): number[] {
     const members = new StalledMembers();
+    let findings: Findings = new Map();
     const limits = { lagEntries: 1000, clockSkewSeconds: 5, snapshotAgeMs: 0 };
     return [0, 1, 2, 3, 4, 5, 6].filter(minute => {
       const [leaderIndex, last_index] = [5000 + 100 * minute, indexAt(minute)];
@@ -54,13 +55,7 @@ describe('a watch reports the lag of a non-voter', () => {
       const autopilot = { ...voters, servers } as AutopilotState;
       const stalled = members.record(autopilot, minute * 60_000);
       const view = { atMs: 0, nodes: [], autopilot, auditStalled: false, snapshotAgeMs: undefined };
-      const { findings } = compareViews(
-        { view, findings: new Map() },
-        view,
-        limits,
-        stalled,
-        members.joining,
-      );
+      ({ findings } = compareViews({ view, findings }, view, limits, stalled, members.joining));
       expect([findings.has('quorum-at-risk'), findings.has('voter-lost c')]).toEqual([false, false]);
       return findings.has('lag c');
     });
@@ -68,6 +63,11 @@ describe('a watch reports the lag of a non-voter', () => {
 
   it.each<[string, Index, number[]]>([
     ['that is far behind', minute => 100 + minute, [0, 1, 2, 3, 4, 5, 6]],
+    [
+      'that stays behind while an election hides its index',
+      minute => (minute < 2 ? 100 : 0),
+      [0, 1, 2, 3, 4, 5, 6],
+    ],
     ['that stands still a few entries behind', () => 4990, [4, 5, 6]],
     ['that has never reported to this leader', () => 0, [4, 5, 6]],
     ['that joins, and gets stuck', minute => (minute < 1 ? undefined : 50), [5, 6]],
