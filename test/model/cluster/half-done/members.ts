@@ -15,7 +15,7 @@ async function listedMembers(ledger: Ledger): Promise<readonly string[] | undefi
 }
 
 /** Empties each of these machines that the cluster does not list. */
-async function forgetUnlisted(ledger: Ledger, ids: readonly string[]): Promise<void> {
+export async function forgetUnlisted(ledger: Ledger, ids: readonly string[]): Promise<void> {
   const { model } = ledger;
   const listed = await listedMembers(ledger);
   for (const id of ids.filter(one => listed?.includes(one) === false)) {

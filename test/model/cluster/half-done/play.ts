@@ -12,7 +12,7 @@ import type { SealType, Site } from '../site.ts';
 import { seldom } from '../step.ts';
 import { describeNodes, elect, findLeader, logInAndWrite, startAll } from './by-hand.ts';
 import type { Ledger } from './ledger.ts';
-import { memberChanges, nodeEvents, replaceLockedOut } from './members.ts';
+import { forgetUnlisted, memberChanges, nodeEvents, replaceLockedOut } from './members.ts';
 import { migrations, settleSeal } from './migrations.ts';
 import type { Action, Operation } from './operation.ts';
 import { rekeys } from './rekeys.ts';
@@ -117,6 +117,7 @@ export async function playHalfDone(
     const repair = async (): Promise<void> => {
       await replaceLockedOut(ledger);
       await startAll(ledger);
+      await forgetUnlisted(ledger, model.members);
       await settleSeal(ledger);
     };
     model.messages = story;

@@ -13,7 +13,7 @@ interface Attempt {
   readonly kill?: Kill | undefined;
   readonly takeOver?: boolean;
   /** The holders read their new shares back when this resolves. */
-  readonly holders?: () => Promise<void>;
+  readonly holders?: (() => Promise<void>) | undefined;
 }
 
 /** One rekey plan with its key store, which can be run several times. */
