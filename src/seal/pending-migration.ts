@@ -1,5 +1,10 @@
 import type { VaultClient } from '../client.ts';
-import { eachNode, optionalRequest } from '../cluster/query-nodes.ts';
+import {
+  eachNode,
+  optionalRequest,
+  type QueryNodesOptions,
+  slowNodeTimeoutMs,
+} from '../cluster/query-nodes.ts';
 import { queryCheck } from '../cluster/run-check.ts';
 import { isShamir } from '../cluster/seal-type.ts';
 import { isVaultError } from '../core/errors.ts';
@@ -18,19 +23,19 @@ import { type NodeSeal, sealFromError } from './node-seal.ts';
 export async function describePendingMigration(
   vault: VaultClient,
   seal: string | undefined,
-  signal: AbortSignal | undefined,
+  limits: QueryNodesOptions,
 ): Promise<string | undefined> {
   if (seal !== 'shamir') return undefined;
   const addresses = await Promise.all(
-    eachNode(vault).map(async node => ((await isLeavingShamir(node, signal)) ? node.nodes : [])),
+    eachNode(vault).map(async node => ((await isLeavingShamir(node, limits)) ? node.nodes : [])),
   );
   const pending = addresses.flat().join(', ');
   if (pending === '') return undefined;
   return `a seal migration is pending on ${pending}, and the next election could undo a change of the key shares`;
 }
 
-async function isLeavingShamir(node: VaultClient, signal: AbortSignal | undefined): Promise<boolean> {
-  const seal = await confirmSeal(node, await checkSeal(node, signal), signal);
+async function isLeavingShamir(node: VaultClient, limits: QueryNodesOptions): Promise<boolean> {
+  const seal = await confirmSeal(node, await checkSeal(node, limits), limits.signal);
   return seal?.migration === true && !isShamir(seal);
 }
 
@@ -49,11 +54,12 @@ export async function confirmSeal(
 /** Returns `undefined` for a node that does not show its seal. One that is down holds no key, so that stops no procedure. */
 export async function checkSeal(
   node: VaultClient,
-  signal: AbortSignal | undefined,
+  { signal, nodeTimeoutMs: timeoutMs = slowNodeTimeoutMs }: QueryNodesOptions,
 ): Promise<NodeSeal | undefined> {
   const { response, error } = await queryCheck(
     node,
-    (_, call) => node.sys.sealStatus(addedCheck(call, 'migration')).catch(undefinedIf(isUnreachable)),
+    (_, call) =>
+      node.sys.sealStatus(addedCheck({ ...call, timeoutMs }, 'migration')).catch(undefinedIf(isUnreachable)),
     signal,
   );
   return response ?? sealFromError(error);

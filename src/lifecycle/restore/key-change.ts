@@ -63,7 +63,7 @@ export async function expectNoMigration(
   { restart, signal }: RestoreSnapshotOptions,
 ): Promise<void> {
   if (valid === 'same' && restart === undefined) return;
-  const problem = await describePendingMigration(vault, previousMark?.seal, signal);
+  const problem = await describePendingMigration(vault, previousMark?.seal, { signal });
   if (problem === undefined) return;
   throw new VaultError(
     'RESTORE_NOT_APPLIED',

@@ -181,7 +181,10 @@ async function activateShares(
       isStateComplete: true,
       // Holders can take hours, in which a migration may have begun.
       beforeVerifying: () =>
-        expectNoMigration(vault, attempt.node, call, 'start again with an empty key store'),
+        expectNoMigration(vault, attempt.node, call, {
+          isLast: true,
+          next: 'start again with an empty key store',
+        }),
       onFailure,
     });
     const set = newShares.taken.slice(0, plan.secret_threshold);

@@ -152,7 +152,7 @@ async function finishRekey(
     async beforeVerifying() {
       await rejectOtherShares(plan, newIntake.taken, store.checks);
       await saveAgain(plan, { clock: vault.clock, signal: call.signal });
-      await expectNoMigration(vault, node, call);
+      await expectNoMigration(vault, node, call, { isLast: true });
     },
   });
   return { id, isOfStore, outcome };

@@ -106,6 +106,18 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       expect((await failure(rekey())).code).toBe('CLUSTER_MISMATCH');
     });
 
+    it('refuses before the verification if that standby is slow', async () => {
+      const { prepare, rekey, connect, fake } = site(flavor);
+      await prepare('node3');
+      const transport: Transport = async request => {
+        if (isCheck(request) && request.origin === fake.node('node3').url && Number(request.timeoutMs) < 5000)
+          throw Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
+        return await fake.transport(request);
+      };
+      const { message } = await failure(rekey({}, {}, connect({ transport })));
+      expect(message).toMatch(/is pending.*old shares are still valid$/);
+    });
+
     it('refuses although the first connection to that standby breaks', async () => {
       const { prepare, rekey, connect, fake } = site(flavor);
       await prepare('node3');
@@ -248,7 +260,8 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
     it('while a standby is down', async () => {
       const { fake, rekey } = site(flavor);
       fake.kill('node3');
-      expect((await rekey()).valid).toBe('new');
+      const { valid, nextSteps } = await rekey();
+      expect([valid, nextSteps?.[0]]).toEqual(['new', expect.stringContaining('pending seal migration')]);
     });
 
     it.each([403, 404, 501])('if sys/seal-status of the standbys responds with %i', async status => {
