@@ -1,5 +1,4 @@
-import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
-import { SharesRejectedError } from '../errors.ts';
+import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { MigratingNode } from './migrating-nodes.ts';
 
 /**
@@ -38,18 +37,3 @@ export class HeldKeys {
 /** Replaces the usual advice for a node that rejects the shares. */
 export const previousSharesAdvice: string =
   'A node that missed a rekey or a restore needs the previous shares once, but not with "migrate", because an election would make them the recovery keys. Restart it without the new seal, unseal it with them, and run this again. Keep its data and all shares';
-
-export const earlierKeyAdvice: string =
-  'If a node that missed a rekey or a restore has migrated the keys, the shares from before that are valid again. Keep every set, and see docs/reference/recovery-steps.md#a-seal-migration-changed-the-shares';
-
-/** @param proven - The shares of the plan that work after the migration. */
-export function changedKeysError(leader: ClusterNode, proven: readonly string[] = []): SharesRejectedError {
-  const advice =
-    proven.length > 0
-      ? `The valid ones are now ${proven.join(', ')}. Keep every set, and replace them with rekeyCluster`
-      : earlierKeyAdvice;
-  return new SharesRejectedError(
-    addressOf(leader),
-    `migrateSeal: the seal was migrated, but the shares that were valid before no longer work. ${advice}`,
-  );
-}

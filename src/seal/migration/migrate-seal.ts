@@ -1,6 +1,8 @@
 import { type ClusterNode, checkNodes } from '../../cluster/cluster-node.ts';
 import { asInterrupted, withUnfinished } from '../../cluster/interrupted.ts';
 import { checkTimeLimit } from '../../core/check-number.ts';
+import { hasTag } from '../../core/error-tag.ts';
+import { isVaultError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import { belongIn } from '../../core/options/table.ts';
 import { withOptions, withPlan } from '../procedure-options.ts';
@@ -80,6 +82,8 @@ export async function migrateSeal(
     try {
       return await migration.run();
     } catch (cause) {
+      // This error comes when every node has migrated, so it must not advise another run.
+      if (isVaultError(cause, 'SHARES_REJECTED') && hasTag(cause, 'says-valid-shares')) throw cause;
       const error = asInterrupted(cause, 'migrateSeal', 'run it again with the same plan');
       throw migration.unfinished === undefined ? error : withUnfinished(error, migration.unfinished);
     }
