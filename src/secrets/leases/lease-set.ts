@@ -1,3 +1,4 @@
+import { inForeground } from '../../core/background.ts';
 import { checkInteger, checkNumber } from '../../core/check-number.ts';
 import { type Duration, durationMs } from '../../core/duration.ts';
 import type { Envelope } from '../../core/envelope.ts';
@@ -12,6 +13,7 @@ import { checkRenewalFraction } from '../../renewal/plan.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { SecretData } from '../routes.ts';
 import type { IssuedLease, LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
+import type { HostedLease } from './lease-host.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { requestCredentials } from './lease-requests.ts';
 import { LiveLease } from './live-lease.ts';
@@ -163,7 +165,7 @@ export class LeaseSet implements AsyncDisposable {
       ? new StaticLease(this.#keeper, name, issue, first.response.data)
       : new LiveLease(this.#keeper, name, issue, first);
     if (this.#keeper.closed) {
-      await lease.revoke();
+      await this.#discard(lease);
       throw closedError();
     }
     this.#keeper.leases.add(lease);
@@ -172,7 +174,7 @@ export class LeaseSet implements AsyncDisposable {
     try {
       if (!lease.usable) await lease.ready({ signal: call.signal, timeoutMs: call.timeoutMs });
     } catch (error) {
-      void lease.revoke();
+      void this.#discard(lease);
       throw error;
     }
     return lease;
@@ -189,6 +191,14 @@ export class LeaseSet implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** Revokes a lease that the caller never received. Unlike `lease.revoke`, it does not warn of a failure. */
+  async #discard(lease: HostedLease): Promise<void> {
+    lease.stop();
+    this.#keeper.remove(lease);
+    await inForeground(lease.revokeLeft());
+    lease.release();
   }
 
   #reading<Data>(path: string): LeaseIssue<Data> {

@@ -62,7 +62,10 @@ export interface Lease<Data = SecretData> {
    * function that unsubscribes the listener.
    */
   onChange(listener: (data: Data) => void | Promise<void>): () => void;
-  /** Revokes the credentials and stops renewing them. A static role is only no longer read. */
+  /**
+   * Revokes the credentials and stops renewing them. If that fails, it still resolves, with a process warning and a
+   * `revoke-failed` event, and can be called again. A static role is only no longer read.
+   */
   revoke(): Promise<void>;
 }
 
