@@ -15,7 +15,7 @@ import { warn } from '../../core/warn.ts';
 import { secretIdLimits, withRoleLimits } from '../../http/request/check-limits.ts';
 import type { CallOptions } from '../../routes.ts';
 import { TrackedSecret } from './tracked-secret.ts';
-import { untilSecretIdReplicated, verifySecretId } from './verify-secret-id.ts';
+import { expectVerifiable, untilSecretIdReplicated, verifySecretId } from './verify-secret-id.ts';
 
 export interface RotateSecretIdOptions extends CallOptions {
   readonly role: string;
@@ -27,7 +27,8 @@ export interface RotateSecretIdOptions extends CallOptions {
   readonly request?: SecretIdRequest | undefined;
   /**
    * Stores `secretId.reveal()` where its consumers read it. It is awaited. If it throws, the old secret_id is
-   * kept and the new one is destroyed. If it only copies the `Secret` or turns it into text, both are kept.
+   * kept and the new one is destroyed, even if it was saved. If it only copies the `Secret` or turns it into text,
+   * both are kept.
    */
   readonly store: (secretId: Secret, accessor: string) => void | Promise<void>;
 }
@@ -48,7 +49,7 @@ export interface RotatedSecretId {
   readonly accessor: string;
   /**
    * How the new secret_id was verified: by `login`, or by `lookup` if a login would have used it up or is
-   * allowed only from other addresses.
+   * allowed only from other addresses, or if the token may not read the role_id.
    */
   readonly provedBy: 'login' | 'lookup';
   /** The real TTL of the new secret_id, which the mount's maximum caps. It is 0 if that does not expire. */
@@ -113,19 +114,30 @@ export async function rotateSecretId(
   const leader = await leaderAmong(vault, { signal, timeoutMs: 30_000 });
   const api = new AppRoleApi(leader, mount);
   const { oldAccessor, isMissing } = await lookUpOld(api, role, old, call);
+  // A token that has looked up the old secret_id can verify the new one.
+  if (isMissing === undefined) await expectVerifiable(leader, api, { mount, role }, call);
   const created = await create(api, role, request, call);
   const { secret_id_accessor: accessor, secret_id_ttl: ttlSeconds, secret_id_num_uses: uses } = created;
   const secretId = new Secret(created.secret_id);
   const delivered = new TrackedSecret(created.secret_id);
   let stored: Pick<RotatedSecretId, 'accessor' | 'provedBy' | 'ttlSeconds'>;
+  let isUsedUp = false;
   try {
     const known = await untilSecretIdReplicated(leader, api, { role, secretId }, call);
     const provedBy = await verifySecretId(leader, api, { role, secretId, uses, request }, known, call);
+    isUsedUp = provedBy === 'login' && uses === 1;
+    if (isUsedUp)
+      throw new VaultError(
+        'PERMISSION_DENIED',
+        `rotateSecretId: the login that verified the new secret_id has used it up, so nothing was stored. For a single-use secret_id, the token needs "update" on auth/${mount}/role/${role}/secret-id/lookup`,
+      );
     warnOfShorterTtl({ mount, role }, known?.secret_id_ttl, ttlSeconds);
     await store(delivered, accessor);
     stored = { accessor, provedBy, ttlSeconds };
   } catch (error) {
-    throw await rollBack(leader, api, { role, secretId, accessor }, error);
+    if (isUsedUp) throw error;
+    const mayBeSaved = TrackedSecret.isRevealed(delivered);
+    throw await rollBack(leader, api, { role, secretId, accessor, mayBeSaved }, error);
   }
   const wasMisread = delivered.endTracking();
   // The new one stays valid too, because `store` may have logged the object and kept it.
@@ -206,22 +218,34 @@ async function create(
 async function rollBack(
   leader: VaultClient,
   api: AppRoleApi,
-  created: { readonly role: string; readonly secretId: Secret; readonly accessor: string },
+  created: {
+    readonly role: string;
+    readonly secretId: Secret;
+    readonly accessor: string;
+    readonly mayBeSaved: boolean;
+  },
   error: unknown,
 ): Promise<unknown> {
-  const { role, secretId, accessor } = created;
+  const { role, secretId, accessor, mayBeSaved } = created;
   try {
     // A standby that has not replicated the secret_id yet would report it as destroyed.
     await untilSecretIdReplicated(leader, api, { role, secretId }, {});
     await api.destroySecretId(role, secretId);
+    if (mayBeSaved)
+      warn(
+        `rotateSecretId: "store" failed after it had read the new secret_id of role "${role}", which was then destroyed. ` +
+          'A saved copy no longer works, so repeat the rotation, or put the old secret_id back',
+        'CREDENTIALS',
+      );
     return error;
   } catch (failure) {
     const reason = messageOf(error);
     const why = isVaultError(failure) ? ` (${failure.message})` : '';
+    const first = mayBeSaved ? '"store" may have saved it, so replace any copy, and then ' : '';
     return new VaultError(
       isVaultError(error) ? error.code : 'NOT_CONVERGED',
       `rotateSecretId: ${reason}. The old secret_id still works. The new one could not be destroyed${why}: ` +
-        `destroy it with destroySecretIdAccessor('${role}', '${accessor}')`,
+        `${first}destroy it with destroySecretIdAccessor('${role}', '${accessor}')`,
       { cause: error },
     );
   }

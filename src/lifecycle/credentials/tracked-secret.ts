@@ -38,6 +38,11 @@ export class TrackedSecret extends Secret {
     return (this.#isMisread || isCopied) && !this.#isRevealed;
   }
 
+  /** Whether a callback has obtained the value of `secret`, and so may have saved it. */
+  static isRevealed(secret: TrackedSecret): boolean {
+    return secret.#isRevealed;
+  }
+
   override reveal(): string {
     this.#isRevealed = true;
     return super.reveal();

@@ -3,7 +3,10 @@ import type { SecretIdInfo, SecretIdRequest } from '../../auth/routes.ts';
 import type { VaultClient } from '../../client.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { pollUntil } from '../../core/poll.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { Secret } from '../../core/secret.ts';
+import { readForWarning, undefinedIf } from '../../http/ignore-failure.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import type { CallOptions } from '../../routes.ts';
 
 interface NewSecretId {
@@ -12,8 +15,41 @@ interface NewSecretId {
 }
 
 /**
+ * Throws if the server denies both ways to verify a secret_id: reading the role_id for a login, and a lookup. Such a
+ * token can rarely destroy the secret_id either, so it must not create one. Any other failure proves nothing.
+ */
+export async function expectVerifiable(
+  vault: VaultClient,
+  api: AppRoleApi,
+  { mount, role }: { readonly mount: string; readonly role: string },
+  call: CallOptions,
+): Promise<void> {
+  // The capabilities come first, so that a token that has them sends none of the rotation's requests twice.
+  const path = `auth/${mount}/role/${role}/role-id`;
+  const { data, errors } = await readForWarning(vault, {
+    ...call,
+    route: 'POST /sys/capabilities-self',
+    body: { paths: [path] },
+    accept: status => status === 403,
+  });
+  const held = propertiesOf(data)[path];
+  const lacksRead = Array.isArray(held) && !held.includes('read') && !held.includes('root');
+  if (!lacksRead && errors === undefined) return;
+  const denial = await denialOf(api.readRoleId(role, addedCheck(call)));
+  if (denial && (await denialOf(api.lookupSecretId(role, 'no-such-secret-id', addedCheck(call)))))
+    throw denial;
+}
+
+function denialOf(request: Promise<unknown>): Promise<Error | undefined> {
+  return request.then(
+    () => undefined,
+    (error: unknown) => (isVaultError(error, 'PERMISSION_DENIED') ? error : undefined),
+  );
+}
+
+/**
  * Verifies that a new secret_id works by logging in with it. It is looked up instead if a login would use it
- * up or is allowed only from other addresses. At most one login is attempted.
+ * up or is allowed only from other addresses, or if the role_id may not be read. At most one login is attempted.
  *
  * @param known - The result of {@link untilSecretIdReplicated}. A login before that could lock the role out.
  */
@@ -25,7 +61,10 @@ export async function verifySecretId(
   call: CallOptions,
 ): Promise<'login' | 'lookup'> {
   if (known && (created.uses === 1 || (await isBoundElsewhere(api, created, call)))) return 'lookup';
-  const role_id = await api.readRoleId(created.role, call);
+  const role_id = await api
+    .readRoleId(created.role, call)
+    .catch(undefinedIf(error => known !== undefined && isVaultError(error, 'PERMISSION_DENIED')));
+  if (role_id === undefined) return 'lookup';
   try {
     const auth = await api.login({ role_id, secret_id: created.secretId }, call);
     if (auth.token_type !== 'batch') await revoke(vault, auth.client_token, call);
