@@ -21,13 +21,27 @@ it.each<[string, Call]>([
       patchMetadata(vault, mount, `${mount}/metadata/app`, { max_versions: 1 }).catch(() => {}),
   ],
   ['a mount with "/data"', (vault, mount) => vault.kv(`${mount}/data`).write('app', { password: 'new' })],
+  [
+    'kv.write on a mount with "/data/shop"',
+    (vault, mount) => vault.kv(`${mount}/data/shop`).write('db', { password: 'new' }),
+  ],
+  [
+    'secrets.write on a mount with "/data/shop"',
+    (vault, mount) => vault.secrets(`${mount}/data/shop/`).write('db', { password: 'new' }),
+  ],
+  ['kv.delete on a mount with "/data/shop"', (vault, mount) => vault.kv(`${mount}/data/shop`).delete('db')],
+  [
+    'kv.deleteMetadata on a mount with "/metadata/shop"',
+    (vault, mount) => vault.kv(`${mount}/metadata/shop`).deleteMetadata('db'),
+  ],
 ])('%s warns once of a path from the HTTP API, which misses the secret', async (_, call) => {
   const { root } = await sharedNode();
-  const mount = await kvWith(2, { app: { password: 'old' } });
+  const mount = await kvWith(2, { app: { password: 'old' }, 'shop/db': { password: 'old' } });
   const warnings = captureWarnings();
   for (const _ of [1, 2]) await call(root, mount);
   expect(warnings).toEqual([expect.stringContaining('wrong secret')]);
-  expect((await root.kv(mount).get('app')).data).toEqual({ password: 'old' });
+  for (const path of ['app', 'shop/db'])
+    expect((await root.kv(mount).get(path)).data).toEqual({ password: 'old' });
 });
 
 it('a folder or a mount that is called "data" causes no warning, nor does a folder with the name of its mount', async () => {
@@ -39,4 +53,13 @@ it('a folder or a mount that is called "data" causes no warning, nor does a fold
     await root.kv(mount).write(path, { password: 'new' });
   await root.kv(nested).write('app', { password: 'new' });
   expect(warnings).toEqual([]);
+});
+
+it('an engine that is mounted at team/data/shop causes no warning', async () => {
+  const { root } = await sharedNode();
+  const mount = `${unique('team')}/data/shop`;
+  await root.sys.mounts.enable(mount, { type: 'kv-v2' });
+  const warnings = captureWarnings();
+  await root.kv(mount).write('db', { password: 'new' });
+  expect([(await root.kv(mount).get('db')).data, warnings]).toEqual([{ password: 'new' }, []]);
 });

@@ -14,10 +14,12 @@ export function warnOfFullPath(mount: string, { params }: Call, mountPath: strin
   const repeated = [`${name}/data/`, `${name}/metadata/`].find(start => path.startsWith(start));
   // An engine can be mounted at `team/data` too.
   const engine = mountPath && mountPrefix(name, mountPath);
-  const advice =
-    name === `${engine}data`
-      ? `the engine is mounted at "${engine}", so pass the mount without "/data"`
-      : repeated && `the path has "${repeated}", which the client adds itself, so leave that out`;
+  const [surplus, folder] =
+    (engine && /^(?:data|metadata)(?:\/(.+))?$/.exec(name.slice(engine.length))) || [];
+  const move = folder ? `, and begin each path with "${folder}/"` : '';
+  const advice = surplus
+    ? `the engine is mounted at "${engine}", so pass the mount without "/${surplus}"${move}`
+    : repeated && `the path has "${repeated}", which the client adds itself, so leave that out`;
   if (advice)
     warnOnce(`vault.kv ${name}`, `vault.kv("${name}"): this call may change the wrong secret; ${advice}`);
 }
