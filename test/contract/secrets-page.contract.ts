@@ -103,6 +103,14 @@ async function runIn(folder: string, words: string): Promise<unknown[][]> {
 }
 
 describe('the versions and folders of docs/secrets.md', () => {
+  it.for([false, true])('the check-and-set program writes a secret (deleted before: %s)', async isDeleted => {
+    const folder = unique('s');
+    await kv.write(`${folder}/db`, { user: 'app' });
+    if (isDeleted) await kv.delete(`${folder}/db`);
+    await runIn(folder, 'cas: metadata.version');
+    expect((await kv.get(`${folder}/db`)).data).toEqual({ ...(!isDeleted && { user: 'app' }), port: 5432 });
+  });
+
   it('the eleventh write removes the first version, unless max_versions is higher', async () => {
     const [usual, longer] = [unique('s'), unique('s')];
     await kv.writeMetadata(longer, { max_versions: 50 });

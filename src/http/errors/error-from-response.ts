@@ -175,6 +175,8 @@ interface Sent {
   readonly hasToken?: boolean;
   /** True if the request changes nothing on the server. */
   readonly isRead?: boolean | undefined;
+  /** The `cas` of a KV v2 write. */
+  readonly cas?: unknown;
 }
 
 /**
@@ -189,7 +191,7 @@ interface Sent {
 export function errorFromResponse(
   fields: ResponseErrorFields,
   rawErrors: readonly string[] = fields.errors,
-  { hasToken = true, isRead = false }: Sent = {},
+  { hasToken = true, isRead = false, cas }: Sent = {},
 ): ResponseError {
   const { status } = fields;
   // Some messages quote the path, which is the user's text and says nothing about the failure.
@@ -244,8 +246,7 @@ export function errorFromResponse(
   }
   if (mentions('no handler for route')) {
     const kind = /^\S+ \/auth\//.test(fields.request ?? fields.route) ? 'auth method' : 'secrets engine';
-    const advice = `no ${kind} is mounted at this path; check the name of the mount and the namespace`;
-    return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, advice);
+    return new UnsupportedByServerError('UNSUPPORTED_BY_SERVER', fields, adviceOnRoute(message, kind));
   }
   if (mentions('unsupported path') || mentions('unsupported operation') || status === 405) {
     // If the caller chose the path or the mount, a typo gets the same response as a missing feature.
@@ -282,7 +283,7 @@ export function errorFromResponse(
         );
       }
       if (mentions('check-and-set parameter') && !mentions('error parsing')) {
-        const advice = adviceOnCas(rawErrors) ?? 'it has changed since you read it; read it again';
+        const advice = adviceOnCas(rawErrors) ?? adviceOnConflict(cas);
         return new InvalidRequestError('CHECK_AND_SET_FAILED', fields, advice);
       }
       if (mentions('from non-versioned to versioned data')) {
@@ -328,6 +329,22 @@ function adviceOnSize({ route, errors }: ResponseErrorFields): string {
   if (route.includes('/sys/storage/raft/snapshot'))
     return `nothing was restored; raise ${limit}${isFromProxy ? ', or use the address of the active node' : ''}`;
   return `nothing was stored; split it into smaller values${isFromProxy ? `, or raise ${limit}` : ''}`;
+}
+
+/** Servers also have no handler for a mount that exists, but is out of service. */
+function adviceOnRoute(message: string, kind: string): string {
+  if (message.includes('is tainted'))
+    return `this ${kind} is being disabled or moved; if that has failed, repeat it once its leases are revoked`;
+  if (message.includes('backend is nil'))
+    return `this ${kind} is mounted, but its plugin is not running; the server log says why`;
+  return `no ${kind} is mounted at this path; check the name of the mount and the namespace`;
+}
+
+/** A deleted secret looks like a new one to `get`, so another `get` would lead to `cas: 0` again. */
+function adviceOnConflict(cas: unknown): string {
+  return cas === 0
+    ? 'the secret exists, or is deleted and keeps its version; read it again with kv.read, which also returns the version of a deleted secret'
+    : 'it has changed since you read it; read it again';
 }
 
 /** The advice for a write without `cas` where the server requires it. */

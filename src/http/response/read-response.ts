@@ -1,6 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { ApprovalPendingError, pendingApprovalWrapInfo } from '../errors/approval-pending.ts';
 import { credentialParameters, describeRequest, type Exchange } from '../errors/describe-request.ts';
 import { errorFromResponse } from '../errors/error-from-response.ts';
@@ -84,10 +85,11 @@ export function readResponse(
   };
   // Servers also accept a token as `Authorization: Bearer`.
   const hasToken = hasHeader(headers, 'X-Vault-Token') || hasHeader(headers, 'Authorization');
+  const { cas } = propertiesOf(propertiesOf(call.body)['options']);
   return {
     body,
     warnings,
-    result: errorFromResponse(fields, rawErrors, { hasToken, isRead: request.isRead }),
+    result: errorFromResponse(fields, rawErrors, { hasToken, isRead: request.isRead, cas }),
   };
 }
 
