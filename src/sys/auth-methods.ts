@@ -41,7 +41,8 @@ export class AuthMethodsApi {
   }
 
   /**
-   * Disables an auth method and revokes all tokens that it issued. It also succeeds for an unknown path.
+   * Disables an auth method and revokes the tokens that it issued, except batch tokens, which work until they expire.
+   * It also succeeds for an unknown path.
    *
    * Request: `DELETE /sys/auth/{path}`. Permissions: delete and sudo. Retries: only if nothing was sent.
    */
