@@ -76,7 +76,10 @@ export async function login(site: Site): Promise<Named<'mount' | 'entity_id'>> {
   return { mount, entity_id, works: () => tokenWorks(site.root, client_token) };
 }
 
-async function databaseRole({ root, users: start }: Site) {
+export async function databaseRole({
+  root,
+  users: start,
+}: Site): Promise<{ mount: string; api: ReturnType<typeof database>; users: Users }> {
   const [users, mount] = [await start(), await mounted(root, 'database')];
   const api = database(root, mount);
   await api.writeConnection('db', { ...users.connection, allowed_roles: ['*'] });
