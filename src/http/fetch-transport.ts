@@ -57,9 +57,12 @@ export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch
 /**
  * Next.js 14 stores responses on disk in spite of their `Cache-Control`, even those to a POST. The standard
  * `cache: 'no-store'` is no option, because Workers with an older compatibility date throw on it.
+ * `revalidate: 0` alone would make a static page dynamic, or fail its build. With `internal`, Next.js passes the
+ * request on untouched, so a page renders as it does with the Node transport. `revalidate` remains for a host that
+ * ignores `internal`, because a stored secret is worse than a dynamic page.
  */
 function uncachedByHost(): object {
-  return { next: { revalidate: 0 } };
+  return { next: { revalidate: 0, internal: true } };
 }
 
 function responseOf(

@@ -44,7 +44,7 @@ describe('a client with fetchTransport', () => {
     await kv.get('uncached');
     expect(inits.length).toBeGreaterThanOrEqual(2);
     for (const init of inits)
-      expect([Object(init).next, 'cache' in init]).toEqual([{ revalidate: 0 }, false]);
+      expect([Object(init).next, 'cache' in init]).toEqual([{ revalidate: 0, internal: true }, false]);
   });
 
   it('throws NOT_FOUND, PERMISSION_DENIED, ABORTED, and a retryable error for an unreachable node', async () => {

@@ -1,4 +1,4 @@
-import { doesNotMatch, equal, ok } from 'node:assert/strict';
+import { doesNotMatch, equal, match, ok } from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../../servers/free-port.ts';
@@ -34,11 +34,46 @@ function route(runtime: string): string {
     }`;
 }
 
+/** Logs in, writes and reads through the `fetch` of Next.js, and shows when it did. */
+function page(config: string = ''): string {
+  return `import { expectNoCache } from '../../client.js';
+    ${config}
+    export default async function Page() {
+      const result = await expectNoCache({ ...JSON.parse(process.env.SERVER), fetch });
+      return <p>{result + ' at ' + Date.now()}</p>;
+    }`;
+}
+
+/** Returns whether two requests for a page get the same rendering. */
+async function isStatic(url: string): Promise<boolean> {
+  const renderedAt = async (): Promise<string> => {
+    const html = await (await fetch(url)).text();
+    const time = /<p>it works at (\d+)/.exec(html)?.[1];
+    ok(time, `${url}: ${html}`);
+    return time;
+  };
+  const first = await renderedAt();
+  return first === (await renderedAt());
+}
+
 /** Builds for production, where Next.js 14 caches requests on disk. */
 function onNext(tool: 'next' | 'next-14'): Cases[string] {
   return async project => {
     const runtimes = ['nodejs', 'edge'];
     await project.install(tool);
+    project.write({
+      'app/layout.js': 'export default ({ children }) => <html><body>{children}</body></html>;',
+      'app/static/page.js': page(),
+      'next.config.js': "export default { output: 'export' };",
+    });
+    await project.run('next build');
+    match(await project.run('cat out/static.html'), /<p>it works/);
+    equal(await project.run('find .next -path "*fetch-cache/*" -type f'), '');
+
+    project.write({
+      'app/dynamic/page.js': page("export const dynamic = 'force-dynamic';"),
+      'next.config.js': 'export default {};',
+    });
     for (const runtime of runtimes) project.write({ [`app/${runtime}/route.js`]: route(runtime) });
     await project.run('next build');
     await using running = background(project, `next start -H 127.0.0.1 -p ${await freePort()}`);
@@ -46,6 +81,8 @@ function onNext(tool: 'next' | 'next-14'): Cases[string] {
     await running.waitForOutput(/Ready/);
     for (const path of runtimes.flatMap(runtime => [`${runtime}?cache`, runtime]))
       equal(await (await fetch(`${address}/${path}`)).text(), 'it works', path);
+    equal(await isStatic(`${address}/static`), true, 'a page stays static');
+    equal(await isStatic(`${address}/dynamic`), false, 'force-dynamic renders each request');
     equal(await project.run('find .next -path "*fetch-cache/*" -type f'), '');
   };
 }
