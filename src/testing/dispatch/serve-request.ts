@@ -31,7 +31,7 @@ import { onFaultyStorage } from './faulty-storage.ts';
 import { helpHit } from './help/path-help.ts';
 import { filterKeys } from './list-limits.ts';
 import { LogicalExchange, unmounted } from './logical-exchange.ts';
-import { loweredPath } from './lowered-path.ts';
+import { resolveMount } from './lowered-path.ts';
 import { namespaceErrorReply } from './namespace-error.ts';
 import { countRequest } from './rate-limit.ts';
 import { runEndpoint } from './run-endpoint.ts';
@@ -235,9 +235,8 @@ function findEndpoint(
   sent: LogicalInput,
 ): LogicalExchange {
   const { core } = from;
-  const isUnloaded = core.namespace.path !== '' && core.namespaces.closure(core.namespace) === 'unloaded';
-  const mount = isUnloaded ? undefined : core.mounts.matching(sent.path);
-  const input = mount && core.facts.lowersNames ? { ...sent, path: loweredPath(mount, sent.path) } : sent;
+  const { mount, path: served } = resolveMount(core, sent.path);
+  const input = served === sent.path ? sent : { ...sent, path: served };
   const engine = mount && core.servingEngineOf(mount, input.path);
   const path = input.path.slice(mount?.path.length ?? 0);
   let hit: RouteHit = { kind: 'no-path' };

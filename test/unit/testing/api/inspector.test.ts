@@ -38,6 +38,30 @@ describe.each(flavors)('inspect.explain on %s', flavor => {
       'path "sys/*" of plain grants read, but not sudo',
     );
   });
+
+  it.each(flavor.startsWith('openbao') ? ['', 'team/'] : [''])(
+    'predicts whether a name with capitals gets 403, in the namespace "%s"',
+    async namespace => {
+      const vault = createFakeVault({ flavor, rootToken: 'root' });
+      if (namespace) await send(vault, 'POST sys/namespaces/team', {});
+      await send(vault, `POST ${namespace}sys/auth/approle`, { type: 'approle' });
+      await send(vault, `POST ${namespace}auth/approle/role/MyApp`, {});
+      const pathOf = (role: string): string => `${namespace}auth/approle/role/${role}/secret-id`;
+      const rule = (role: string, capability: string): string =>
+        `path "${pathOf(role)}" { capabilities = ["${capability}"] }\n`;
+      const policies = {
+        capitals: rule('MyApp', 'update'),
+        denied: rule('+', 'update') + rule('MyApp', 'deny'),
+        lower: rule('myapp', 'update'),
+      };
+      for (const [token, policy] of Object.entries(policies)) {
+        vault.seed({ policies: { [token]: policy }, tokens: { [token]: { policies: [token] } } });
+        const { allowed } = vault.inspect.explain(token, 'update', pathOf('MyApp'));
+        const { status } = await send(vault, `POST ${pathOf('MyApp')}`, {}, { token });
+        expect([token, status]).toEqual([token, allowed ? 200 : 403]);
+      }
+    },
+  );
 });
 
 it('inspect.explain reports that a token is denied because its entity is disabled', async () => {
