@@ -11,6 +11,7 @@ export function stsAddressOf(region: string | undefined): string {
 }
 
 export function awsDomainOf(region: string): string {
+  if (region.startsWith('eusc-')) return 'amazonaws.eu';
   return region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
 }
 

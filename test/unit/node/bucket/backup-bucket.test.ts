@@ -60,6 +60,7 @@ describe('backupBucket options', () => {
 
   it.each([
     ['https://abc.s3.us-east-1.amazonaws.com', {}],
+    ['https://abc.s3.eusc-de-east-1.amazonaws.eu', { region: 'eusc-de-east-1' }],
     ['https://abc.s3.cn-north-1.amazonaws.com.cn', { environment: { AWS_REGION: 'cn-north-1' } }],
     ['https://s3.eu-west-1.amazonaws.com/a.b', { bucket: 'a.b', region: 'eu-west-1' }],
     ['http://s3.invalid:9000/abc', { environment: { AWS_ENDPOINT_URL_S3: 'http://s3.invalid:9000/' } }],

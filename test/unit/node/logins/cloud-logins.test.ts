@@ -136,6 +136,7 @@ describe('the AWS login', () => {
 
   it.each([
     [{ AWS_REGION: 'eu-west-1', AWS_DEFAULT_REGION: 'us-west-2' }, 'https://sts.eu-west-1.amazonaws.com'],
+    [{ AWS_REGION: 'eusc-de-east-1' }, 'https://sts.eusc-de-east-1.amazonaws.eu'],
     [{ AWS_DEFAULT_REGION: 'cn-north-1' }, 'https://sts.cn-north-1.amazonaws.com.cn'],
     [{ AWS_REGION: 'eu-west-1', AWS_STS_REGIONAL_ENDPOINTS: 'legacy' }, undefined],
     [{ AWS_REGION: 'aws-global' }, undefined],
