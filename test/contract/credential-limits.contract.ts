@@ -93,7 +93,7 @@ it.for(['the same limits', 'no limits'])(
       num_uses: 3,
     });
     // The response does not show whether the role has the limit too.
-    expect(warnings).toContainEqual(expect.stringContaining("only until the token's first renewal"));
+    expect(warnings).toContainEqual(expect.stringContaining("may hold only until the token's first renewal"));
   },
 );
 

@@ -36,6 +36,8 @@ export const staticRoleFields: FieldList<DatabaseStaticRoleInput, DatabaseStatic
     last_vault_rotation: null,
     skip_import_rotation: null,
     recover_snapshot_id: null,
+    // Vault Enterprise takes the user's current password under either name.
+    password: null,
     self_managed_password: null,
   },
 };

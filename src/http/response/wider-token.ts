@@ -26,7 +26,7 @@ function warnOfLostLimit(call: Call, response: unknown): void {
     propertiesOf(response).auth,
   );
   if (field === undefined || !renewable) return;
-  const problem = `"${field}" holds only until the token's first renewal, which applies the role's instead; unless the role has that "token_${field}", set it there, or pass renewable: false`;
+  const problem = `"${field}" may hold only until the token's first renewal, which applies the role's instead; unless the role has that "token_${field}", set it there, or pass renewable: false`;
   const where = describeRequest(call);
   warnOnce(`${problem} ${where}`, `${where}: ${problem}`, 'CREDENTIALS', 'input', problem);
 }

@@ -23,6 +23,11 @@ const responses = recorded('responses.json');
 const documented = (operation: string, part: 'takes' | 'gives'): string[] =>
   documents.flatMap(one => Object.keys(one[operation]?.[part] ?? {})).map(name => name.replace('?', ''));
 
+/** Fields in the API reference of Vault Enterprise that the recorded servers do not list. */
+const ofEnterprise: Readonly<Record<string, readonly string[]>> = {
+  'database write static-roles/{name}': ['password'],
+};
+
 describe.each<[string, string, AnyList]>([
   ['auth/approle', 'role/{role_name}', appRoleFields],
   ['auth/token', 'roles/{role_name}', tokenRoleFields],
@@ -36,6 +41,7 @@ describe.each<[string, string, AnyList]>([
     const read = `${engine} read ${path}`;
     const known = [
       ...documented(`${engine} write ${path}`, 'takes'),
+      ...(ofEnterprise[`${engine} write ${path}`] ?? []),
       ...documented(read, 'gives'),
       ...(responses[read] ?? []).flatMap(Object.keys),
     ];
@@ -162,6 +168,14 @@ it.each<[Kind, object, string | undefined]>([
   expect(JSON.parse(String(sent[0]?.body))).toMatchObject(request);
   const quoted = warnings.map(text => [...text.matchAll(/"(\w+)"/g)].map(([, name]) => name));
   expect(quoted).toEqual([[Object.keys(request)[0], ...(field ? [field] : [])]]);
+});
+
+it('a static role sends the password of Vault Enterprise without a warning', async () => {
+  const warnings = captureWarnings();
+  const role = { db_name: 'shop', username: 'app', password: 'initial' };
+  const { sent, written } = write('static', role);
+  await written;
+  expect([JSON.parse(String(sent[0]?.body)), warnings]).toEqual([role, []]);
 });
 
 it('a PKI role leaves an unknown field in snake_case to the warning of the server', async () => {
