@@ -16,8 +16,13 @@ export async function currentScheme(vault: VaultClient, call: CeremonyCall): Pro
   const status = await onActiveNode(vault, call, leader => leader.sys.sealStatus({ signal }));
   const { t, n, recovery_seal: byKms } = status;
   if (n > 0) return { secret_shares: n, secret_threshold: t, byKms };
-  throw new VaultError(
+  throw noRecoveryKeysError(call.where);
+}
+
+/** Only OpenBao can be initialized without recovery keys. */
+export function noRecoveryKeysError(where: string): VaultError {
+  return new VaultError(
     'INVALID_REQUEST',
-    `${call.where}: this cluster has no recovery keys; create them first with "operator rotate-keys -target=recovery"`,
+    `${where}: this cluster has no recovery keys; create them first with "bao operator rotate-keys -init -target=recovery -key-shares=5 -key-threshold=3", which prints them once`,
   );
 }

@@ -15,6 +15,7 @@ import type { GenerateRootStatus } from '../../sys/key-routes.ts';
 import { sysKeys } from '../../sys/sys-keys.ts';
 import { ceremonyOptions, isDenied } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
+import { noRecoveryKeysError } from '../current-scheme.ts';
 import { offeredRoutes } from '../offered-routes.ts';
 import { isServerVerdict } from '../rejection.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
@@ -85,10 +86,7 @@ export class RootAttempt {
       return status;
     });
     if (required > 0) return required;
-    throw new VaultError(
-      'INVALID_REQUEST',
-      `${where}: this cluster has no recovery keys; create them first with "operator rotate-keys -target=recovery"`,
-    );
+    throw noRecoveryKeysError(where);
   }
 
   async #start(): Promise<PendingAttempt> {
