@@ -42,7 +42,20 @@ export function describeNoLeader(
   if (views.filter(leads).length > 1)
     return `several addresses are active: ${states}; if this lasts, they belong to two clusters, to a node and its clone, or to one node, so give the client each node of one cluster once`;
   if (views.some(({ error }) => error && !isOutage(error))) return `found no active node: ${states}`;
-  return [`no node is active: ${states}`, ...advice].join('; ');
+  const summary = mayLeadElsewhere(views) ? 'this client reached no active node' : 'no node is active';
+  return [`${summary}: ${states}`, ...advice].join('; ');
+}
+
+/** A standby names a leader that was not queried. Behind a load balancer, that can be the standby's own address. */
+function mayLeadElsewhere(views: readonly LeaderView[]): boolean {
+  return views.some(view => {
+    const named = leaderNamedBy(view);
+    return named !== '' && views.every(other => other === view || other.address !== named);
+  });
+}
+
+function leaderNamedBy({ leader }: LeaderView): string {
+  return (leader?.leader_address ?? '').replace(/\/+$/, '');
 }
 
 const allNodesAdvice = 'give the client all nodes of the cluster (not a load balancer)';
@@ -54,8 +67,8 @@ function adviceOn(views: readonly LeaderView[]): string[] {
       ...(views.length === 1 ? [`${allNodesAdvice}, if it has more`] : []),
     ];
   // The leader may be a node that the client does not know, such as one that joined later.
-  const unknown = views.some(({ leader }) => {
-    const named = (leader?.leader_address ?? '').replace(/\/+$/, '');
+  const unknown = views.some(view => {
+    const named = leaderNamedBy(view);
     return named !== '' && views.every(({ address }) => address !== named);
   });
   const sealed = views.some(({ problem }) => problem === 'SEALED');

@@ -5,7 +5,9 @@ import type { VaultClient } from '../../src/client.ts';
 import type { HttpEvent } from '../../src/http/request/call.ts';
 import { RedirectRefusedError } from '../../src/http/routing/redirects.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
+import { saveSnapshot } from '../../src/lifecycle/snapshots/save-snapshot.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
+import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, sharedCluster, unique } from './shared.ts';
@@ -39,6 +41,31 @@ describe('a standby', () => {
     });
     expect((await sys.sealStatus()).sealed).toBe(false);
     expect(await sys.leader()).toMatchObject({ ha_enabled: true, leader_address: active.address });
+  });
+
+  it('fails a backup with an error that names the leader, and claims no outage', async () => {
+    const origins = new Set<string>();
+    const backUp = (...nodes: readonly SubjectNode[]): Promise<unknown> => {
+      const vault = subject.connect({
+        token: subject.rootToken,
+        clock: subject.clock,
+        transport: request => {
+          origins.add(request.origin);
+          return subject.transport(request);
+        },
+      });
+      return saveSnapshot(
+        vault.withNodes(nodes.map(({ address }) => address)),
+        new MemoryStore().put('a.snap'),
+      );
+    };
+    const { code, message } = await failure(backUp(standby));
+    expect(code).toBe('NO_ACTIVE_NODE');
+    expect(message).toContain(
+      `this client reached no active node: ${standby.address} is a standby and names ${active.address}`,
+    );
+    expect([...origins]).toEqual([standby.address]);
+    await backUp(standby, active);
   });
 
   it('returns the health status that standbyok or standbycode selects', async () => {

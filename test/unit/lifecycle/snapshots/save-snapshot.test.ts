@@ -190,7 +190,7 @@ describe('saveSnapshot, before the download,', () => {
     const error = await failure(saveSnapshot(alone, new MemoryStore().put(name)));
     expect(error.code).toBe('NO_ACTIVE_NODE');
     expect(error.message).toBe(
-      'saveSnapshot: no node is active: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; give the client all nodes of the cluster (not a load balancer)',
+      'saveSnapshot: this client reached no active node: http://10.0.0.1:8200 is a standby and names http://10.0.0.2:8200; give the client all nodes of the cluster (not a load balancer)',
     );
     expect(cluster.requests('raft/snapshot')).toEqual([]);
   });
