@@ -85,7 +85,7 @@ export function planWithoutSurvivors({
         ...(autoUnseal
           ? [`restart ${target}; it unseals itself if its seal has the KMS key of the lost cluster`]
           : [
-              `restart ${target}: until then it rejects even the right key shares`,
+              `restart ${target}: until then it keeps its own threshold, and can reject even the right key shares`,
               `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}; with auto-unseal it needs that cluster's KMS key instead`,
             ]),
         'read a secret that you know',

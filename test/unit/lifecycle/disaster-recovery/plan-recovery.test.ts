@@ -252,6 +252,6 @@ describe('renderRunbook', () => {
     );
     expect(page).toContain('**Data loss: everything written after 2026-11-24T03:00:00Z (index 900).**');
     expect(page).toContain('2. stop every node except node1, and keep them stopped');
-    expect(page).toContain('5. restart node1: until then it rejects even the right key shares');
+    expect(page).toContain('5. restart node1: until then it keeps its own threshold');
   });
 });

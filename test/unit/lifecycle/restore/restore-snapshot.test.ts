@@ -381,7 +381,7 @@ describe('a restore that seals nodes', () => {
     expect(report).toMatchObject({ state: 'restart-needed', snapshot: { sealedSums: 'opened' } });
     expect(report.nodes.map(({ state }) => state)).toEqual(['sealed', 'sealed', 'sealed']);
     expect(report.nextSteps[1]).toBe(
-      'restart every node (http://10.0.0.1:8200, http://10.0.0.2:8200, http://10.0.0.3:8200): until then each rejects every key share, even the right ones',
+      'restart every node (http://10.0.0.1:8200, http://10.0.0.2:8200, http://10.0.0.3:8200): until then each keeps its previous threshold of 3, and can reject even the right key shares',
     );
     // The snapshot may be from this same cluster, from before a rekey.
     expect(report.nextSteps[2]).toBe(

@@ -11,6 +11,7 @@ import {
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 
 const shamir: KeyMark = { seal: 'shamir', shares: 3, threshold: 2, generation: 'aaaa0-0000' };
+const oneShare: KeyMark = { ...shamir, shares: 1, threshold: 1 };
 const transit: KeyMark = { ...shamir, seal: 'transit', generation: '0000-bbbb' };
 const otherTlsKey = { raftTls: true, namespaces: false, hasNamespaceSeals: false };
 
@@ -109,7 +110,7 @@ it.each<[string, RestoredNode['state'][], Partial<RestoreResult>, string]>([
   [
     'a total loss',
     ['sealed'],
-    { ...tls, shares: changed(shamir), unjoined: ['node2', 'node3'] },
+    { ...tls, shares: changed(shamir, oneShare), unjoined: ['node2', 'node3'] },
     'check-outcome, isolate, restart 1 outage, log-in, verify, add 2 3, review-shares',
   ],
 ])(
@@ -132,6 +133,38 @@ describe('the next steps after restoring a snapshot with a different seal or key
     ['unknown keys', changed(undefined), /as removed\nrestart every node.*\nunseal each/],
   ])('say how to unseal the nodes if the snapshot has %s', (_, shares, steps) => {
     expect(advice(result(['sealed'], { shares })).join('\n')).toMatch(steps);
+  });
+
+  it.each<[string, RestoreResult, RegExp]>([
+    [
+      'the same threshold',
+      result(['sealed'], { shares: changed(shamir) }),
+      /^unseal node1 with the key shares/m,
+    ],
+    [
+      'another threshold',
+      result(['sealed'], { shares: changed(shamir, oneShare) }),
+      /^restart every node.*previous threshold of 1/m,
+    ],
+    [
+      'an unknown threshold',
+      result(['sealed'], { shares: { valid: 'unknown', mark: shamir, previousMark: undefined } }),
+      /^restart every node.*may reject/m,
+    ],
+    [
+      'the same threshold and other members',
+      result(['sealed', 'sealed'], { shares: changed(shamir) }),
+      /^restart every node \(node1, node2\)(?!.*reject)/m,
+    ],
+  ])('say whether a sealed node with %s needs a restart', (_, given, step) => {
+    expect(advice(given).join('\n')).toMatch(step);
+  });
+
+  it.each([
+    ['same', 'most likely because its disk is full'],
+    ['snapshot', "That is expected if it lacks the snapshot's keys"],
+  ] as const)('name the likely cause of a sealed leader if the valid shares are "%s"', (valid, cause) => {
+    expect(advice(result(['sealed'], { shares: { ...changed(shamir), valid } }))[0]).toContain(cause);
   });
 
   it('say that a node that missed the restore needs its previous seal and shares', () => {
