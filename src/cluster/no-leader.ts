@@ -46,11 +46,11 @@ export function describeNoLeader(
   return [`${summary}: ${states}`, ...advice].join('; ');
 }
 
-/** A standby names a leader that was not queried. Behind a load balancer, that can be the standby's own address. */
+/** A standby names a leader that was not queried. A single address may be a load balancer, which it names too. */
 function mayLeadElsewhere(views: readonly LeaderView[]): boolean {
   return views.some(view => {
     const named = leaderNamedBy(view);
-    return named !== '' && views.every(other => other === view || other.address !== named);
+    return named !== '' && (views.length === 1 || views.every(({ address }) => address !== named));
   });
 }
 
