@@ -9,7 +9,7 @@ import { type Kill, kills, reportOf, runToEnd } from '../script.ts';
 import { anyOne, pick, type Step, seldom, step } from '../step.ts';
 import { backUp } from './backups.ts';
 
-export const schemes = fc.constantFrom(
+export const schemes: fc.Arbitrary<Scheme> = fc.constantFrom(
   firstScheme,
   { shares: 4, threshold: 2 },
   { shares: 4, threshold: 3 },
