@@ -1,7 +1,7 @@
 /** Calls that leave a credential in another state than their caller expects. Each state is proved by a login. */
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { database, identity } from '../../src/engines/index.ts';
-import type { Secret, VaultClient } from '../../src/index.ts';
+import { appRole, openSession, type Secret, type VaultClient } from '../../src/index.ts';
 import { rotateSecretId } from '../../src/lifecycle/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
@@ -76,6 +76,31 @@ describe('lease.revoke', () => {
     await user.revoke();
     expect(warnings).toEqual([]);
   });
+
+  it.for([true, false])(
+    'after session.close() with revoke: %s, warns only if the user still logs in',
+    async (revoke, context) => {
+      needsDatabase(context);
+      const { mount, users } = await issue.databaseRole(site);
+      const [path, policy] = [`${mount}/creds/app`, unique('policy')];
+      await root.sys.policies.write(policy, `path "${path}" { capabilities = ["read"] }`);
+      const { mount: at, role_id, secret_id } = await issue.secretId(site, { token_policies: [policy] });
+      const session = await openSession(
+        root.withToken(undefined),
+        appRole({ mount: at, role_id, secret_id }),
+      );
+      const user = await new LeaseSet(session).issue<{ username: string; password: string }>(path);
+      const { data } = user;
+      const warnings = captureWarnings();
+      await session.close({ revoke });
+      await user.revoke();
+      await subject.eventually(
+        'the server has revoked the leases',
+        async () => (await users.canLogIn(data)) !== revoke,
+      );
+      expect(warnings).toHaveLength(revoke ? 0 : 1);
+    },
+  );
 
   it('is the only one to warn: close() just emits revoke-failed', async context => {
     const { leases, events, warnings, logsIn } = await leased(context, false);

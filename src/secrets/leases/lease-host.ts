@@ -39,6 +39,8 @@ export interface LeaseHost {
    * @param asCaller - The async context of a call on the lease, whose token may be allowed what the creator's is not.
    */
   revoke(leaseId: string, asCaller?: InContext): Promise<void>;
+  /** Whether the session has closed, and revoked the token that these credentials were issued to. */
+  isRevokedWithToken(issue: LeaseIssue<unknown>): boolean;
   /** Runs `work` in the caller's async context, as soon as the concurrency limit allows. */
   run(work: () => Promise<void>): void;
   /** Like `run`, but closing the set waits for `work`. */

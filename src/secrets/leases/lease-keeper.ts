@@ -55,6 +55,8 @@ export class LeaseKeeper implements LeaseHost {
   #removeCleanup: (() => void) | undefined;
   /** The token for revocations, if the session has closed without revoking it. */
   #lastToken: string | undefined;
+  /** Whether the closing session has revoked all of its tokens. */
+  #areTokensRevoked: boolean | undefined;
   #running = 0;
   #catchingUp = false;
   #cancelTimer: (() => void) | undefined;
@@ -97,7 +99,7 @@ export class LeaseKeeper implements LeaseHost {
         onAbort(timeout, () => this.#giveUp.abort());
         return this.close();
       });
-      this.#stops.push(onAbort(this.#holder.signal, () => void this.close({ revoke: false })));
+      this.#stops.push(onAbort(this.#holder.signal, () => this.#closeWithSession()));
       this.#follow(this.#holder);
     }
     if (signal?.aborted) void this.close();
@@ -112,6 +114,21 @@ export class LeaseKeeper implements LeaseHost {
   close(options: { readonly revoke?: boolean | undefined } = {}): Promise<void> {
     this.#ending ??= inForeground(this.#end(options));
     return this.#ending;
+  }
+
+  /** The session revokes its tokens next, and the server revokes the leases with them. */
+  #closeWithSession(): void {
+    this.#holder?.onEvent(({ type }) => {
+      if (type === 'token-revoked') this.#areTokensRevoked ??= true;
+      if (type === 'revoke-failed') this.#areTokensRevoked = false;
+    });
+    void this.close({ revoke: false });
+  }
+
+  isRevokedWithToken(issue: LeaseIssue<unknown>): boolean {
+    return (
+      this.#areTokensRevoked === true && (sessionOf<LeaseHolder>(issue) ?? this.#holder) === this.#holder
+    );
   }
 
   async #end(options: { readonly revoke?: boolean | undefined }): Promise<void> {

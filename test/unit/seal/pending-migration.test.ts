@@ -257,6 +257,12 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       expect([await works(created), await works(shares)]).toEqual([true, false]);
     });
 
+    it('during a migration between two auto-unseals', async () => {
+      const { fake, rekey } = site(flavor, 'transit');
+      fake.restart('node2', { seal: { type: 'awskms' }, previousSeal: { type: 'transit' } });
+      expect((await rekey()).valid).toBe('new');
+    });
+
     it('while a standby is down', async () => {
       const { fake, rekey } = site(flavor);
       fake.kill('node3');
