@@ -136,7 +136,7 @@ export async function rotateSecretId(
     stored = { accessor, provedBy, ttlSeconds };
   } catch (error) {
     if (isUsedUp) throw error;
-    const mayBeSaved = TrackedSecret.isRevealed(delivered);
+    const mayBeSaved = delivered.wasRevealed();
     throw await rollBack(leader, api, { role, secretId, accessor, mayBeSaved }, error);
   }
   const wasMisread = delivered.endTracking();

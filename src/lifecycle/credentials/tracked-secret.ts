@@ -38,9 +38,9 @@ export class TrackedSecret extends Secret {
     return (this.#isMisread || isCopied) && !this.#isRevealed;
   }
 
-  /** Whether a callback has obtained the value of `secret`, and so may have saved it. */
-  static isRevealed(secret: TrackedSecret): boolean {
-    return secret.#isRevealed;
+  /** Whether a callback has obtained the value, and so may have saved it. */
+  wasRevealed(): boolean {
+    return this.#isRevealed;
   }
 
   override reveal(): string {
