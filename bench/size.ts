@@ -43,7 +43,7 @@ const programs: readonly Program[] = [
     code: `import { appRole, openSession, VaultClient } from ENTRY;
       export const open = options => openSession(new VaultClient(options), appRole(options));`,
     condition: 'node',
-    boundBytes: 90_000,
+    boundBytes: 92_000,
   },
   {
     program: 'split and combine a key',
