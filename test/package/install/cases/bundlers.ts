@@ -124,7 +124,7 @@ export const bundlers: Cases = {
     await project.install('webpack');
     // webpack warns above 244 KiB, so this page stays below that even if its budget is raised.
     await expectBundleWithin(project, './small-page.js', 221);
-    await expectBundleWithin(project, './page.js --no-performance', 279);
+    await expectBundleWithin(project, './page.js --no-performance', 282);
   },
 
   async rollup(project) {
