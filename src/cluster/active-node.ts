@@ -5,7 +5,7 @@ import { sleep } from '../core/wait.ts';
 import { isLeaderUnavailable } from './find-leader.ts';
 import { searchLeader } from './leader-search.ts';
 import { describeNoLeader } from './no-leader.ts';
-import { isOutage } from './node-failure.ts';
+import { isNodeUnavailable } from './node-failure.ts';
 
 /** The options that all key ceremonies (rekey, rehearsal, root token generation) have in common. */
 export interface CeremonyCall {
@@ -35,7 +35,7 @@ export async function activeNode(vault: VaultClient, call: CeremonyCall): Promis
     if (leader !== undefined) return vault.withNode(leader);
     const sealed = views.find(({ problem }) => problem === 'SEALED')?.error;
     if (sealed === undefined || views.some(({ error }) => error === undefined)) return undefined;
-    if (views.every(({ error }) => error && isOutage(error))) throw sealed;
+    if (views.every(({ error }) => error && isNodeUnavailable(error))) throw sealed;
     throw amendError(sealed, { message: `${where}: ${describeNoLeader(views)}` });
   });
 }

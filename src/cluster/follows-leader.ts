@@ -2,7 +2,7 @@ import type { VaultError } from '../core/errors.ts';
 import { addedCheck } from '../http/request/added-check.ts';
 import type { Leader } from '../sys/routes.ts';
 import { appliedIndexOf } from './applied-index.ts';
-import { isOutage } from './node-failure.ts';
+import { isNodeUnavailable } from './node-failure.ts';
 import { type NodeWaits, pollNodes } from './poll-nodes.ts';
 import { type NodeResult, queryNodes } from './query-nodes.ts';
 
@@ -45,10 +45,10 @@ export async function findStalledStandbys(
     const views = await read(open);
     const [{ response: own, error: leaderError } = {}] = await read([leader]);
     for (const { address, response, error } of views) {
-      if (error !== undefined && isOutage(error)) stalled.set(address, error);
+      if (error !== undefined && isNodeUnavailable(error)) stalled.set(address, error);
       else if (!response?.raft_applied_index || response.is_self) stalled.delete(address);
       // Without the leader's index, a standby has not been seen to follow.
-      else if (leaderError !== undefined && isOutage(leaderError))
+      else if (leaderError !== undefined && isNodeUnavailable(leaderError))
         stalled.set(address, stalled.get(address) ?? leaderError);
       else if (own?.is_self && own.raft_committed_index) {
         const now = { index: appliedIndexOf(response), leaderIndex: appliedIndexOf(own) };

@@ -4,7 +4,7 @@ import { type PollOptions, pollUntil, type RecordFailure } from '../core/poll.ts
 import { expectOneCluster } from './expect-one-cluster.ts';
 import { longWait } from './long-wait.ts';
 import { describeNoLeader, type LeaderView, leads } from './no-leader.ts';
-import { isOutage, mainFailure } from './node-failure.ts';
+import { isNodeUnavailable, mainFailure } from './node-failure.ts';
 import {
   defaultNodeTimeoutMs,
   eachNode,
@@ -64,7 +64,7 @@ export async function searchLeader<Found>(
     // A node that hangs must not use up the time of the whole poll: the other responses would be lost.
     const maxMs = (deadlineMs - clock.monotonicMs()) * 0.8;
     const limits = { signal, nodeTimeoutMs: Math.max(1, Math.min(fixedMs ?? growingMs, maxMs)) };
-    const lasting = views.filter(({ error }) => error && !isOutage(error));
+    const lasting = views.filter(({ error }) => error && !isNodeUnavailable(error));
     views = await queryLeaderViews(nodes, limits);
     // With `timeoutMs: 0` there is no second poll, so a slow leader gets its longer time limit here.
     if (timeoutMs === 0 && fixedMs === undefined && !views.some(leads) && views.some(timedOut))
@@ -86,7 +86,7 @@ export async function searchLeader<Found>(
   const report = longWait(clock, search.onFailure);
   // A new leader loads its data before it is active. A failure has been reported already.
   const onPoll = (): void => {
-    if (!views.some(leads) && views.every(({ error }) => !error || isOutage(error)))
+    if (!views.some(leads) && views.every(({ error }) => !error || isNodeUnavailable(error)))
       report(() => describeNoLeader(views, []));
   };
   const options = { ...search, intervalMs: 200, onPoll, missing: () => missing(views) };

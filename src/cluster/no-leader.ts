@@ -1,6 +1,6 @@
 import { VaultError } from '../core/errors.ts';
 import type { Leader } from '../sys/routes.ts';
-import { describeFailure, isOutage, mainFailure } from './node-failure.ts';
+import { describeFailure, isNodeUnavailable, mainFailure } from './node-failure.ts';
 
 /** The leader according to one node, or the code of the error that its request failed with. */
 export interface LeaderView {
@@ -41,7 +41,7 @@ export function describeNoLeader(
   const states = views.map(view => describe(view, views)).join('; ');
   if (views.filter(leads).length > 1)
     return `several addresses are active: ${states}; if this lasts, they belong to two clusters, to a node and its clone, or to one node, so give the client each node of one cluster once`;
-  if (views.some(({ error }) => error && !isOutage(error))) return `found no active node: ${states}`;
+  if (views.some(({ error }) => error && !isNodeUnavailable(error))) return `found no active node: ${states}`;
   const summary = mayLeadElsewhere(views) ? 'this client reached no active node' : 'no node is active';
   return [`${summary}: ${states}`, ...advice].join('; ');
 }

@@ -5,7 +5,7 @@ import { isGatewayFailure } from '../http/errors/intermediary.ts';
  * Returns whether a node that is down, sealed or without a leader fails like this. Any other failure, such as an
  * untrusted certificate or a gateway's 403, says nothing about the state of the node.
  */
-export function isOutage(error: VaultError): boolean {
+export function isNodeUnavailable(error: VaultError): boolean {
   if (error.code === 'NETWORK') return error.retryable;
   return (
     ['TIMEOUT', 'SEALED', 'NOT_INITIALIZED', 'NO_ACTIVE_NODE'].includes(error.code) || isGatewayFailure(error)
@@ -25,9 +25,13 @@ export function mainFailure(
   results: readonly { readonly error?: VaultError | undefined }[],
 ): VaultError | undefined {
   const errors = results.flatMap(({ error }) => error ?? []);
-  return errors.find(error => !isOutage(error)) ?? errors.find(({ code }) => code !== 'SEALED') ?? errors[0];
+  return (
+    errors.find(error => !isNodeUnavailable(error)) ??
+    errors.find(({ code }) => code !== 'SEALED') ??
+    errors[0]
+  );
 }
 
 export function describeFailure(node: string, error: VaultError): string {
-  return `${node} ${isOutage(error) ? 'does not respond' : 'cannot be queried'} (${error.message})`;
+  return `${node} ${isNodeUnavailable(error) ? 'does not respond' : 'cannot be queried'} (${error.message})`;
 }

@@ -1,5 +1,5 @@
 import type { VaultClient } from '../client.ts';
-import { isOutage } from '../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../cluster/node-failure.ts';
 import { type NodeState, readNode, roleOf } from '../cluster/node-state.ts';
 import { optionalRequest } from '../cluster/query-nodes.ts';
 import { isVaultError } from '../core/errors.ts';
@@ -27,7 +27,7 @@ export async function readSeal(node: VaultClient, signal: AbortSignal | undefine
 
 /** Whether a node could not be queried for a reason that its seal cannot explain, such as an untrusted certificate. */
 export function hasUnrelatedFailure({ error }: NodeState): boolean {
-  return error !== undefined && error.code !== 'SERVER_ERROR' && !isOutage(error);
+  return error !== undefined && error.code !== 'SERVER_ERROR' && !isNodeUnavailable(error);
 }
 
 /**

@@ -32,16 +32,16 @@ export async function findDisabledEntity(
         (error: unknown) => error,
       );
   const failure = await failureWith(token);
-  if (!isInvalidTokenError(failure)) return isOutage(failure) ? failure : undefined;
+  if (!isInvalidTokenError(failure)) return isInconclusive(failure) ? failure : undefined;
   const control = await failureWith(undefined);
-  if (control !== undefined) return isOutage(control) ? control : undefined;
+  if (control !== undefined) return isInconclusive(control) ? control : undefined;
   return new VaultError(
     'PERMISSION_DENIED',
     'the entity of the token is disabled or deleted. The token works again if that is enabled, so revoke it by its accessor',
   );
 }
 
-function isOutage(error: unknown): boolean {
+function isInconclusive(error: unknown): boolean {
   // A mock throws an error without a code for a path that it does not know.
   if (isVaultError(error, 'NETWORK'))
     return transportErrorCode(error.cause) !== undefined && !isBlocked(error);

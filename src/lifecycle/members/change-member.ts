@@ -153,6 +153,7 @@ async function change(
   );
 }
 
+/** The checks and polls make this about 37 requests for a removal, and each spends a use of a token with `num_uses`. */
 async function applyChange(
   vault: VaultClient,
   requested: MembershipChange,

@@ -7,7 +7,7 @@ import type { VaultClient } from '../../client.ts';
 import type { CeremonyCall } from '../../cluster/active-node.ts';
 import { discardChallenge } from '../../cluster/discard-challenge.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { queryCheck } from '../../cluster/run-check.ts';
 import { fromBase64 } from '../../core/bytes.ts';
 import type { Envelope } from '../../core/envelope.ts';
@@ -60,7 +60,7 @@ export async function currentChallenge(
 
 /** During an election, a standby redirects to the former leader. */
 function isTransient(error: VaultError, isBlocked: boolean): boolean {
-  return error.code === 'REDIRECT_REFUSED' || (!isBlocked && (isOutage(error) || error.retryable));
+  return error.code === 'REDIRECT_REFUSED' || (!isBlocked && (isNodeUnavailable(error) || error.retryable));
 }
 
 /** Returns whether a threshold of shares decrypts the challenge, or `undefined` if its format is unknown. */

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { isUnsealed } from '../../cluster/poll-nodes.ts';
 import { uncheckedStep } from '../../cluster/spare-node.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
@@ -156,7 +156,7 @@ async function finish(
   let restarting: RestoreProgress['restarting'];
   const report = (failure?: VaultError): void => {
     // A node that restarts does not respond.
-    if (failure === undefined || !isOutage(failure))
+    if (failure === undefined || !isNodeUnavailable(failure))
       reportProgress(options, 'apply', archiveBytes, archiveBytes, applied, failure, restarting);
   };
   const { remaining, restarted, hasStaleNode, blockedBy } = await new StepRunner(planRestoreSteps(result), {

@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { expectPause } from '../../cluster/report-silence.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
 import { pollUntil, type RecordFailure } from '../../core/poll.ts';
@@ -82,7 +82,7 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
       remaining: ({ applied }) => vault.nodes.length - applied.length,
       onFailure: failure => {
         // A node does not respond while it applies a snapshot.
-        if (last !== undefined && !isOutage(failure)) onPoll(last, failure);
+        if (last !== undefined && !isNodeUnavailable(failure)) onPoll(last, failure);
       },
       missing: seen =>
         `applied on ${seen?.applied.join(', ') || 'no node'} of ${vault.nodes.join(', ')}` +
@@ -101,7 +101,7 @@ export async function untilRestored(watcher: ApplyWatcher, wait: ApplyWaitOption
     const isAdvancing = clock.monotonicMs() - advancedAtMs <= timeoutMs / 2;
     const advice = isAdvancing
       ? `. The raft log is still advancing (index ${highestIndex}), so leave the nodes running, and check the data`
-      : isVaultError(error.cause) && !isOutage(error.cause)
+      : isVaultError(error.cause) && !isNodeUnavailable(error.cause)
         ? ''
         : `. If a standby has "no space left on device", free its disk, and the restore continues. A large snapshot can take minutes. If ${wait.uploadedTo} stays unresponsive while no node logs progress, it has deadlocked: kill it with SIGKILL, start it, unseal it unless it has auto-unseal, and check the data`;
     const balancer =

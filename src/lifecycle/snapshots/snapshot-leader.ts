@@ -7,7 +7,7 @@ import type { VaultClient } from '../../client.ts';
 import { findLeader, type LeaderWait, waitForLeader } from '../../cluster/find-leader.ts';
 import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import { isActive } from '../../cluster/no-leader.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { isUnmocked } from '../../http/errors/intermediary.ts';
@@ -133,7 +133,7 @@ async function findStatus(
     });
     const status = response?.body as Leader | undefined;
     if (status !== undefined && isWanted(status)) return status;
-    if (error !== undefined && (!isOutage(error) || error.code === 'TIMEOUT' || isUnmocked(error)))
+    if (error !== undefined && (!isNodeUnavailable(error) || error.code === 'TIMEOUT' || isUnmocked(error)))
       return undefined;
   }
   return undefined;

@@ -1,6 +1,6 @@
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { expectRaftStorage } from '../../cluster/expect-raft.ts';
-import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable, mainFailure } from '../../cluster/node-failure.ts';
 import { describeNode, type NodeState } from '../../cluster/node-state.ts';
 import { graceMs, isUnsealed, needsShares, pollNodes } from '../../cluster/poll-nodes.ts';
 import { isSameSeal, sealTypeOf } from '../../cluster/seal-type.ts';
@@ -112,7 +112,7 @@ export function nodesDownError(run: UpgradeRun, nodes: readonly NodeState[]): Va
   const start = nodes.some(({ status }) => status?.recovery_seal)
     ? 'Start every member, check the seal key and the log of each that stays sealed'
     : 'Start and unseal every member';
-  const advice = cause && !isOutage(cause) ? '' : `. ${start}, or remove those that are lost${hint}`;
+  const advice = cause && !isNodeUnavailable(cause) ? '' : `. ${start}, or remove those that are lost${hint}`;
   return new VaultError(
     'NOT_CONVERGED',
     `${where}: ${outOfService.map(describeNode).join(', ')}. No node was restarted${advice}`,

@@ -1,7 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { expectOneCluster } from '../../cluster/expect-one-cluster.ts';
 import { sampleAddress } from '../../cluster/load-balancer.ts';
-import { isOutage, mainFailure } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable, mainFailure } from '../../cluster/node-failure.ts';
 import { eachNode } from '../../cluster/query-nodes.ts';
 import { isShamir } from '../../cluster/seal-type.ts';
 import type { Clock } from '../../core/clock.ts';
@@ -249,11 +249,11 @@ function isUnsealed({ seal }: NodeWithSeal): boolean {
 
 /** A failure that lasts, such as an untrusted certificate, does not count. */
 function isUnreachable({ seal, error }: NodeWithSeal): boolean {
-  return seal === undefined && error !== undefined && isOutage(error);
+  return seal === undefined && error !== undefined && isNodeUnavailable(error);
 }
 
 function isConnectionFailure(error: unknown): boolean {
-  return (isVaultError(error, 'NETWORK') || isVaultError(error, 'TIMEOUT')) && isOutage(error);
+  return (isVaultError(error, 'NETWORK') || isVaultError(error, 'TIMEOUT')) && isNodeUnavailable(error);
 }
 
 /** Shares would confirm a pending migration, which is for `migrateSeal` to do. */

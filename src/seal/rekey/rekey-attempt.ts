@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, type CeremonyCall, onActiveNode } from '../../cluster/active-node.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { withoutAbort } from '../../cluster/report-silence.ts';
 import { expectUsableSeal } from '../../cluster/seal-health.ts';
 import { tagError } from '../../core/error-tag.ts';
@@ -128,7 +128,7 @@ export class RekeyAttempt {
       // Without an active node there is no pending rekey.
       const leader = await activeNode(this.#vault, { where, timeoutMs: 10_000 }).catch((error: unknown) => {
         if (!isVaultError(error, 'NOT_CONVERGED') && !isVaultError(error, 'SEALED')) throw error;
-        if (isVaultError(error.cause) && !isOutage(error.cause)) this.#reportNotCancelled(error);
+        if (isVaultError(error.cause) && !isNodeUnavailable(error.cause)) this.#reportNotCancelled(error);
         return undefined;
       });
       try {

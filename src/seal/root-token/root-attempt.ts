@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
-import { isOutage } from '../../cluster/node-failure.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { expectUsableSeal } from '../../cluster/seal-health.ts';
 import { fromBase64 } from '../../core/bytes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
@@ -205,7 +205,7 @@ export class RootAttempt {
       }
     } catch (error) {
       // If the node comes back with the attempt still pending, the next call cancels it.
-      if (isVaultError(error) && isOutage(error)) return;
+      if (isVaultError(error) && isNodeUnavailable(error)) return;
       const detail = `the generation of a root token may still be pending (${messageOf(error)})`;
       notify(this.#options.onEvent, { type: 'step', step: 'not-cancelled', detail });
     }

@@ -32,13 +32,13 @@ export function isUnavailable(error: unknown): error is VaultError {
 }
 
 /** Whether a fallback may stand in for a failed read. It must not hide a wrong setting. */
-export function isOutage(error: unknown): error is VaultError {
+export function allowsFallback(error: unknown): error is VaultError {
   return isUnavailable(error) && !isMisconfiguration(error);
 }
 
 /** Whether a failure affects the whole server. A rate limit, for example, may affect only one path. */
 function isDown(error: unknown): boolean {
-  if (!isOutage(error)) return false;
+  if (!allowsFallback(error)) return false;
   return ['NETWORK', 'TIMEOUT', 'SEALED', 'NO_ACTIVE_NODE'].includes(error.code) || isGatewayFailure(error);
 }
 
@@ -163,11 +163,12 @@ export class Outage {
   /** Records the outcome of a finished read, which may start or end an outage. */
   ended(read: RunningRead, error?: unknown): void {
     // A pause lets requests time out and connections close, although the server is healthy.
-    if (isOutage(error) && read.pauses?.check()) return;
+    if (allowsFallback(error) && read.pauses?.check()) return;
     const nowMs = this.#clock.monotonicMs();
     const tookMs = nowMs - read.progressMs;
-    if (!isOutage(error)) this.#respondedMs = nowMs;
-    if (isOutage(error) && tookMs >= (isDown(error) ? noticeableMs : fallbackAfterMs)) this.#remember(read);
+    if (!allowsFallback(error)) this.#respondedMs = nowMs;
+    if (allowsFallback(error) && tookMs >= (isDown(error) ? noticeableMs : fallbackAfterMs))
+      this.#remember(read);
     else this.#untilMs = Number.NEGATIVE_INFINITY;
   }
 

@@ -28,7 +28,7 @@ import {
 import { CachedKv1, CachedKv2, trim } from './cached-kv.ts';
 import type { CachedRequest, CachedSecret, CacheStore } from './cached-secret.ts';
 import { NewestVersions } from './newest-versions.ts';
-import { isOutage, isUnavailable, Outage, type RunningRead, watchReachability } from './outage.ts';
+import { allowsFallback, isUnavailable, Outage, type RunningRead, watchReachability } from './outage.ts';
 
 /**
  * Returns a cache for secrets of the KV engine. Reads are served from memory for `ttlMs`, and concurrent
@@ -250,7 +250,7 @@ export class SecretCache {
       if (retry !== undefined && read.pauses?.check()) return await retry();
       reason = error;
       this.#emit('refresh-failed', request, 0, error);
-      if (fallback === undefined || !isOutage(error)) throw error;
+      if (fallback === undefined || !allowsFallback(error)) throw error;
     }
     const data = await this.#fallBack(fallback, request);
     if (data === undefined) return await awaitResponse();

@@ -1,6 +1,6 @@
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
 import { isRecord } from '../../core/json.ts';
-import { isOutage, type Outage, type RunningRead } from '../cache/outage.ts';
+import { allowsFallback, type Outage, type RunningRead } from '../cache/outage.ts';
 import type { Layer } from './merge-layers.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function reasonToFallBack(
   try {
     return await outage.wait(read, signal);
   } catch (error) {
-    if (isOutage(error)) return error;
+    if (allowsFallback(error)) return error;
     throw error;
   }
 }

@@ -13,7 +13,7 @@ import { isBlocked } from '../../http/ignore-failure.ts';
 import { buildPath } from '../../http/request/build-url.ts';
 import { parseRoute } from '../../http/request/route.ts';
 import type { CallOptions, Requester } from '../../routes.ts';
-import { isOutage } from '../cache/outage.ts';
+import { allowsFallback } from '../cache/outage.ts';
 import { mountPrefix } from '../kv/mount-prefix.ts';
 import { SecretChanges } from '../watch/secret-changes.ts';
 import type { Layer } from './merge-layers.ts';
@@ -66,7 +66,7 @@ export function configSecrets(from: readonly ConfigPath[], reading: Reading): Re
     // All reads are awaited, so that a late response cannot arrive during the next check, and so that an
     // outage of one read cannot hide the rejection of another.
     for (const read of await Promise.allSettled(reads))
-      if (read.status === 'rejected' && !isOutage(read.reason)) throw read.reason;
+      if (read.status === 'rejected' && !allowsFallback(read.reason)) throw read.reason;
     const layers = await Promise.all(reads);
     const missing = layers.filter(({ value, optional }) => value === undefined && !optional);
     if (missing.length > 0) throw missingError(missing);

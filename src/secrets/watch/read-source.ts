@@ -44,7 +44,7 @@ export async function findReadSource(
       return propertiesOf(body);
     } catch (error) {
       if (signal?.aborted) throw error;
-      hasFailed ||= isOutage(error);
+      hasFailed ||= isNodeOrNetworkFailure(error);
       return {};
     }
   };
@@ -59,7 +59,7 @@ export async function findReadSource(
 }
 
 /** Whether a node or the network has failed. A mock fails in other ways for a path that it does not know. */
-function isOutage(error: unknown): boolean {
+function isNodeOrNetworkFailure(error: unknown): boolean {
   if (!isVaultError(error) || isBlocked(error)) return false;
   if (error.code === 'NETWORK')
     return ![undefined, 'ERR_ASSERTION'].includes(transportErrorCode(error.cause));
