@@ -30,6 +30,16 @@ export const variables: Readonly<Record<string, string>> = {
   Fault: 'fault',
 };
 
+/** The classes that the manual and the examples construct. Users get the others from a call, or catch them. */
+const constructed = new Set([
+  'VaultClient',
+  'Secret',
+  'LeaseSet',
+  'VaultError',
+  'CredentialsError',
+  'SnapshotInvalidError',
+]);
+
 const found: Call[] = [];
 const owners: Owner[] = [];
 const reached = new Set<ts.Symbol>();
@@ -119,15 +129,16 @@ visitOwners();
 
 // Constructors come last, because users get most classes from a client or a function.
 for (const { from, name, symbol } of values.filter(({ symbol }) => isClass(symbol))) {
-  for (const signature of typeOf(symbol).getConstructSignatures())
-    found.push({ from, name: `new ${name}`, symbol, signature });
+  if (constructed.has(name))
+    for (const signature of typeOf(symbol).getConstructSignatures())
+      found.push({ from, name: `new ${name}`, symbol, signature });
   owners.push({ from, name, type: typeOf(symbol) });
   // The subclasses of `Fake` list its methods.
   if (name !== 'Fake') hold({ from, name, type: checker.getDeclaredTypeOfSymbol(symbol) });
 }
 visitOwners();
 
-/** Each overload of the exported functions and constructors, and of the methods of all that they lead to. */
+/** Each overload of the exported functions, of those constructors, and of the methods of all that they lead to. */
 export const calls: readonly Call[] = found.filter((call, index) => !isForCompiler(call, found[index - 1]));
 
 /** Some overloads only improve a compiler's error, or keep what it infers for older programs. */

@@ -54,7 +54,9 @@ function renderType(declared: ts.Type, depth: number): string {
   if (depth > 1) return nameOf(declared);
   if (checker.isArrayType(type)) {
     const element = renderType(checker.getTypeArguments(type as ts.TypeReference)[0]!, depth);
-    return /^(?:\w+|\{[^|]*\})$/.test(element) ? `${element}[]` : `Array<${element}>`;
+    const { name } = type.symbol;
+    if (!/^(?:\w+|\{[^|]*\})$/.test(element)) return `${name}<${element}>`;
+    return `${name === 'ReadonlyArray' ? 'readonly ' : ''}${element}[]`;
   }
   if (type.isUnion() && type.types.length <= 8) return renderUnion(type, depth);
   return isWritten(type) ? renderFields(type, depth) : nameOf(declared);
@@ -65,6 +67,7 @@ function renderUnion(union: ts.UnionType, depth: number): string {
     // Functions declare only the parts of a client or session that they use, under names that users do not know.
     if (isClient(variant)) return 'VaultClient';
     if (isClient(union) && variant.getProperty('vault')) return 'Session';
+    if (variant.getProperty('reveal')) return 'Secret';
     const text = renderType(variant, depth);
     return text.startsWith('(') ? `(${text})` : text;
   });
@@ -105,6 +108,6 @@ function nameOf(type: ts.Type, flags = ts.TypeFormatFlags.None): string {
       undefined,
       flags | NoTruncation | UseAliasDefinedOutsideCurrentScope | UseSingleQuotesForStringLiteralType,
     )
-    .replaceAll(/\breadonly |<ArrayBufferLike>|, void, undefined(?=>)|;(?= \})/g, '')
+    .replaceAll(/<ArrayBufferLike>|, void, undefined(?=>)|;(?= \})/g, '')
     .replaceAll('`', "'");
 }

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { root } from './snippets.ts';
+import { exported } from './public-api.ts';
+import { errorsOf, root } from './snippets.ts';
 
 const textOf = (file: string): string => readFileSync(join(root, file), 'utf8');
 const page = textOf('docs/reference/functions.md');
@@ -12,6 +13,23 @@ const { exports } = JSON.parse(textOf('package.json')) as {
 const subpaths = Object.entries(exports).flatMap(([subpath, { default: file }]) =>
   file === undefined ? [] : [{ name: `@org/vault-lifecycle${subpath.slice(1)}`, file }],
 );
+
+function textsIn(folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap(entry => {
+    if (entry.name === 'node_modules') return [];
+    return entry.isDirectory() ? textsIn(`${folder}/${entry.name}`) : textOf(`${folder}/${entry.name}`);
+  });
+}
+
+/** The result type in the rest of a signature, which begins after the parenthesis that opens its parameters. */
+function resultOf(rest: string): string {
+  let depth = 1;
+  const end = [...rest].findIndex(char => {
+    depth += Number(char === '(') - Number(char === ')');
+    return depth === 0;
+  });
+  return rest.slice(end + '): '.length);
+}
 
 describe('docs/reference/functions.md', () => {
   it('is up to date', () => {
@@ -28,14 +46,48 @@ describe('docs/reference/functions.md', () => {
     expect(page.split('\n'), advice).toEqual(fresh.split('\n'));
   });
 
-  it.each(subpaths)('has each function and class that $name exports at run time', async ({ name, file }) => {
+  it.each(subpaths)('has each function that $name exports at run time', async ({ name, file }) => {
     const section = page.split('\n## ').find(text => text.startsWith(`${name}\n`)) ?? '';
-    const listed = section.match(/(?<=^- `(?:new )?)\w+(?=\()/gm) ?? [];
+    const listed = section.match(/(?<=^- `)\w+(?=\()/gm) ?? [];
     const functions = Object.entries(await import(join(root, file))).flatMap(([key, value]) =>
-      typeof value === 'function' ? key : [],
+      typeof value === 'function' && /^[a-z]/.test(key) ? key : [],
     );
     expect(functions).not.toEqual([]);
     expect(listed).toEqual(expect.arrayContaining(functions));
+  });
+
+  it('has a constructor only if the manual or an example calls it', () => {
+    const others = [...textsIn('docs'), ...textsIn('examples')].filter(text => text !== page).join();
+    const called = new Set(others.match(/(?<=\bnew )\w+(?=\()/g)?.filter(name => exported.has(name)));
+    expect(new Set(page.match(/(?<=^- `new )\w+/gm))).toEqual(called);
+  });
+
+  it('begins with the client, and links each section to a guide', () => {
+    const sections = page.split('\n## ').slice(1);
+    expect(sections[0]).toContain('\n- `vault.kv(mount).get(');
+    expect(sections.filter(text => !/^.*\n\nGuides: \[/.test(text))).toEqual([]);
+  });
+
+  it('shows result types to which the real results can be assigned', () => {
+    const entries = [
+      ...page.matchAll(/^- `((?:\w+\(vault\)|vault)(?:\.\w+(?:\([\w, ]*\))?)*\.\w+)\((.*?)`/gm),
+    ];
+    // `ReturnType` sees only the last overload.
+    const last = new Map(entries.map(({ 1: name, 2: rest = '' }) => [name, resultOf(rest)]));
+    const lines = [...last].map(
+      ([name, result], n) =>
+        `const f${n} = ${name}, r${n}: ${result} = null as unknown as ReturnType<typeof f${n}>;`,
+    );
+    expect(lines.length).toBeGreaterThan(200);
+    const given = [
+      ...[...exported].map(
+        ([name, { from }]) => `import ${/^[A-Z]/.test(name) ? 'type ' : ''}{ ${name} } from '${from}';`,
+      ),
+      'declare const vault: VaultClient, mount: string, role: string;',
+      // These are type parameters.
+      'type Data = any; type Info = any; type Item = any; type Route = any;',
+    ].join('\n');
+    expect(errorsOf([{ place: 'functions.md', code: lines.join('\n'), given }])).toEqual([]);
   });
 
   it.each([
