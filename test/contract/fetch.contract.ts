@@ -1,5 +1,3 @@
-// @module-tag heavy
-
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { fetchTransport } from '../../src/http/fetch-transport.ts';
