@@ -1,10 +1,8 @@
-// @module-tag heavy
-
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { readAuditLog, whoRead } from '../../src/audit/index.ts';
-import { identity, namespaces } from '../../src/engines/index.ts';
+import { identity, leases, namespaces } from '../../src/engines/index.ts';
 import { appRole, isVaultError, openSession, type SessionEvent } from '../../src/index.ts';
 import { findRootTokens, rotateSecretId } from '../../src/lifecycle/index.ts';
 import { postgresPlugin } from '../servers/postgres-plugin.ts';
@@ -222,23 +220,46 @@ describe.runIf(fact('hasNamespaces'))('findRootTokens, with a namespace,', () =>
   });
 });
 
-it('the program of "Trace a leaked token" revokes the token behind a hashed accessor, and no other', async () => {
-  const { root } = site;
-  const manual = readFileSync(new URL('../../docs/monitoring.md', import.meta.url), 'utf8');
-  const [, code = ''] = /### Trace a leaked token.*?^```ts\n(.*?)^```$/ms.exec(manual) ?? [];
-  const body = `return (async () => {${transformSync(code, { loader: 'ts' }).code}})()`;
-  const run = (hashed: unknown) =>
-    new Function('vault', 'hashed', 'console', body)(root, hashed, { log() {} });
-  await root.sys.audit.enable('file', { type: 'file', options: { file_path: 'audit.log' } });
-  const [other, leaked] = [await issue.token(site), await issue.token(site)];
-  const before = subject.auditLog().length;
-  await root.withToken(leaked.token).write('cubbyhole/leaked', { a: 1 });
-  await root.withToken(leaked.token).read('cubbyhole/leaked');
-  const [reader] = await whoRead(
-    readAuditLog(Buffer.from(subject.auditLog().slice(before))),
-    'cubbyhole/leaked',
-  );
-  await run(reader?.caller.accessor);
-  expect([await leaked.works(), await other.works()]).toEqual([false, true]);
-  await expect(run(reader?.caller.accessor)).rejects.toThrow('no valid token');
+it.runIf(fact('hasNamespaces')).for([
+  ['leaves the database user of a root token', false],
+  ['leaves no database user after revokePrefix', true],
+] as const)('deleting a namespace %s', async ([, isRevoked], context) => {
+  if (subject.fake === undefined && findPostgres() === undefined) notRun(context, 'PostgreSQL');
+  const name = unique('team');
+  await namespaces(site.root).create(name);
+  const team = site.root.withNamespace(name);
+  const user = await issue.databaseUser({ ...site, root: team });
+  if (isRevoked) await leases(team).revokePrefix(user.mount);
+  await namespaces(subject.connect({ token: site.token, clock: subject.clock })).delete(name);
+  expect(await user.works()).toBe(!isRevoked);
 });
+
+// The fake does not audit requests in a namespace.
+const auditsNamespaces = fact('hasNamespaces') && target().flavor !== undefined;
+
+it.for(['the root namespace', ...(auditsNamespaces ? ['a namespace'] : [])])(
+  'the program of "Trace a leaked token" revokes the token behind a hashed accessor in %s, and no other',
+  async place => {
+    const name = place === 'a namespace' ? unique('team') : '';
+    if (name !== '') await namespaces(site.root).create(name);
+    const root = site.root.withNamespace(name);
+    const manual = readFileSync(new URL('../../docs/monitoring.md', import.meta.url), 'utf8');
+    const [, code = ''] = /### Trace a leaked token.*?^```ts\n(.*?)^```$/ms.exec(manual) ?? [];
+    const body = `return (async () => {${transformSync(code, { loader: 'ts' }).code}})()`;
+    const run = (hashed: unknown) =>
+      new Function('vault', 'hashed', 'console', body)(root, hashed, { log() {} });
+    await site.root.sys.audit.enable('file', { type: 'file', options: { file_path: 'audit.log' } });
+    onTestFinished(() => site.root.sys.audit.disable('file'));
+    const [other, leaked] = [await issue.token({ ...site, root }), await issue.token({ ...site, root })];
+    const before = subject.auditLog().length;
+    await root.withToken(leaked.token).write('cubbyhole/leaked', { a: 1 });
+    await root.withToken(leaked.token).read('cubbyhole/leaked');
+    const [reader] = await whoRead(
+      readAuditLog(Buffer.from(subject.auditLog().slice(before))),
+      name === '' ? 'cubbyhole/leaked' : `${name}/cubbyhole/leaked`,
+    );
+    await run(reader?.caller.accessor);
+    expect([await leaked.works(), await other.works()]).toEqual([false, true]);
+    await expect(run(reader?.caller.accessor)).rejects.toThrow('no valid token');
+  },
+);

@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { outputOf, type Place, prepare, textOf } from '../../package/examples/migration-pages.ts';
+import { outputOf, type Place, prepare } from '../../package/examples/migration-pages.ts';
 import { editedPrograms } from '../../package/examples/node-vault-edits.ts';
 import { portedPrograms } from '../../package/examples/ported-programs.ts';
 import { serverBinary } from '../../servers/flavors.ts';
@@ -46,30 +46,19 @@ describeOnServers('migrating from another client', ({ id: flavor }) => {
   });
 });
 
-it('the migration guide says how many lines of node-vault’s README change', () => {
-  const isChanged = editedPrograms.flatMap((_, index) => {
-    const { before, after } = linesOf(index);
-    return after.map((line, at) => line !== before[at]);
-  });
-  expect(textOf('migration.md')).toContain(
-    `changes ${isChanged.filter(Boolean).length} of ${isChanged.length} lines`,
-  );
-});
-
-function linesOf(index: number): { before: string[]; after: string[] } {
+function editedLines(index: number): string[] {
   const [usage = ''] =
     /^## Usage.*?^## /ms.exec(readFileSync(join(peers, 'node-vault/README.md'), 'utf8')) ?? [];
   const programs = [...usage.matchAll(/^```javascript\n(.*?)^```/gms)];
   expect(programs).toHaveLength(editedPrograms.length);
   const { edits } = editedPrograms[index]!;
   const before = programs[index]![1]!.split('\n').filter(line => !/^\s*(?:\/\/|$)/.test(line));
-  const after = before.map(line => edits.reduce((text, [from, to]) => text.replace(from, to), line));
-  return { before, after };
+  return before.map(line => edits.reduce((text, [from, to]) => text.replace(from, to), line));
 }
 
 async function runEdited(index: number, place: Place): Promise<void> {
   const { name, probe = `''`, prints } = editedPrograms[index]!;
-  const { after } = linesOf(index);
+  const after = editedLines(index);
   const code = `
     import { VaultClient } from '@org/vault-lifecycle';
     import { fromEnv } from '@org/vault-lifecycle/node';

@@ -1,3 +1,4 @@
+import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { Readable } from 'node:stream';
 import { transformSync } from 'esbuild';
@@ -35,6 +36,7 @@ export function runProgram(
   const promptShares: typeof node.promptShares = options =>
     node.promptShares({ ...options, input: Readable.from(linesOf(prompts.shift()), { objectMode: false }) });
   const modules = {
+    'node:crypto': crypto,
     'node:fs': fs,
     '@org/vault-lifecycle': client,
     '@org/vault-lifecycle/engines': engines,

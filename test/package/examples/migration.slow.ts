@@ -54,7 +54,7 @@ test('the calls in the comparison tables of the migration guides compile', () =>
     import { LeaseSet } from '@org/vault-lifecycle/secrets';
     declare const vault: VaultClient, session: import('@org/vault-lifecycle').Session, kv: ReturnType<VaultClient['kv']>;
     declare const [address, token, namespace, ca, path, roleId, secretId, key, type, name, rules, mount]: any;
-    declare const [timeoutMs, data, request, version, versions, error, method, listener]: any;`;
+    declare const [timeoutMs, data, request, version, versions, error, method, listener, id, role_id, secret_id, client_token]: any;`;
   const calls = ['migration.md', 'from-cli.md'].flatMap(page =>
     [...textOf(page).matchAll(/^\|[^|]*\|([^|]*)\|$/gm)]
       .flatMap(([, here = '']) => here.split('`').filter((code, at) => at % 2 === 1 && code.endsWith(')')))

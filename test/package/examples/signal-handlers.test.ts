@@ -4,7 +4,6 @@ import {
   codeBlocksOf,
   handlesSignal,
   interruptHandlers,
-  recipeHandlers,
   signalHandlers,
   starterHandlers,
 } from './signal-handlers.ts';
@@ -27,6 +26,6 @@ it('every page and example that handles a signal has a test that sends it', () =
     file => /\.(?:md|[cm]?[jt]sx?)$/.test(file) && !/\.(?:node-)?test\./.test(file),
   );
   expect(files.flatMap(handlersIn).sort()).toEqual(
-    [...signalHandlers, ...recipeHandlers, ...interruptHandlers, ...starterHandlers].sort(),
+    [...signalHandlers, ...interruptHandlers, ...starterHandlers].sort(),
   );
 });

@@ -11,9 +11,6 @@ export const signalHandlers = [
   'examples/service/main.ts',
 ] as const;
 
-/** `test/interop/libraries/recipes/recipes.test.ts` sends SIGTERM to these. */
-export const recipeHandlers = ['docs/database.md'] as const;
-
 /** `test/interop/libraries/command-line.test.ts` sends SIGINT to these. */
 export const interruptHandlers = ['docs/logins.md'] as const;
 

@@ -33,6 +33,15 @@ const checks: Readonly<Record<string, (source: string, run: Run, project: Projec
   async 'Read a secret'(source, run, project) {
     const { address, credentials } = JSON.parse(project.env['SERVER']!);
     await using session = await openSession(new VaultClient({ address }), appRole(credentials));
+    await session.vault.kv('secret').write('app/db', { user: 'script' });
+    // A failed command is printed, so the token is not a part of it.
+    project.write({ token: (await session.currentToken()).reveal() });
+    await run(source, "data.user === 'script'", `VAULT_ADDR=${address} VAULT_TOKEN=$(cat token)`);
+  },
+
+  async 'Keep a service logged in'(source, run, project) {
+    const { address, credentials } = JSON.parse(project.env['SERVER']!);
+    await using session = await openSession(new VaultClient({ address }), appRole(credentials));
     await session.vault.kv('secret').write('app/db', { user: 'shop' });
     project.write({ 'role-id': credentials.role_id, 'secret-id': credentials.secret_id });
     await run(replace(source, /\/run\/secrets\//g, './'), "data.user === 'shop'", `VAULT_ADDR=${address}`);

@@ -93,7 +93,7 @@ export function createProject(): Project {
           '@org/vault-lifecycle/engines': './src/engines/index.ts',
           '@org/vault-lifecycle/secrets': './src/secrets/index.ts',
         },
-        tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
+        tsconfigRaw: {}, // A reader's program does not have this project's tsconfig.json.
       });
       const child = fork(outfile, { execArgv: [], env, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
       let stderr = '';

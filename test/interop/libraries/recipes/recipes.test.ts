@@ -1,6 +1,3 @@
-/** Runs docs/database.md and its recipes against OpenBao, PostgreSQL and MariaDB. */
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import mariadb from 'mariadb';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
@@ -14,7 +11,7 @@ import { type MariaDb, startMariaDb } from '../../../servers/start-mariadb.ts';
 import { startPgBouncer } from '../../../servers/start-pgbouncer.ts';
 import { type Postgres, startPostgres } from '../../../servers/start-postgres.ts';
 import { describeOnServer } from '../../../servers/vitest/index.ts';
-import { portOf, programsFor } from './libraries.ts';
+import { programsFor } from './libraries.ts';
 import { block, createProject, grantOf, moreQueries, type Program, recipeFile, until } from './programs.ts';
 
 const patience = { timeout: 60_000, interval: 250 };
@@ -112,16 +109,6 @@ async function startServices(flavor: FlavorId, ttl: number, without?: string) {
     existingUsers: async () =>
       (await Promise.all([postgres.sql(postgresUsers), mariaDb.sql(mariaDbUsers)])).flatMap(lines),
   };
-}
-
-function connectTo(port: number): Promise<string> {
-  const socket = connect(port, '127.0.0.1');
-  return once(socket, 'connect')
-    .then(
-      () => 'open',
-      error => error.code,
-    )
-    .finally(() => socket.destroy());
 }
 
 function disposeAfterTest<T extends AsyncDisposable>(resource: T): T {
@@ -348,58 +335,5 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     await expect(nameOfUser()).rejects.toThrow('query_wait_timeout');
     expect(await nameOfUser()).not.toBe(old);
     await pool.end();
-  });
-
-  it('NestJS completes the request in progress on SIGTERM, revokes its database user and exits', {
-    timeout: 200_000,
-  }, async () => {
-    await using postgres = await startPostgres();
-    await using server = await startSessionServer({ flavor, nodes: 1 });
-    using project = createProject();
-    const env = await setUp(server, postgres, 3600);
-    const port = await freePort();
-    const { child } = await project.start(
-      'nest',
-      [
-        block('of broken connections', {
-          "'db.internal'": `'127.0.0.1', port: ${portOf(postgres)}`,
-          "'shop'": "'postgres'",
-        }),
-        `import { Controller, Get } from '@nestjs/common';
-        @Controller() class OrdersController {
-          @Get('stuck') stuck() { return new Promise(() => process.send('stuck')); }
-          @Get('orders') async list() {
-            await new Promise(resolve => process.once('message', resolve).send('waiting'));
-            return (await pool.query('SELECT id FROM orders')).rows;
-          }
-        }`,
-        block('onApplicationShutdown', { '3000': `${port}, '127.0.0.1'`, '20_000': '8000' }),
-        `process.send('listening');`,
-      ],
-      env,
-    );
-    const accessors = () => server.root.list('auth/token/accessors');
-    const withSession = await accessors();
-    expect(await postgres.sql(postgresUsers)).toMatch(/^v-/);
-    const get = (path: string): Promise<unknown> =>
-      fetch(`http://127.0.0.1:${port}/${path}`).then(
-        response => response.json(),
-        () => 'cut off',
-      );
-    const stuck = get('stuck');
-    await once(child, 'message');
-    const orders = get('orders');
-    await once(child, 'message');
-
-    const exit = once(child, 'exit');
-    child.kill('SIGTERM');
-    // The request sends its query only after the server has stopped listening.
-    await expect.poll(() => connectTo(port), patience).toBe('ECONNREFUSED');
-    child.send('continue');
-    expect(await orders).toEqual([{ id: 1 }]);
-    expect(await stuck).toBe('cut off');
-    expect(await exit).toEqual([0, null]);
-    await expect.poll(() => postgres.sql(postgresUsers), patience).toBe('');
-    expect(await accessors()).not.toEqual(withSession);
   });
 });

@@ -10,7 +10,12 @@ type Check = (source: string, project: WineProject, server: Server) => Promise<v
 
 /** For each heading of the README: what its program needs, and the effect that it must have. */
 const checks: Readonly<Record<string, Check>> = {
-  async 'Read a secret'(source, project, { vault, env }) {
+  async 'Read a secret'(source, project, { env, rootToken }) {
+    const withToken = { env: { ...env, VAULT_TOKEN: rootToken } };
+    equal(await project.runSource(`${source}console.log(data.user);`, withToken), 'shop\n');
+  },
+
+  async 'Keep a service logged in'(source, project, { vault, env }) {
     await vault.sys.auth.enable('approle', { type: 'approle' });
     await vault.write('auth/approle/role/app', { role_id: 'role-id', token_policies: ['app'] });
     await vault.write('auth/approle/role/app/custom-secret-id', { secret_id: 'secret-id' });
