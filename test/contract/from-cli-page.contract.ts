@@ -174,7 +174,7 @@ describe('the test of a backup', () => {
 
 describe('an intermediate CA', () => {
   async function rootCaOf(vault: VaultClient, ttl: string): Promise<X509Certificate> {
-    await vault.sys.mounts.enable('pki', { type: 'pki', config: { max_lease_ttl: ttl } });
+    await vault.sys.mounts.enable('pki', { type: 'pki', config: { max_lease_ttl: '87600h' } });
     const { certificate } = await pki(vault).generateRoot({ common_name: 'Root', key_type: 'ec', ttl });
     return new X509Certificate(certificate);
   }
@@ -194,16 +194,19 @@ describe('an intermediate CA', () => {
   it.for([
     ['87600h', false],
     ['8760h', true],
-  ] as const)('is signed by a root with a TTL of %s (warns of a shorter TTL: %s)', async ([ttl, warns]) => {
-    const vault = await newServer();
-    const trusted = await rootCaOf(vault, ttl);
-    const warnings: string[] = [];
-    await run('sign-intermediate', vault, {
-      given: { console: { warn: (text: string) => warnings.push(text) } },
-    });
-    await expectIssuesUnder(trusted, vault);
-    expect(warnings.some(text => /TTL/.test(text))).toBe(warns);
-  });
+  ] as const)(
+    'is signed by a root with a TTL of %s (prints that the root expires first: %s)',
+    async ([ttl, warns]) => {
+      const vault = await newServer();
+      const trusted = await rootCaOf(vault, ttl);
+      const warnings: string[] = [];
+      await run('sign-intermediate', vault, {
+        given: { console: { warn: (text: string) => warnings.push(text) } },
+      });
+      await expectIssuesUnder(trusted, vault);
+      expect(warnings.some(text => /notAfter|expiration time/.test(text))).toBe(warns);
+    },
+  );
 
   it('of a new cluster is signed by the old one, as "Lost unseal keys" in docs/recovery.md advises', async () => {
     const [old, vault] = [await newServer(), await newServer()];
