@@ -236,6 +236,36 @@ it.each([3, 4])(
   },
 );
 
+it('rekeyCluster keeps the old shares if the leader steps down before the last share of the verification', async () => {
+  const subject = await startReady({ nodes: 3, shares: 5, threshold: 3 });
+  onTestFinished(() => subject.stop());
+  const connection = { clock: subject.clock, token: subject.rootToken };
+  const root = subject.connect(connection);
+  const { address } = await subject.active();
+  let sent = 0;
+  const vault = subject.connect({
+    ...connection,
+    async transport(request) {
+      if (request.path.endsWith('/verify') && request.method === 'POST' && ++sent === 3) {
+        await root.withNode(address).sys.stepDown();
+        await subject.eventually(
+          'another node leads',
+          async () => (await subject.active()).address !== address,
+        );
+      }
+      return await subject.transport(request);
+    },
+  });
+  const shares = subject.unsealKeys;
+  // A former leader of OpenBao either forwards the next request, or still reports its own attempt.
+  const outcome = await rekeyCluster(vault, { ...scheme, shares, keyStore: memoryStore() }).then(
+    ({ valid }) => valid,
+    ({ message }) => message,
+  );
+  expect(outcome).toMatch(/^old$|or the leader changed\. The old shares are still valid$/);
+  expect((await rehearseShares(root, shares)).proven).toHaveLength(5);
+});
+
 it('rekeyCluster replaces the shares of a server without raft storage', async () => {
   const subject = await startReady({ storage: 'inmem', shares: 5, threshold: 3 });
   onTestFinished(() => subject.stop());
