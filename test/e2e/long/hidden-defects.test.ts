@@ -11,6 +11,7 @@ import {
   upgradeCluster,
 } from '../../../src/lifecycle/index.ts';
 import { backupFolder } from '../../../src/node/index.ts';
+import { sealFromError } from '../../../src/seal/node-seal.ts';
 import { prepareService } from '../../interop/libraries/service.ts';
 import { clientOfAll, underLoad } from '../../interop/libraries/upgraded-cluster.ts';
 import { fillDisk } from '../../servers/full-disk.ts';
@@ -94,7 +95,10 @@ async function startSite(flavor: keyof typeof previous, procedure: (typeof proce
     for (const id of named.reverse()) {
       await restartWith(freeAuditFile, id);
       const node = root.withNode(cluster.node(id).address);
-      await unsealNode(node, keys, { migrate: (await node.sys.sealStatus()).migration });
+      await unsealNode(node, keys, { migrate: (await node.sys.sealStatus()).migration }).catch(error => {
+        // An OpenBao standby may respond to the last share with the error that replaces its status once it is unsealed.
+        if (sealFromError(error) === undefined) throw error;
+      });
     }
   }
 
