@@ -6,7 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const long = [
   /\/(?:histories|failure-sequences|session-process|process-exit|heap|slow-link)\.test\.ts$/,
   /\/live\/(?:failover|session-sealed|session-cluster|snapshot-save|node-id)\.test\.ts$/,
-  /\/long\/(?:failover|restore-with-restart|findings-leases|ceremonies|helm-charts)\.test\.ts$/,
+  /\/long\/(?:damaged|failover|restore-with-restart|findings-leases|ceremonies|helm-charts)\.test\.ts$/,
   /\/(?:causes|histories|fixed-seeds|more-seeds|failover\/fake|failures|package|valid-credentials|growth|fidelity|sha256|cluster-run|public-api|last-release)\.slow\.ts$/,
   /\/(?:common-mistakes|rekey-effects)\.contract\.ts$/,
 ];
