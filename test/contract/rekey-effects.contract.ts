@@ -12,11 +12,12 @@ import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { keyStores } from '../../src/seal/stores/key-stores.ts';
 import { vaultKeyStore } from '../../src/seal/stores/vault-key-store.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
+import { sysKeys } from '../../src/sys/sys-keys.ts';
 import { wrongShare } from '../support/wrong-share.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
 import { failure } from './errors.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
-import type { SubjectNode } from './target.ts';
+import { type SubjectNode, target } from './target.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
 
@@ -265,6 +266,37 @@ it('rekeyCluster keeps the old shares if the leader steps down before the last s
   expect(outcome).toMatch(/^old$|or the leader changed\. The old shares are still valid$/);
   expect((await rehearseShares(root, shares)).proven).toHaveLength(5);
 });
+
+it.runIf(target().line.startsWith('openbao'))(
+  'a former leader rejects wrong shares of its verification itself, forwards the right ones, and restarts after both',
+  async () => {
+    const subject = await startReady({ nodes: 3, shares: 1, threshold: 1 });
+    onTestFinished(() => subject.stop());
+    const { address } = await subject.active();
+    const node = subject.connect({ clock: subject.clock, token: subject.rootToken }).withNode(address);
+    const api = sysKeys(node).rotate.root;
+    const { nonce = '' } = await api.start({
+      secret_shares: 3,
+      secret_threshold: 2,
+      require_verification: true,
+    });
+    const { keys = [] } = await api.update({ key: subject.unsealKeys[0] as string, nonce });
+    await node.sys.stepDown();
+    await subject.eventually('another node leads', async () => (await subject.active()).address !== address);
+    await subject.eventually('it serves reads', () => api.verifyStatus().then(Boolean, () => false));
+
+    for (const [key, error] of [
+      [wrongShare(...keys), /incorrect key shares supplied/],
+      [keys[1] as string, /no rotation in progress|active cluster node not found/],
+    ] as const) {
+      const before = await api.verifyStatus();
+      await api.verify({ key: keys[0] as string, nonce: before.nonce });
+      await expect(api.verify({ key, nonce: before.nonce })).rejects.toThrow(error);
+      const after = await api.verifyStatus();
+      expect([after.progress, after.nonce === before.nonce]).toEqual([0, false]);
+    }
+  },
+);
 
 it('rekeyCluster replaces the shares of a server without raft storage', async () => {
   const subject = await startReady({ storage: 'inmem', shares: 5, threshold: 3 });

@@ -1,4 +1,5 @@
 import { changeSharedKey } from '../../cluster/change-keys.ts';
+import { ForwardToActive } from '../../cluster/forward-to-active.ts';
 import { type RekeyAttempt, type RekeyVerification, sameBytes } from '../../cluster/key-ceremony.ts';
 import { expectRecoveryKey, kmsError, kmsFails } from '../../cluster/kms-outage.ts';
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
@@ -106,6 +107,11 @@ export function addVerificationPart(
   if ('problem' in combined || !sameBytes(combined.key, verification.unsealKey)) {
     restartVerification(node, attempt, verification);
     return 'problem' in combined ? { kind: 'combine', text: combined.problem } : { kind: 'wrong-key' };
+  }
+  // An OpenBao standby checks the shares, but cannot store the new keys.
+  if (!node.isActive) {
+    restartVerification(node, attempt, verification);
+    throw new ForwardToActive();
   }
   if (kmsFails(node)) {
     restartVerification(node, attempt, verification);

@@ -237,8 +237,6 @@ function verify(node: FakeNode, { part, nonce }: Part): JsonObject {
       `incorrect nonce supplied; nonce for this verify operation is ${JSON.stringify(verification.nonce)}`,
     );
   }
-  if (!node.isActive && verification.parts.length + 1 >= attempt.config.threshold)
-    throw new ForwardToActive();
   const step = addVerificationPart(node, attempt, verification, part, { rejectsDuplicates: false });
   switch (step.kind) {
     case 'combine':
