@@ -63,8 +63,13 @@ it.for(selectedFlavors())(
 
     const outcomes: string[] = [];
     let isRunning = true;
+    let inFlight = 0;
     const callers = Array.from({ length: 4 }, async () => {
-      for (; isRunning; await sleep(200)) outcomes.push(await get('/').catch(String));
+      for (; isRunning; await sleep(200)) {
+        inFlight++;
+        outcomes.push(await get('/').catch(String));
+        inFlight--;
+      }
     });
     const leader = async () => {
       const { leader_address } = await root.sys.leader();
@@ -85,6 +90,8 @@ it.for(selectedFlavors())(
         node.resume();
       },
       async () => {
+        // `pg` would time out a connection that it is just opening. Requests still arrive during the freeze.
+        while (inFlight > 0) await sleep(10);
         service.kill('SIGSTOP');
         await sleep(35_000); // The token and the lease expire.
         service.kill('SIGCONT');
