@@ -175,6 +175,7 @@ for (const id of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       expect.soft(await kv.readMetadata('a')).toEqual(await data('kv metadata get -mount=ours a'));
       expect.soft((await root.read('ours/data/a')).data).toEqual(await data('read ours/data/a'));
       expect.soft((await root.list('ours/metadata')).data.keys).toEqual(await json('list ours/metadata'));
+      expect.soft(await root.secrets('ours').list()).toEqual(await json('kv list -mount=ours'));
       expect.soft(await json('status')).toMatchObject(await root.sys.sealStatus());
       const wrapped = async () => (await json('read -wrap-ttl=1m ours/data/a')).wrap_info.token;
       expect
