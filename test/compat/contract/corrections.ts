@@ -7,15 +7,7 @@ export const corrections: readonly {
   readonly reason: string;
   /** Words from the line of CHANGELOG.md that tells users. */
   readonly changelog: string;
-}[] = [
-  {
-    test: "fetch.contract.ts > a client with fetchTransport > opts each request out of the host's cache, without the field that some hosts reject",
-    failsWith: 'to deeply equal [ { revalidate: +0 }, false ]',
-    reason:
-      'It expects `revalidate: 0` alone, which makes a static page of Next.js dynamic, or fails its build.',
-    changelog: 'A static page of Next.js that read Vault through `fetch` failed to build, or became dynamic',
-  },
-];
+}[] = [];
 
 /** Lines that no other build can be held to. They are replaced, so that the rest of their test still runs. */
 export const replacements: readonly {
