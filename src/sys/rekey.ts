@@ -71,7 +71,8 @@ export class RekeyApi {
   }
 
   /**
-   * Cancels the rekey, even while it waits for the verification. The old shares stay valid.
+   * Cancels the rekey, even while it waits for the verification. The old shares stay valid, unless the last `verify`
+   * has failed between the server's writes. Then send the new shares again instead, which repeats all of them.
    *
    * Request: `DELETE /sys/rekey/init`. Permissions: on OpenBao, delete. Retries: yes.
    *

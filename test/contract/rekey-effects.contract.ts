@@ -157,7 +157,7 @@ describe('on a cluster with Shamir key shares', () => {
       if (needsNoToken) await run();
       else
         expect((await failure(run())).message).toMatch(
-          /the token expired.* shares are still valid\. Log in again/,
+          /the token expired.* (?:shares are still valid|has changed no share)\. Log in again/,
         );
       expect((await rekeyCluster(root, plan, { takeOver: true })).valid).toBe('new');
       shares = keyStore.keys?.keys ?? [];

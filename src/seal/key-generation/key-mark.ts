@@ -34,7 +34,7 @@ export interface KeyMark {
    * the one that is pending on the server created these shares.
    */
   readonly pendingRekey?: string | undefined;
-  /** With `pendingRekey`: the generation that it replaces. While the cluster has that one, these shares are not valid. */
+  /** With `pendingRekey`: the generation that it replaces. While the cluster has that one, the rekey has not finished. */
   readonly previousGeneration?: string | undefined;
   /** With `pendingRekey`: that rekey was cancelled while it was pending, so these shares never became valid. */
   readonly cancelled?: boolean | undefined;

@@ -16,10 +16,8 @@ import type { RekeyRun } from './rekey-run.ts';
  * Records the new key generation and its date, and builds the report. Failures become next steps instead of
  * errors, because the caller must always learn which shares are valid.
  */
-export async function completeReport(
-  run: RekeyRun,
-  { valid, detail, earlier, isStoreUnproven }: RekeyOutcome,
-): Promise<RekeyReport> {
+export async function completeReport(run: RekeyRun, outcome: RekeyOutcome): Promise<RekeyReport> {
+  const { valid, detail, earlier, isStoreUnproven } = outcome;
   const { vault, plan, before, call } = run;
   const { where, onFailure } = call;
   if (valid === 'old') {
@@ -49,9 +47,15 @@ export async function completeReport(
           return undefined;
         })
     : before;
-  const mark = present && { ...present, addresses: run.addresses };
+  const isUnfinished = isRekeyUnfinished(run, outcome, present);
+  // The generation of the old shares would pass for that of the new ones.
+  const { secret_shares: shares } = plan;
+  const current = present && isUnfinished ? { ...present, shares, generation: undefined } : present;
+  const mark = current && { ...current, addresses: run.addresses };
+  const isUnchecked = outcome.isUnconfirmed && before.seal === 'shamir' && present?.generation === undefined;
   const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
+    ...(isUnfinished ? [unfinishedStep] : isUnchecked ? [unconfirmedStep] : []),
     ...(isStoreUnproven
       ? [
           `Check that "newShares" came from ${plan.keyStore?.name}. Keep the files that they came from, together with "mark" of this report.`,
@@ -72,10 +76,29 @@ export async function completeReport(
     ...markSteps,
     ...stepsForMissingCopies(plan.keyStore),
     ...stepsForPlaintextCopies(plan.keyStore),
-    ...(isStoreUnproven ? [] : await recordKeyGeneration(plan.keyStore, mark)),
-    ...(await recordDate(run, present, areNew)),
+    ...(isStoreUnproven || isUnfinished ? [] : await recordKeyGeneration(plan.keyStore, mark)),
+    ...(await recordDate(run, current, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };
+}
+
+const unfinishedStep =
+  'The server accepts the new shares, but left the rekey unfinished. Rekey again now, with the new shares and an empty key store. Until then, nodes may fail to join, and a rotation of the root key can make the old shares valid instead.';
+
+const unconfirmedStep =
+  'The server accepts the new shares, but did not confirm that it stored all its keys, and only a snapshot would show that. If a node or its storage failed meanwhile, rekey again now, with the new shares and an empty key store.';
+
+/** A server writes the record of the key generation, and then the number of shares, after the keys that it unseals with. */
+function isRekeyUnfinished(
+  { plan, before }: RekeyRun,
+  { earlier, isUnconfirmed }: RekeyOutcome,
+  present: KeyMark | undefined,
+): boolean {
+  if (present === undefined) return false;
+  if (isUnconfirmed && present.shares !== plan.secret_shares) return true;
+  return (
+    earlier !== 'finished' && before.generation !== undefined && before.generation === present.generation
+  );
 }
 
 async function recordKeyGeneration(

@@ -39,7 +39,11 @@ export async function saveAgain({ keyStore }: RekeyPlan, retry: RetryOptions): P
   try {
     await saveKeys(keyStore, stored, retry);
   } catch (error) {
-    throw notStored(error, stored, `${oldSharesStillValid}. Repair the store and run this again`);
+    throw notStored(
+      error,
+      stored,
+      'this run has replaced no share. Repair the store and run this again, and restart no node until then',
+    );
   }
 }
 

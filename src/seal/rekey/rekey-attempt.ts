@@ -7,6 +7,7 @@ import { tagError } from '../../core/error-tag.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import type { RekeyRequest, RekeyResult, RekeyStatus } from '../../sys/key-routes.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
@@ -20,6 +21,8 @@ export interface RekeyCall extends CeremonyCall {
   readonly onEvent?: CeremonyListener | undefined;
   /** Cancels a rekey that is already in progress. */
   readonly takeOver?: boolean | undefined;
+  /** Marks the requests as those of a check that the client adds by itself. */
+  readonly isAddedCheck?: boolean | undefined;
 }
 
 /** The parameters of a rekey. The new shares always require verification before they become valid. */
@@ -29,8 +32,8 @@ const maxLeaderChanges = 10;
 
 /**
  * One rekey that survives leader changes. As long as no new shares exist, it restarts on the new leader with
- * the shares that were already supplied. It takes effect only after verification, so it can be cancelled at
- * any time.
+ * the shares that were already supplied. It writes nothing before its verification, so it can be cancelled
+ * until then.
  */
 export class RekeyAttempt {
   readonly #vault: VaultClient;
@@ -71,7 +74,7 @@ export class RekeyAttempt {
           sent++;
           const update = await api.update(
             { key: formatShare(bytes, 'hex'), nonce },
-            { signal: withoutAbort(this.#call.signal) },
+            this.#marked({ signal: withoutAbort(this.#call.signal) }),
           );
           if (update.complete !== true) continue;
           this.result = update;
@@ -157,6 +160,10 @@ export class RekeyAttempt {
     }
   }
 
+  #marked<const Options extends object>(options: Options): Options {
+    return this.#call.isAddedCheck ? addedCheck(options, 'rehearsal') : options;
+  }
+
   #reportNotCancelled(error: unknown): void {
     notify(this.#call.onEvent, { type: 'step', step: 'not-cancelled', detail: messageOf(error) });
   }
@@ -166,7 +173,7 @@ export class RekeyAttempt {
    * there.
    */
   async #cancelAt(node: VaultClient): Promise<boolean> {
-    const call = { timeoutMs: 3000 };
+    const call = this.#marked({ timeoutMs: 3000 });
     const isPending = (status: RekeyStatus): boolean => status.started && this.#isOwn(status);
     const { api } = await rekeyRoutes(node, this.#call.where, call);
     const status = await api.status(call);
@@ -179,7 +186,7 @@ export class RekeyAttempt {
 
   async #begin(): Promise<PendingRekey> {
     const { where, signal } = this.#call;
-    const call = { signal };
+    const call = this.#marked({ signal });
     return await onActiveNode(this.#vault, this.#call, async leader => {
       const { api } = await rekeyRoutes(leader, where, call);
       const before = await api.status(call);
@@ -214,7 +221,7 @@ export class RekeyAttempt {
           pgp_keys,
           require_verification: true,
         },
-        { signal: withoutAbort(this.#call.signal) },
+        this.#marked({ signal: withoutAbort(this.#call.signal) }),
       );
       this.#startUnconfirmed = false;
       return started;
@@ -250,7 +257,7 @@ export class RekeyAttempt {
         progress = 0,
         verification_nonce,
         ...status
-      } = await api.status({ signal: withoutAbort(this.#call.signal) });
+      } = await api.status(this.#marked({ signal: withoutAbort(this.#call.signal) }));
       return started && status.nonce === nonce && progress === 0 && !verification_nonce;
     } catch {
       return false;
@@ -282,6 +289,10 @@ interface PendingRekey {
   readonly required: number;
 }
 
+/** No response shows whether a rekey that waits for its verification has already failed between two writes. */
+export const unverifiedRekeyAdvice: string =
+  'If its verification was cut off, it may have stored part of the new keys: restart no node, and finish it by running its plan again. "takeOver" cancels it, and with it that repair, so set it only if no new share was sent and nobody is working on it';
+
 /** Throws if a rekey is in progress that the caller may not cancel. Call it before anyone is prompted for a share. */
 export function expectNoOtherRekey(
   { started, progress = 0, required, verification_nonce }: RekeyStatus,
@@ -289,13 +300,10 @@ export function expectNoOtherRekey(
 ): void {
   if (!started || takeOver) return;
   const state = verification_nonce
-    ? 'its new shares are not verified yet'
-    : `it has ${progress} of ${required} shares`;
+    ? `(its new shares are not verified yet). ${unverifiedRekeyAdvice}`
+    : `(it has ${progress} of ${required} shares); it has changed no share. If nobody is working on it, set "takeOver" to cancel it`;
   throw tagError(
-    new VaultError(
-      'INVALID_REQUEST',
-      `${where}: another rekey is in progress (${state}); it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
-    ),
+    new VaultError('INVALID_REQUEST', `${where}: another rekey is in progress ${state}`),
     'other-rekey',
   );
 }

@@ -14,6 +14,7 @@ import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { readClusterAddresses } from './cluster-addresses.ts';
 import { completeReport } from './complete-report.ts';
 import { sharesOf } from './new-shares.ts';
+import { partialRekeyAdvice } from './partial-rekey.ts';
 import { checkRekeyPlan, planInOptions, type RekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
 import { withRekeyPermission } from './rekey-routes.ts';
@@ -37,7 +38,8 @@ export interface RekeyOptions {
   readonly timeoutMs?: number | undefined;
   /**
    * Cancels a rekey that is already in progress, such as one that a killed run left behind. Without this
-   * option, such a rekey is an error.
+   * option, such a rekey is an error. If its verification was cut off, run its plan without this option first,
+   * because a rekey that has stored part of its keys can be finished only while it is pending.
    */
   readonly takeOver?: boolean | undefined;
 }
@@ -51,8 +53,8 @@ const started: RekeyProgress = { step: 'started', done: 0, total: 2 };
  * Replaces the key shares of a cluster, or its recovery keys, without downtime, and reports which set is
  * valid. The old shares stay valid until the new ones have been stored, read back and verified.
  *
- * Keep the old shares, because older backups and stopped nodes still need them. After an interruption, keep
- * the key store too, and run the same plan again.
+ * Take a backup first. Keep the old shares, because older backups and stopped nodes still need them. After an
+ * interruption, keep the key store too, restart no node, and run the same plan again.
  *
  * See `docs/keys.md#rekey`.
  *
@@ -63,7 +65,7 @@ const started: RekeyProgress = { step: 'started', done: 0, total: 2 };
  * @param source - A client or session that has the addresses of all nodes.
  * @throws {@link SharesRejectedError} if the current shares do not work.
  * @throws {@link VaultError} `KEYS_NOT_HANDED_OVER` if the new shares could not be stored, or `NOT_CONVERGED`
- *   if the outcome is unknown.
+ *   if no set is proven.
  *
  * @example
  * ```ts
@@ -116,16 +118,24 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
     }),
   );
   run.report({ step: 'started', done: 0 });
-  const state = (): string => `${validShares(run)}. Log in again, and run the same plan with "takeOver"`;
+  const state = (): string =>
+    run.mayBeValid
+      ? `Either set of shares may be valid, so keep both. Log in again, and run the same plan again. ${partialRekeyAdvice}`
+      : 'The old shares are still valid. Log in again, and run the same plan with "takeOver"';
   const outcome = await withRekeyPermission(vault, call, state, status =>
     replaceShares(run, stored, status),
   ).catch((error: unknown) => {
     // These errors say themselves what has become of the shares.
     if (isVaultError(error, 'INVALID_INPUT') || isVaultError(error, 'SHARES_REJECTED')) throw error;
     if (hasTag(error, 'says-valid-shares')) throw error;
+    if (run.mayBeValid)
+      throw withUnfinished(
+        error,
+        `The rekey may be unfinished: run the same plan again. ${partialRekeyAdvice}`,
+      );
     throw withUnfinished(
       error,
-      run.mayBeValid || progress.done > 0
+      progress.done > 0
         ? 'The rekey may be unfinished: keep both sets of shares, and run the same plan again'
         : 'This run has replaced no share',
     );
@@ -133,8 +143,4 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
   const report = await completeReport(run, outcome);
   run.report({ step: 'finished', done: 2 });
   return report;
-}
-
-function validShares({ mayBeValid }: RekeyRun): string {
-  return mayBeValid ? 'Either set of shares may be valid: keep both' : 'The old shares are still valid';
 }

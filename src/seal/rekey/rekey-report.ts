@@ -12,7 +12,10 @@ export interface RekeyReport {
   readonly valid: 'old' | 'new';
   /** A human-readable description of the outcome. */
   readonly detail: string;
-  /** The key generation of the valid shares. Backup manifests have the same field. */
+  /**
+   * The key generation of the valid shares. Backup manifests have the same field. It has no `generation` if the server
+   * left the rekey unfinished, in which case `nextSteps` says to rekey again.
+   */
   readonly mark?: KeyMark | undefined;
   /**
    * The key generation of the shares that this run replaced. Backups of that generation need those shares.
@@ -35,6 +38,8 @@ export interface RekeyOutcome extends Pick<RekeyReport, 'valid' | 'detail'> {
   readonly earlier?: 'stored' | 'finished' | undefined;
   /** Nothing shows that the key store holds the valid shares, so their key generation must not be saved in it. */
   readonly isStoreUnproven?: boolean;
+  /** The server accepts the new shares, but has not told this run that it finished the rekey. */
+  readonly isUnconfirmed?: boolean;
 }
 
 /** Emits the `new-shares-valid` event, and returns the outcome of a successful rekey. */

@@ -18,13 +18,14 @@ import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { collectAndVerify } from './collect-new-shares.ts';
 import { expectNoMigration } from './expect-no-migration.ts';
 import { oldSharesStillValid, readBack, storeNewShares } from './new-shares.ts';
+import { describeFailedVerification, keepingPending, noProvenShares } from './partial-rekey.ts';
 import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { resumeRekey } from './resume-rekey.ts';
 import { expectRotatePermission, retireKeyring } from './retire-keyring.ts';
 import { readStoreEvidence, recordCancellation, rekeyId } from './store-evidence.ts';
-import { areSharesValid } from './verify-new-shares.ts';
+import { areSharesValid, type Verification } from './verify-new-shares.ts';
 
 export interface RekeyProgress {
   readonly step: 'started' | 'waiting' | 'new-shares-stored' | 'finished';
@@ -51,6 +52,8 @@ export interface RekeyRun {
   readonly report: (progress: Omit<RekeyProgress, 'total'>) => void;
   /** Set as soon as the new shares may be valid. */
   mayBeValid: boolean;
+  /** Set while the rekey that this run began may have stored part of its keys. */
+  mustStayPending?: boolean;
   /** The members that were down when this run rotated the keyring. They may be back before it ends. */
   missedRotation?: readonly string[];
 }
@@ -150,7 +153,7 @@ async function createShares(run: RekeyRun, status: RekeyStatus): Promise<RekeyOu
     return await activateShares(run, plan.newShares ?? (await readBack(plan, created)), attempt, oldSet);
   } finally {
     await old.close();
-    await attempt.tryToCancel();
+    if (!run.mustStayPending) await attempt.tryToCancel();
     if (!run.mayBeValid) await recordCancellation(plan.keyStore, attempt.cancelled);
   }
 }
@@ -168,13 +171,10 @@ async function activateShares(
   const { vault, plan, call } = run;
   const newShares = openIntake(source, plan.secret_threshold, call, 'new');
   try {
-    const { api } = attempt;
-    let reason = 'the leader changed';
-    const onFailure = ({ message }: Error): void => {
-      reason = `the verification failed (${message})`;
-    };
-    const outcome = await collectAndVerify(newShares, {
-      api,
+    const verification = await collectAndVerify(newShares, {
+      vault,
+      node: attempt.node,
+      api: attempt.api,
       plan,
       call,
       state: oldSharesStillValid,
@@ -185,29 +185,63 @@ async function activateShares(
           isLast: true,
           next: 'start again with an empty key store',
         }),
-      onFailure,
     });
-    const set = newShares.taken.slice(0, plan.secret_threshold);
+    const { outcome, wasRejected, failure } = verification;
     const done = 'the new shares were verified and are valid';
     if (outcome === 'valid') return newSharesAreValid(call, done);
-    if (outcome === 'refused') {
-      throw new SharesRejectedError(
-        vault.nodes[0] as string,
-        `${call.where}: the server did not accept the new shares that were read back: one is mistyped or from another set, or the leader changed. The old shares are still valid`,
-      );
-    }
+    if (outcome === 'refused') throw newSharesRejected(run);
     run.mayBeValid = true;
-    await attempt.tryToCancel();
-    // Old shares that were entered as new ones would pass this test too.
-    const areOld = set.every(share => belongsTo(oldSet, share));
-    // The new shares may be valid by now: it is too late to abort.
-    if (!areOld && (await areSharesValid(vault, set, { ...call, signal: withoutAbort(call.signal) })))
-      return newSharesAreValid(call, done);
+    run.mustStayPending = verification.mustStayPending === true;
+    if (!run.mustStayPending) await attempt.tryToCancel();
+    const sets = { old: oldSet, new: newShares.taken.slice(0, plan.secret_threshold) };
+    const valid = await findValidSet(run, sets, verification);
+    run.mustStayPending = false;
+    if (valid === 'old' && wasRejected) {
+      run.mayBeValid = false;
+      throw newSharesRejected(run);
+    }
+    // Once a set is proven, the rekey repairs nothing, and a former leader must not keep it.
+    if (verification.mustStayPending) await attempt.tryToCancel();
+    if (valid === 'new') return { ...newSharesAreValid(call, done), isUnconfirmed: true };
     return {
-      valid: 'old',
-      detail: `${reason} before the new shares became valid; start again with an empty key store`,
+      valid,
+      detail: `${describeFailedVerification(failure)} before the new shares became valid; start again with an empty key store`,
     };
   } finally {
     await newShares.close();
   }
+}
+
+function newSharesRejected({ vault, call }: RekeyRun): SharesRejectedError {
+  return new SharesRejectedError(
+    vault.nodes[0] as string,
+    `${call.where}: the server did not accept the new shares that were read back: one is mistyped or from another set, or the leader changed. The old shares are still valid`,
+  );
+}
+
+/** Returns the set that the server accepts after a verification without a clear response, and throws if there is none. */
+async function findValidSet(
+  { vault, call }: RekeyRun,
+  sets: Readonly<Record<RekeyOutcome['valid'], readonly TakenShare[]>>,
+  verification: Verification,
+): Promise<RekeyOutcome['valid']> {
+  const { outcome, wasRejected, failure } = verification;
+  // The new shares may be valid by now: it is too late to abort.
+  return await keepingPending(
+    { ...call, signal: withoutAbort(call.signal) },
+    verification,
+    async lateCall => {
+      // Old shares that were entered as new ones would pass this test too.
+      const areOld = sets.new.every(share => belongsTo(sets.old, share));
+      if (!areOld && (await areSharesValid(vault, sets.new, { ...lateCall, isAddedCheck: wasRejected })))
+        return 'new';
+      if (
+        outcome === 'unsent' ||
+        (await areSharesValid(vault, sets.old, { ...lateCall, isAddedCheck: true }))
+      )
+        return 'old';
+      const problem = `${describeFailedVerification(failure)}, and the server accepts neither the old nor the new shares`;
+      throw noProvenShares(call, problem, failure);
+    },
+  );
 }

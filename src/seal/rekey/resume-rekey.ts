@@ -1,17 +1,14 @@
 import type { VaultClient } from '../../client.ts';
-import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
+import { onActiveNode } from '../../cluster/active-node.ts';
 import { withoutAbort } from '../../cluster/report-silence.ts';
 import { VaultError } from '../../core/errors.ts';
 import { currentScheme } from '../current-scheme.ts';
-import { SharesRejectedError } from '../errors.ts';
 import { compareKeyGenerations, type KeyMark } from '../key-generation/key-mark.ts';
-import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { findWorkingShares, thresholdOf } from '../shares/find-working-shares.ts';
 import type { ShareIntake, TakenShare } from '../shares/share-intake.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { nameOfCopies } from '../stores/store-copies.ts';
 import {
-  hasCurrentShares,
   rejectChangedPlan,
   rejectCompromisedStore,
   rejectCurrentShares,
@@ -20,17 +17,19 @@ import {
 import { collectAndVerify, correctEntries, withoutCheckCode } from './collect-new-shares.ts';
 import { expectNoMigration } from './expect-no-migration.ts';
 import { saveAgain } from './new-shares.ts';
-import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
+import { keepingPending } from './partial-rekey.ts';
+import { expectNoOtherRekey, RekeyAttempt, type RekeyCall, unverifiedRekeyAdvice } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
 import {
+  canRecognizeShares,
   findCopiesOf,
-  readStoreEvidence,
-  recordCancellation,
+  presentMark,
   rekeyId,
   type StoreEvidence,
 } from './store-evidence.ts';
+import { storeIsValidButUnfinished, testOldShares } from './test-old-shares.ts';
 import type { Verification } from './verify-new-shares.ts';
 
 /** Resumes a rekey whose key store is not empty. What it says about the store never rests on what holders enter. */
@@ -41,75 +40,91 @@ export async function resumeRekey(
   before: KeyMark,
   call: RekeyCall,
 ): Promise<RekeyOutcome> {
-  const wereRead = store.shares.length > 0;
-  const newShares = wereRead ? store.shares : plan.newShares;
+  const newShares = store.shares.length > 0 ? store.shares : plan.newShares;
   if (newShares === undefined) return await testOldShares(vault, plan, store, call);
   const newIntake = openIntake(newShares, plan.secret_threshold, call, 'new');
   try {
     const pending = await finishRekey(vault, plan, store, newIntake, call);
-    const isOfShares = (mark: KeyMark): boolean =>
-      pending === undefined
-        ? compareKeyGenerations(mark, before) === 'same'
-        : mark.pendingRekey === pending.id;
-    const areValid = async (
-      shares: readonly TakenShare[],
-      detail: string,
-      earlier: RekeyOutcome['earlier'],
-    ): Promise<RekeyOutcome> => {
-      if (pending?.isOfStore === false) {
-        const unproven = `finished the pending rekey: "newShares" are valid. Nothing shows that they are in ${plan.keyStore?.name}`;
-        return { ...newSharesAreValid(call, unproven, earlier), isStoreUnproven: true };
-      }
-      if (!wereRead) await findCopiesOf(plan.keyStore, shares, isOfShares);
-      return newSharesAreValid(call, `${detail}; its shares are in ${nameOfCopies(plan.keyStore)}`, earlier);
-    };
-    const finishedNow = 'finished the rekey that an earlier run began';
-    if (pending?.outcome === 'valid') return await areValid(newIntake.taken, finishedNow, 'stored');
     if (pending?.outcome === 'refused' && store.mark?.pendingRekey === pending.id && !call.takeOver)
       throw new VaultError(
         'INVALID_REQUEST',
-        `${call.where}: the server rejected "newShares" for the pending rekey of ${plan.keyStore?.name}. Run this again with the new shares from that store, or set "takeOver" to cancel the rekey`,
+        `${call.where}: the server rejected "newShares" for the pending rekey of ${plan.keyStore?.name}. Run this again with the new shares from that store. ${unverifiedRekeyAdvice}`,
       );
-    const mayBeValid = pending?.outcome === 'unknown';
-    // The new shares may just have become valid: it is too late to abort.
-    const lateCall = mayBeValid ? { ...call, signal: withoutAbort(call.signal) } : call;
-    // Holders are not prompted for shares that could not be shown to be the new ones.
-    const canTest =
-      canRecognizeShares(store) ||
-      (mayBeValid && compareKeyGenerations(before, await presentMark(vault, lateCall)) === 'different');
-    const verdict = canTest ? await testShares(vault, plan, store, newIntake, lateCall) : 'unclear';
-    await newIntake.closeSource();
-    if (typeof verdict === 'string')
-      return await testOldShares(vault, plan, store, call, {
-        isStoreInvalid: verdict === 'store is invalid',
-        mayBeValid,
-      });
-    await rejectOtherShares(plan, verdict, store.checks);
-    await rejectChangedPlan(plan, await currentScheme(vault, lateCall));
-    await rejectCurrentShares(plan, verdict);
-    if (mayBeValid) return await areValid(verdict, finishedNow, 'stored');
-    await rejectCompromisedStore(plan, before);
-    return await areValid(verdict, 'an earlier run had finished the rekey', 'finished');
+    // An earlier run may have stored part of the keys, even if this one did not get to send its last share.
+    const mayBeValid = pending?.outcome === 'unknown' || pending?.outcome === 'unsent';
+    return await keepingPending(call, { ...pending, mustStayPending: mayBeValid }, testCall =>
+      findOutcome({ vault, plan, store, before, newIntake, pending, mayBeValid }, testCall),
+    );
   } finally {
     await newIntake.close();
   }
 }
 
-/** Returns whether shares that the cluster accepts can be shown to be the store's. */
-function canRecognizeShares({ shares, checks, generation }: StoreEvidence): boolean {
-  return shares.length > 0 || checks.length > 0 || generation === 'same';
+/** What a resumed run knows once it has tried to finish a pending rekey. */
+interface ResumedRun {
+  readonly vault: VaultClient;
+  readonly plan: RekeyPlan;
+  readonly store: StoreEvidence;
+  readonly before: KeyMark;
+  readonly newIntake: ShareIntake;
+  readonly pending: PendingRekey | undefined;
+  /** This run has begun a verification, with an unknown result. */
+  readonly mayBeValid: boolean;
 }
 
-async function presentMark(vault: VaultClient, call: RekeyCall): Promise<KeyMark> {
-  return await readKeyGeneration(await activeNode(vault, call), call.signal);
+async function findOutcome(run: ResumedRun, call: RekeyCall): Promise<RekeyOutcome> {
+  const { vault, plan, store, before, newIntake, pending, mayBeValid } = run;
+  const isOfShares = (mark: KeyMark): boolean =>
+    pending === undefined ? compareKeyGenerations(mark, before) === 'same' : mark.pendingRekey === pending.id;
+  const areValid = async (
+    shares: readonly TakenShare[],
+    detail: string,
+    earlier: RekeyOutcome['earlier'],
+  ): Promise<RekeyOutcome> => {
+    if (pending?.isOfStore === false) {
+      const unproven = `finished the pending rekey: "newShares" are valid. Nothing shows that they are in ${plan.keyStore?.name}`;
+      return { ...newSharesAreValid(call, unproven, earlier), isStoreUnproven: true };
+    }
+    if (store.shares.length === 0) await findCopiesOf(plan.keyStore, shares, isOfShares);
+    return newSharesAreValid(call, `${detail}; its shares are in ${nameOfCopies(plan.keyStore)}`, earlier);
+  };
+  const finishedNow = 'finished the rekey that an earlier run began';
+  if (pending?.outcome === 'valid') return await areValid(newIntake.taken, finishedNow, 'stored');
+  // The new shares may just have become valid: it is too late to abort.
+  const lateCall = mayBeValid ? { ...call, signal: withoutAbort(call.signal) } : call;
+  // Holders are not prompted for shares that could not be shown to be the new ones.
+  const canTest =
+    canRecognizeShares(store) ||
+    (mayBeValid && compareKeyGenerations(before, await presentMark(vault, lateCall)) === 'different');
+  const verdict = canTest ? await testShares(vault, plan, store, newIntake, lateCall) : 'unclear';
+  await newIntake.closeSource();
+  if (typeof verdict === 'string')
+    return await testOldShares(vault, plan, store, call, {
+      isStoreInvalid: verdict === 'store is invalid',
+      mayBeValid,
+    });
+  await rejectOtherShares(plan, verdict, store.checks);
+  if (store.isUnfinished && !mayBeValid) return storeIsValidButUnfinished(plan, call);
+  // The server stores the number of shares last, so after a rekey that was cut off it may still report the old one.
+  const cutOff = store.mark?.pendingRekey === undefined ? undefined : store.mark;
+  await rejectChangedPlan(
+    plan,
+    cutOff === undefined
+      ? await currentScheme(vault, lateCall)
+      : { secret_shares: cutOff.shares, secret_threshold: cutOff.threshold },
+  );
+  await rejectCurrentShares(plan, verdict);
+  if (mayBeValid) return { ...(await areValid(verdict, finishedNow, 'stored')), isUnconfirmed: true };
+  await rejectCompromisedStore(plan, before);
+  const outcome = await areValid(verdict, 'an earlier run had finished the rekey', 'finished');
+  return { ...outcome, isUnconfirmed: cutOff !== undefined };
 }
 
 /** A rekey that was pending, and the result of its verification. */
-interface PendingRekey {
+interface PendingRekey extends Verification {
   readonly id: string;
   /** The server shows only that shares belong to the pending rekey, which may have filled another store. */
   readonly isOfStore: boolean;
-  readonly outcome: Verification;
 }
 
 /**
@@ -140,22 +155,24 @@ async function finishRekey(
     if (call.takeOver) return undefined;
     throw new VaultError(
       'INVALID_REQUEST',
-      `${call.where}: another rekey is in progress, which did not create the shares in ${plan.keyStore?.name}; it has changed no share. If nobody is working on it, set "takeOver" to cancel it`,
+      `${call.where}: another rekey is in progress, which did not create the shares in ${plan.keyStore?.name}. ${unverifiedRekeyAdvice}`,
     );
   }
   await expectNoMigration(vault, node, call);
-  const outcome = await collectAndVerify(newIntake, {
+  const verification = await collectAndVerify(newIntake, {
+    vault,
+    node,
     api,
     plan,
     call,
-    state: 'nothing was changed, and the rekey still waits for all of the new shares',
+    state: 'this run has changed nothing, and the rekey still waits for all of the new shares',
     async beforeVerifying() {
       await rejectOtherShares(plan, newIntake.taken, store.checks);
       await saveAgain(plan, { clock: vault.clock, signal: call.signal });
       await expectNoMigration(vault, node, call, { isLast: true });
     },
   });
-  return { id, isOfStore, outcome };
+  return { ...verification, id, isOfStore };
 }
 
 /**
@@ -198,91 +215,4 @@ async function testShares(
 
 async function hasPlannedThreshold({ keyStore, secret_threshold }: RekeyPlan): Promise<boolean> {
   return (await keyStore?.loadMark?.())?.threshold === secret_threshold;
-}
-
-/**
- * Determines the outcome by testing the plan's current shares. If they fail, that proves nothing about any
- * other set.
- *
- * @param isStoreInvalid - The shares in the store were tested, and are not valid for the cluster.
- * @param mayBeValid - This run has sent new shares for verification, with an unknown result.
- */
-async function testOldShares(
-  vault: VaultClient,
-  plan: RekeyPlan,
-  store: StoreEvidence,
-  call: RekeyCall,
-  { isStoreInvalid = false, mayBeValid = false } = {},
-): Promise<RekeyOutcome> {
-  const storeName = nameOfCopies(plan.keyStore);
-  const { secret_threshold: threshold, secret_shares } = await currentScheme(vault, call);
-  const old = openIntake(plan.shares, threshold, call);
-  const attempt = new RekeyAttempt(vault, { secret_shares, secret_threshold: threshold }, call);
-  try {
-    await takeShares(old, threshold, call.onEvent);
-    if (old.taken.length >= threshold) {
-      const found = await findWorkingShares(old, threshold, set => attempt.submit(set));
-      if (found.good !== undefined) {
-        if (!mayBeValid) await recordCancellation(plan.keyStore, attempt.cancelled);
-        if (isStoreInvalid) return ofAnotherKey(storeName);
-        return await judgeStore(vault, plan, store, found.good, call);
-      }
-    }
-    if (isStoreInvalid) {
-      // The interrupted run may have used up the source.
-      if (old.taken.length === 0) return ofAnotherKey(storeName);
-      throw new SharesRejectedError(
-        vault.nodes[0] as string,
-        `${call.where}: neither "shares" nor those in ${storeName} are valid for the cluster. Keep both. Find the shares of the last rekey or restore, and verify them with rehearseShares before any restart`,
-      );
-    }
-    const advice = canRecognizeShares(store) ? 'pass them as "newShares"' : rehearsalAdvice;
-    throw new VaultError(
-      'NOT_CONVERGED',
-      `${call.where}: ${storeName} is not empty, and "shares" could not be verified against the cluster. Keep both. If an earlier run stored new shares there, let all their holders decrypt them, and ${advice}. Otherwise check "shares", and use an empty key store`,
-    );
-  } finally {
-    await old.close();
-    await attempt.tryToCancel();
-  }
-}
-
-const rehearsalAdvice =
-  'verify them with rehearseShares. If they work, that rekey has finished: take a backup, and keep the old shares for older backups';
-
-/**
- * Returns `old` only if the store is shown not to hold the shares that the cluster has accepted. Holders who are
- * asked for their current shares after a finished rekey rightly enter the new ones.
- */
-async function judgeStore(
-  vault: VaultClient,
-  plan: RekeyPlan,
-  { shares }: StoreEvidence,
-  accepted: readonly TakenShare[],
-  call: RekeyCall,
-): Promise<RekeyOutcome> {
-  const storeName = nameOfCopies(plan.keyStore);
-  if (shares.length > 0) {
-    const detail = `the current shares are still valid. ${storeName} is not empty and may hold these shares: keep it, and start again with an empty key store`;
-    return { valid: 'old', detail };
-  }
-  // The evidence is read again, because another run may have finished the rekey while holders were prompted.
-  const present = await presentMark(vault, call);
-  const { checks, generation } = await readStoreEvidence(plan.keyStore, [], present);
-  if (generation === 'same' || (await withoutCheckCode(accepted, checks)).length < accepted.length) {
-    await findCopiesOf(plan.keyStore, accepted, mark => compareKeyGenerations(mark, present) === 'same');
-    throw hasCurrentShares(plan);
-  }
-  if (checks.length > 0 || generation === 'different') return ofAnotherKey(storeName);
-  throw new VaultError(
-    'NOT_CONVERGED',
-    `${call.where}: "shares" are valid for the cluster, but ${storeName} is not empty, and nothing shows whether it holds them. Keep both the old shares and that store. Let its holders decrypt their shares, and ${rehearsalAdvice}. If they do not, rekey into an empty key store`,
-  );
-}
-
-function ofAnotherKey(storeName: string): RekeyOutcome {
-  return {
-    valid: 'old',
-    detail: `the shares in ${storeName} are not valid for the cluster: they are from an interrupted rekey, an older one, or another cluster. Keep them, and start again with an empty key store`,
-  };
 }

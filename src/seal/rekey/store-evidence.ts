@@ -1,10 +1,14 @@
+import type { VaultClient } from '../../client.ts';
+import { activeNode } from '../../cluster/active-node.ts';
 import { toHex } from '../../core/bytes.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import { compareKeyGenerations, type KeyMark } from '../key-generation/key-mark.ts';
+import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
 import type { KeyStore } from '../stores/key-store.ts';
 import { findCopies } from '../stores/store-copies.ts';
 import { withoutCheckCode } from './collect-new-shares.ts';
+import type { RekeyCall } from './rekey-attempt.ts';
 
 /**
  * What shows which shares a used key store holds. Shares that holders enter do not show it, because they may
@@ -14,9 +18,14 @@ export interface StoreEvidence {
   /** The shares themselves, if the store can be read. */
   readonly shares: readonly string[];
   readonly checks: readonly string[];
-  /** Whether the store's mark shows that its shares are the cluster's, or that they are not. */
+  /** Whether the store's mark shows that its shares are of the cluster's key generation, or that they are not. */
   readonly generation: ReturnType<typeof compareKeyGenerations>;
   readonly mark: KeyMark | undefined;
+  /**
+   * The cluster still has the key generation that the store's rekey was to replace. The server may accept the store's
+   * shares all the same, because it writes the record of the generation after those that make them valid.
+   */
+  readonly isUnfinished: boolean;
 }
 
 export async function readStoreEvidence(
@@ -24,16 +33,26 @@ export async function readStoreEvidence(
   shares: readonly string[],
   present: KeyMark,
 ): Promise<StoreEvidence> {
-  if (shares.length > 0) return { shares, checks: [], generation: 'unknown', mark: undefined };
-  const checks = (await store?.loadChecks?.()) ?? [];
-  const mark = await store?.loadMark?.();
-  return { shares, checks, generation: compareMark(mark, present), mark };
+  const wereRead = shares.length > 0;
+  const checks = wereRead ? [] : ((await store?.loadChecks?.()) ?? []);
+  const mark = await store?.loadMark?.().catch((error: unknown) => {
+    // Shares that were read are evidence enough to finish their rekey.
+    if (!wereRead) throw error;
+    return undefined;
+  });
+  // A changed generation proves nothing, because another rekey may have changed it.
+  const isUnfinished = present.generation !== undefined && mark?.previousGeneration === present.generation;
+  const compared = isUnfinished || mark?.cancelled ? 'different' : compareKeyGenerations(mark, present);
+  return { shares, checks, generation: wereRead ? 'unknown' : compared, mark, isUnfinished };
 }
 
-function compareMark(mark: KeyMark | undefined, present: KeyMark): StoreEvidence['generation'] {
-  // A changed generation proves nothing, because another rekey may have changed it.
-  const isUnchanged = present.generation !== undefined && mark?.previousGeneration === present.generation;
-  return isUnchanged || mark?.cancelled ? 'different' : compareKeyGenerations(mark, present);
+/** Returns whether shares that the cluster accepts can be shown to be the store's. */
+export function canRecognizeShares({ shares, checks, generation }: StoreEvidence): boolean {
+  return shares.length > 0 || checks.length > 0 || generation === 'same';
+}
+
+export async function presentMark(vault: VaultClient, call: RekeyCall): Promise<KeyMark> {
+  return await readKeyGeneration(await activeNode(vault, call), call.signal);
 }
 
 /**

@@ -1,74 +1,112 @@
 import type { VaultClient } from '../../client.ts';
+import { activeNode } from '../../cluster/active-node.ts';
 import { withoutAbort } from '../../cluster/report-silence.ts';
 import { cannotUseSeal, expectUsableSeal } from '../../cluster/seal-health.ts';
-import { tagError } from '../../core/error-tag.ts';
-import { isVaultError, VaultError } from '../../core/errors.ts';
+import { isVaultError, type VaultError } from '../../core/errors.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
+import type { CallOptions } from '../../routes.ts';
 import { formatShare } from '../../shamir/share-text.ts';
+import type { RekeyVerifyStatus } from '../../sys/key-routes.ts';
 import type { RekeyApi } from '../../sys/rekey.ts';
 import { isDenied } from '../ceremony.ts';
 import type { TakenShare } from '../shares/share-intake.ts';
-import { oldSharesStillValid } from './new-shares.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 
-export type Verification = 'valid' | 'refused' | 'unknown';
+/** A rekey that waits for the verification of its new shares. */
+export interface UnverifiedRekey {
+  readonly vault: VaultClient;
+  /** The node that has the rekey. */
+  readonly node: VaultClient;
+  readonly api: RekeyApi;
+}
+
+export interface Verification {
+  /**
+   * `unsent` if the last share was never sent. After `unknown`, the server may have stored all of the new keys, some or
+   * none, so only {@link areSharesValid} shows whether a set is valid.
+   */
+  readonly outcome: 'valid' | 'refused' | 'unsent' | 'unknown';
+  /** The rekey may be pending with part of its keys stored. Only sending its shares again repeats all its writes. */
+  readonly mustStayPending?: boolean;
+  /** The last share got a 400, and the rekey stayed pending. OpenBao responds so to a failed write too. */
+  readonly wasRejected?: boolean;
+  /** The last request that failed. */
+  readonly failure?: VaultError | undefined;
+}
 
 const maxRounds = 3;
 
-/** Call this just before {@link verifyNewShares}: it is the last point at which a rekey can be aborted. */
-export function stopIfAborted({ signal, where }: RekeyCall): void {
-  if (signal?.aborted !== true) return;
-  const message = `${where}: aborted by the caller; ${oldSharesStillValid}`;
-  throw tagError(new VaultError('ABORTED', message, { cause: signal.reason }), 'says-valid-shares');
-}
-
-/**
- * Sends a threshold of the new shares, which completes the rekey. Returns `unknown` if a response was lost or
- * the leader changed; {@link areSharesValid} then determines whether they are valid. If it throws, they are not
- * valid.
- */
+/** Sends a threshold of the new shares, which completes the rekey. If it throws, it has changed no key. */
 export async function verifyNewShares(
-  api: RekeyApi,
+  rekey: UnverifiedRekey,
   shares: readonly TakenShare[],
-  { where, signal, onFailure }: Pick<RekeyCall, 'where' | 'signal' | 'onFailure'>,
+  rekeyCall: RekeyCall,
 ): Promise<Verification> {
-  const call = { signal: withoutAbort(signal) };
-  let mayBeValid = false;
-  for (let round = 1; round <= maxRounds; round++) {
+  const { api } = rekey;
+  const call = { signal: withoutAbort(rekeyCall.signal) };
+  let outcome: Verification['outcome'] = 'unsent';
+  let mustStayPending = false;
+  let wasRejected = false;
+  let failure: VaultError | undefined;
+  for (let round = 1; round <= maxRounds + Number(mustStayPending); round++) {
+    // A failed write usually costs the node its leadership, so one more round follows the election.
+    if ((wasRejected || round > maxRounds) && !(await leadsAgain(rekey, { ...rekeyCall, ...call }))) break;
     let sent = 0;
+    let status: RekeyVerifyStatus | undefined;
     try {
-      let { started, nonce, progress } = await api.verifyStatus(call);
-      if (!started) return 'unknown';
+      status = await api.verifyStatus(call);
+      if (!status.started) return { outcome, failure };
       // Discard the shares of an earlier round, because OpenBao would count one of them twice.
-      if (progress > 0) ({ started, nonce, progress } = await api.restartVerification(call));
+      if (status.progress > 0) status = await api.restartVerification(call);
       for (const { bytes } of shares) {
         sent++;
         // These requests are never aborted, because the last of them decides which shares are valid.
-        const update = await api.verify({ key: formatShare(bytes, 'hex'), nonce }, call);
-        if (update.complete === true) return 'valid';
+        const update = await api.verify({ key: formatShare(bytes, 'hex'), nonce: status.nonce }, call);
+        if (update.complete === true) return { outcome: 'valid' };
       }
-      return 'refused';
+      if (!mustStayPending) return { outcome: 'refused' };
     } catch (error) {
-      if ((isDenied(error) || isVaultError(error, 'INVALID_INPUT')) && !mayBeValid) throw error;
+      if ((isDenied(error) || isVaultError(error, 'INVALID_INPUT')) && outcome === 'unsent') throw error;
       // The holders have their new shares by now, so a single failure of the KMS must not end the rekey.
-      if (isVaultError(error) && !mayBeValid && round === maxRounds) expectUsableSeal(error, where);
-      mayBeValid ||= sent === shares.length && !cannotUseSeal(error);
-      const isRejected =
-        isVaultError(error, 'INVALID_REQUEST') && sent === shares.length && !cannotUseSeal(error);
-      if (isRejected && (await isPending(api))) return 'refused';
-      if (isVaultError(error)) onFailure?.(error);
+      if (isVaultError(error) && outcome === 'unsent' && round === maxRounds)
+        expectUsableSeal(error, rekeyCall.where);
+      if (isVaultError(error, 'INVALID_REQUEST') && noRekey.test(error.message)) mustStayPending = false;
+      // That the rekey is gone would hide why.
+      else if (isVaultError(error)) failure = error;
+      if (sent === shares.length && !cannotUseSeal(error)) {
+        const isBadRequest = isVaultError(error, 'INVALID_REQUEST');
+        const after = await readStatus(api, isBadRequest ? call : addedCheck(call));
+        // A server that has tried the shares starts their verification anew, with another nonce.
+        const isUntried = after?.nonce === status?.nonce && after?.progress === sent - 1;
+        mustStayPending ||= !isUntried && !(isVaultError(error) && wrongShares.test(error.message));
+        wasRejected = isBadRequest && after?.started === true;
+        if (wasRejected && !mustStayPending) return { outcome: 'refused' };
+        outcome = 'unknown';
+      }
     }
   }
-  return 'unknown';
+  return { outcome, mustStayPending, wasRejected, failure };
 }
 
-/**
- * Returns whether the verification is still pending, as it is after rejected shares but not after a lost
- * rekey.
- */
-async function isPending(api: RekeyApi): Promise<boolean> {
+const noRekey = /no (?:rekey|rotation) configuration found/;
+
+/** Servers compare the shares with the new key before they write anything. */
+const wrongShares = /incorrect key shares supplied|failed to compute key for verification/;
+
+async function readStatus(api: RekeyApi, call: CallOptions): Promise<RekeyVerifyStatus | undefined> {
   try {
-    return (await api.verifyStatus()).started;
+    return await api.verifyStatus(call);
   } catch {
+    return undefined;
+  }
+}
+
+/** Waits for an active node, and returns whether it is the one with the rekey. No other node can finish it. */
+async function leadsAgain({ vault, node }: UnverifiedRekey, call: RekeyCall): Promise<boolean> {
+  try {
+    return (await activeNode(vault, call)).nodes[0] === node.nodes[0];
+  } catch {
+    // The rehearsal that follows needs an active node too, and reports why there is none.
     return false;
   }
 }

@@ -18,7 +18,10 @@ export interface RehearseOptions {
   readonly onEvent?: CeremonyListener | undefined;
   /** How long to wait for an active node. Default 60,000, and 10,000 for a client of a single node. */
   readonly timeoutMs?: number | undefined;
-  /** Cancels a rekey that is already in progress. Without this option, such a rekey is an error. */
+  /**
+   * Cancels a rekey that is already in progress. Without this option, such a rekey is an error. If its verification
+   * was cut off, finish it with `rekeyCluster` instead, because it may have stored part of its keys.
+   */
   readonly takeOver?: boolean | undefined;
 }
 
@@ -76,7 +79,7 @@ export async function rehearseShares(
   const vault = clientOf(source);
   const call = ceremonyCall(vault, 'rehearseShares', options, ceremonyOptions);
   const state = (): string =>
-    'The current shares are still valid. Log in again, and run this again with "takeOver"';
+    'This call has changed no share. Log in again, and run this again with "takeOver"';
   return await withRekeyPermission(vault, call, state, status => rehearse(vault, shares, status, call));
 }
 

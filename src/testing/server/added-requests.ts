@@ -4,7 +4,7 @@ import type { WireRequest } from '../wire/message.ts';
 
 const checkMarker = /^vault-lifecycle\/check\/(?:(.+)\/)?/;
 
-const streams = new WeakMap<Core, Random>();
+const streams = new WeakMap<object, Random>();
 
 /** Returns a separate random stream for a check that the client adds by itself, so that it does not shift the seeded IDs. */
 export function addedRequestRandom(
@@ -15,8 +15,21 @@ export function addedRequestRandom(
   const marker = checkMarker.exec(headers['x-requested-with'] ?? '');
   const isCheck = marker !== null && !isInReleasedSequence(core, path, marker[1]);
   if (!isCheck && path !== 'sys/storage/raft/bootstrap/answer') return undefined;
-  const random = streams.get(core) ?? seededRandom(path);
-  streams.set(core, random);
+  return streamOf(core, path);
+}
+
+/** Returns the stream for the nonces and shares of a rekey, which is a separate one for a rehearsal that the client adds. */
+export function rekeyRandom({ world }: RekeyingNode, headers: WireRequest['headers']): Random {
+  return checkMarker.test(headers['x-requested-with'] ?? '') ? streamOf(world, 'rehearsal') : world.random;
+}
+
+interface RekeyingNode {
+  readonly world: { readonly random: Random };
+}
+
+function streamOf(owner: object, seed: string): Random {
+  const random = streams.get(owner) ?? seededRandom(seed);
+  streams.set(owner, random);
   return random;
 }
 

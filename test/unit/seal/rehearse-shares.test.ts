@@ -68,8 +68,8 @@ it('withReusableShares lets a second rehearseShares call reuse the shares, inclu
 });
 
 it.each([
-  ['the token expired before it sent a share', /init$/, /./, /token expired.*shares are still valid/],
-  ['the token expired while it sent the shares', /update$/, /./, /token expired.*shares are still valid/],
+  ['the token expired before it sent a share', /init$/, /./, /token expired.*has changed no share/],
+  ['the token expired while it sent the shares', /update$/, /./, /token expired.*has changed no share/],
   ['only one path is denied', /update$/, /update$/, /update: 403 permission denied/],
 ])('rehearseShares says why a request was denied if %s', async (_, firstDenied, denied, message) => {
   let [hasShares, isDenying] = [false, false];

@@ -36,14 +36,14 @@ it('rekeyCluster throws NOT_CONVERGED if a write-only key store already has shar
   });
 });
 
-it('rekeyCluster needs no current share to report that the shares in its key store are not valid for the cluster', async () => {
+it('rekeyCluster throws NOT_CONVERGED if the server rejects the shares in its key store, and it has no current share to rehearse', async () => {
   const { vault } = openCluster();
   const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
   const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
   const shares = (async function* (): AsyncGenerator<string> {})();
-  expect(await rekeyCluster(vault, { ...scheme, shares, keyStore })).toMatchObject({
-    valid: 'old',
-    detail: expect.stringContaining('are not valid for the cluster'),
+  expect(await failure(rekeyCluster(vault, { ...scheme, shares, keyStore }))).toMatchObject({
+    code: 'NOT_CONVERGED',
+    message: expect.stringContaining('Run this again with the old shares'),
   });
 });
 

@@ -433,7 +433,7 @@ describe('a rerun of rekeyCluster while a rekey into another store is pending', 
     await expect(rerun(false)).rejects.toThrow(message);
     expect(await rerun(true)).toMatchObject({
       valid: 'old',
-      detail: expect.stringContaining('are not valid for the cluster'),
+      detail: expect.stringContaining('from an interrupted rekey'),
     });
   });
 });

@@ -4,6 +4,7 @@ import { type RekeyAttempt, type RekeyVerification, sameBytes } from '../../clus
 import { expectRecoveryKey, kmsError, kmsFails } from '../../cluster/kms-outage.ts';
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
 import type { FakeNode } from '../../cluster/world.ts';
+import type { Random } from '../../controls/seeded-random.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
 import { openByShares, type ShareProblem } from '../../storage/recover-root-key.ts';
 import { errorResponse } from '../../wire/server-error.ts';
@@ -16,8 +17,8 @@ export interface RekeyOptions extends SealConfig {
   readonly verificationRequired: boolean;
 }
 
-export function startRekey(node: FakeNode, options: RekeyOptions): RekeyAttempt {
-  const { random, clock } = node.world;
+export function startRekey(node: FakeNode, options: RekeyOptions, random: Random): RekeyAttempt {
+  const { clock } = node.world;
   const { shares, threshold, backup, pgpKeys, verificationRequired } = options;
   const attempt: RekeyAttempt = {
     config: { shares, threshold },
@@ -52,8 +53,13 @@ export function isLastPart(node: FakeNode, attempt: RekeyAttempt): boolean {
   return attempt.parts.length + 1 >= (node.state.seal?.threshold ?? 0);
 }
 
-export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8Array): RekeyStep {
-  const { state, group, world } = node;
+export function addRekeyPart(
+  node: FakeNode,
+  attempt: RekeyAttempt,
+  part: Uint8Array,
+  random: Random,
+): RekeyStep {
+  const { state, group } = node;
   if (attempt.parts.some(known => sameBytes(known, part))) return { kind: 'duplicate' };
   const parts = [...attempt.parts, part];
   if (!isLastPart(node, attempt) || group === undefined) {
@@ -64,7 +70,6 @@ export function addRekeyPart(node: FakeNode, attempt: RekeyAttempt, part: Uint8A
   expectRecoveryKey(node, 'recovery key verification failed');
   const opened = openByShares(group.store, parts, state.seal?.threshold ?? 0, kmsKeyOfData(node));
   if ('problem' in opened) return { kind: 'problem', problem: opened.problem };
-  const { random } = world;
   const unsealKey = random.bytes(32);
   const encoded = encodeShares(node, splitKey(unsealKey, attempt.config, random), attempt.pgp);
   if ('problem' in encoded) return { kind: 'pgp-problem', text: encoded.problem };

@@ -7,9 +7,11 @@ import type { FakeNode } from '../../cluster/world.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { Covering } from '../../endpoint/route-coverage.ts';
+import { rekeyRandom } from '../../server/added-requests.ts';
 import { type ShareProblem, wrongRecoveryKey } from '../../storage/recover-root-key.ts';
 import type { Facts, FakeFlavor } from '../../wire/flavor.ts';
 import type { JsonObject } from '../../wire/json.ts';
+import type { WireRequest } from '../../wire/message.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { checkShareConfig } from './check-share-config.ts';
@@ -64,13 +66,8 @@ const routes = endpoints({
       const problem = checkShareConfig({ shares, threshold, pgpKeys });
       if (problem !== undefined) throw errorResponse(configProblem(problem, node.facts));
       const verificationRequired = input.require_verification ?? false;
-      startRekey(node, {
-        shares,
-        threshold,
-        backup: input.backup ?? false,
-        pgpKeys,
-        verificationRequired,
-      });
+      const options = { shares, threshold, backup: input.backup ?? false, pgpKeys, verificationRequired };
+      startRekey(node, options, rekeyRandom(node, call.request.headers));
       return { data: status(node) };
     },
   },
@@ -85,7 +82,7 @@ const routes = endpoints({
   'POST /sys/rotate/root/update': {
     fields: partFields,
     only,
-    run: call => ({ data: update(nodeOf(call), readPart(call.input)) }),
+    run: call => ({ data: update(nodeOf(call), readPart(call.input), call.request.headers) }),
   },
   'GET /sys/rotate/root/verify': {
     fields: {},
@@ -191,7 +188,7 @@ function readPart(input: Call<{ readonly key?: string; readonly nonce?: string }
   return { part: readKeyPart(key), nonce };
 }
 
-function update(node: FakeNode, { part, nonce }: Part): JsonObject {
+function update(node: FakeNode, { part, nonce }: Part, headers: WireRequest['headers']): JsonObject {
   const attempt = node.state.rekey;
   if (attempt === undefined) throw errorResponse('no rotation in progress');
   if (attempt.verification !== undefined) {
@@ -203,7 +200,7 @@ function update(node: FakeNode, { part, nonce }: Part): JsonObject {
     throw errorResponse(`incorrect nonce supplied; nonce for rotation is ${JSON.stringify(attempt.nonce)}`);
   }
   if (!node.isActive && isLastPart(node, attempt)) throw new ForwardToActive();
-  const step = addRekeyPart(node, attempt, part);
+  const step = addRekeyPart(node, attempt, part, rekeyRandom(node, headers));
   switch (step.kind) {
     case 'duplicate':
       throw errorResponse('given key has already been provided during this rotation');

@@ -1,0 +1,36 @@
+/** A server replaces its keys in several writes. If it fails between them, it goes on serving, but may accept no set of shares. */
+import { hasTag, tagError } from '../../core/error-tag.ts';
+import { VaultError } from '../../core/errors.ts';
+import type { RekeyCall } from './rekey-attempt.ts';
+import type { Verification } from './verify-new-shares.ts';
+
+export const partialRekeyAdvice: string =
+  'Keep both sets and all older backups, and do not restart, seal or step down any node until rehearseShares accepts a set. If none works, the server has stored only part of the new keys: see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
+
+export function noProvenShares({ where }: RekeyCall, problem: string, cause?: unknown): VaultError {
+  const error = new VaultError('NOT_CONVERGED', `${where}: ${problem}. ${partialRekeyAdvice}`, { cause });
+  return tagError(error, 'says-valid-shares');
+}
+
+/**
+ * Runs the rehearsals that follow a verification. They can start only once no rekey is pending, so with `takeOver`
+ * they would cancel one that must stay.
+ */
+export async function keepingPending<Result>(
+  call: RekeyCall,
+  { mustStayPending, failure }: Pick<Verification, 'mustStayPending' | 'failure'>,
+  rehearse: (call: RekeyCall) => Promise<Result>,
+): Promise<Result> {
+  if (!mustStayPending) return await rehearse(call);
+  try {
+    return await rehearse({ ...call, takeOver: false });
+  } catch (error) {
+    if (!hasTag(error, 'other-rekey')) throw error;
+    const problem = `${describeFailedVerification(failure)}, and a rekey is still pending. Do not cancel it: run the same plan again, which sends the new shares again`;
+    throw noProvenShares(call, problem, failure);
+  }
+}
+
+export function describeFailedVerification(failure: VaultError | undefined): string {
+  return failure === undefined ? 'the leader changed' : `the verification failed (${failure.message})`;
+}
