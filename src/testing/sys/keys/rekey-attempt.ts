@@ -3,8 +3,7 @@ import { ForwardToActive } from '../../cluster/forward-to-active.ts';
 import { type RekeyAttempt, type RekeyVerification, sameBytes } from '../../cluster/key-ceremony.ts';
 import { expectRecoveryKey, kmsError, kmsFails } from '../../cluster/kms-outage.ts';
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
-import type { FakeNode } from '../../cluster/world.ts';
-import type { Random } from '../../controls/seeded-random.ts';
+import type { FakeNode, World } from '../../cluster/world.ts';
 import { combineParts, type SealConfig, splitKey } from '../../storage/barrier.ts';
 import { openByShares, type ShareProblem } from '../../storage/recover-root-key.ts';
 import { errorResponse } from '../../wire/server-error.ts';
@@ -17,7 +16,7 @@ export interface RekeyOptions extends SealConfig {
   readonly verificationRequired: boolean;
 }
 
-export function startRekey(node: FakeNode, options: RekeyOptions, random: Random): RekeyAttempt {
+export function startRekey(node: FakeNode, options: RekeyOptions, random: World['random']): RekeyAttempt {
   const { clock } = node.world;
   const { shares, threshold, backup, pgpKeys, verificationRequired } = options;
   const attempt: RekeyAttempt = {
@@ -57,7 +56,7 @@ export function addRekeyPart(
   node: FakeNode,
   attempt: RekeyAttempt,
   part: Uint8Array,
-  random: Random,
+  random: World['random'],
 ): RekeyStep {
   const { state, group } = node;
   if (attempt.parts.some(known => sameBytes(known, part))) return { kind: 'duplicate' };
