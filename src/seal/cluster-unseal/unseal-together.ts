@@ -7,7 +7,13 @@ import { Secret } from '../../core/secret.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import { readSeal } from '../node-seal.ts';
 import { missedRekeyAdvice } from '../rejection.ts';
-import { oneIsWrong, type SubmitOutcome, thresholdOf } from '../shares/find-working-shares.ts';
+import {
+  isMistyped,
+  oneIsWrong,
+  partitionShares,
+  type SubmitOutcome,
+  thresholdOf,
+} from '../shares/find-working-shares.ts';
 import { RejectedSets } from '../shares/rejected-sets.ts';
 import { ShareIntake, type TakenShare } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
@@ -50,6 +56,8 @@ export class UnsealTogether {
   readonly withheld: Set<string> = new Set();
   /** The wrong shares according to each node that these shares have unsealed, by its address. */
   readonly unsealed: Map<string, readonly string[]> = new Map();
+  /** The wrong shares that differ only slightly from one that a node would accept. */
+  readonly mistyped: Set<string> = new Set();
   readonly failures: Map<string, VaultError> = new Map();
 
   constructor(source: ShareSource, call: UnsealCall) {
@@ -161,11 +169,13 @@ export class UnsealTogether {
     const unlessKnown: RejectedSets['unlessKnown'] = async (set, submit): Promise<SubmitOutcome> => {
       const outcome = await rejected.unlessKnown(set, submit);
       wasTaken = outcome !== 'refused';
+      if (outcome !== 'accepted') return outcome;
       // The set is a copy, which does not outlive this unseal.
-      if (outcome === 'accepted')
-        this.#proven ??= taken.filter(one =>
-          set.some(({ bytes }) => bytes.every((byte, at) => byte === one.bytes[at])),
-        );
+      this.#proven ??= taken.filter(one =>
+        set.some(({ bytes }) => bytes.every((byte, at) => byte === one.bytes[at])),
+      );
+      for (const share of partitionShares(set, taken).wrong)
+        if (isMistyped(set, share)) this.mistyped.add(share.name);
       return outcome;
     };
     const options = { signal, timeoutMs, lastShareMs: timeoutMs, onProgress, onUnsealedByOthers };

@@ -1,4 +1,5 @@
 import { diagnose } from '../../shamir/diagnose.ts';
+import { explainMisfits } from '../../shamir/explain-misfits.ts';
 import type { ShareIntake, TakenShare } from './share-intake.ts';
 
 /** The outcome of submitting a set of shares to a server. */
@@ -123,6 +124,13 @@ export function belongsTo(set: readonly TakenShare[], share: TakenShare): boolea
   if (set.some(other => other.bytes.length !== bytes.length)) return false;
   const isDuplicate = set.some(other => other.bytes.every((byte, at) => byte === bytes[at]));
   return isDuplicate || fitOneKey([...set, share], set.length);
+}
+
+/** Returns whether a share that does not belong to `set` is so close to one that does that it cannot be of another key. */
+export function isMistyped(set: readonly TakenShare[], share: TakenShare): boolean {
+  if (set.some(other => other.bytes.length !== share.bytes.length)) return false;
+  const { misfits } = explainMisfits(bytesOf([...set, share]), [...set.keys()], [set.length]);
+  return misfits[0]?.reason !== 'does-not-fit';
 }
 
 /** Yields every combination of `size` indexes from 0 to `count` - 1, in lexicographic order. */

@@ -14,6 +14,7 @@ import { failure } from '../../support/failure.ts';
 import { emptyCluster, unsealedCluster } from '../../support/fake-cluster.ts';
 import { mistyped } from '../../support/wrong-share.ts';
 import { networkError } from '../http/scripted-transport.ts';
+import { memoryStore } from './memory-store.ts';
 
 const ids = ['node1', 'node2', 'node3'];
 
@@ -150,6 +151,59 @@ describe('unsealCluster', () => {
     const run = unsealCluster(vault, { [Symbol.asyncIterator]: () => iterator }, { signal: stop.signal });
     expect([(await failure(run)).code, iterator.return.mock.calls.length]).toEqual(['ABORTED', 1]);
   });
+});
+
+describe('unsealCluster, while the leader keeps running,', () => {
+  async function withRekeyMissedByNode3() {
+    const cluster = site();
+    const { fake, root, shares: previous } = cluster;
+    fake.kill('node3');
+    const keyStore = memoryStore();
+    await rekeyCluster(root, { shares: previous, secret_shares: 5, secret_threshold: 3, keyStore });
+    fake.restart('node3');
+    return { ...cluster, previous, current: keyStore.keys?.keys ?? [] };
+  }
+
+  it.each([3, 5])('calls none of %i current shares wrong if a node takes the previous ones', async count => {
+    const { vault, current, previous } = await withRekeyMissedByNode3();
+    const report = await unsealCluster(vault, [...current.slice(0, count), ...previous]);
+    expect([statesOf(report), report.wrongShares]).toEqual([['unsealed', 'unsealed', 'unsealed'], []]);
+    expect(report.nextSteps).toEqual([expect.stringMatching(/^shares\[0\], .* Keep them.*missed a rekey/)]);
+  });
+
+  it('names a mistyped share beside both sets', async () => {
+    const { vault, current, previous } = await withRekeyMissedByNode3();
+    const shares = [...current, mistyped(previous[0]!), ...previous.slice(1)];
+    expect((await unsealCluster(vault, shares)).wrongShares).toEqual(['shares[5]']);
+  });
+
+  it.each([
+    [1, 1],
+    [5, 2],
+  ])('names a threshold of mistyped shares (%i shares, threshold %i)', async (count, threshold) => {
+    const { fake, vault, shares } = unsealedCluster({ seed: 1 }, { shares: count, threshold });
+    fake.restart('node3');
+    const typos = shares.slice(0, threshold).map(mistyped);
+    const { wrongShares } = await unsealCluster(vault, [...typos, ...shares.slice(-threshold)]);
+    expect(wrongShares).toEqual(typos.map((_, at) => `shares[${at}]`));
+  });
+
+  it('names the shares of another key if they are too few to be a set', async () => {
+    const { fake, vault, shares } = site();
+    fake.restart('node3');
+    const others = unsealedCluster({ seed: 2 }).shares.slice(0, 2);
+    expect((await unsealCluster(vault, [...others, ...shares])).wrongShares).toEqual([
+      'shares[0]',
+      'shares[1]',
+    ]);
+  });
+});
+
+it('unsealCluster names a whole set of shares as wrong if the leader has rejected it', async () => {
+  const { vault, shares, restartAll } = site();
+  restartAll();
+  const others = unsealedCluster({ seed: 2 }).shares.slice(0, 3);
+  expect((await unsealCluster(vault, [...others, ...shares])).wrongShares).toHaveLength(3);
 });
 
 describe('unsealCluster unseals the other nodes', () => {
