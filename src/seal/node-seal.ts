@@ -47,3 +47,9 @@ export function sealFromError(error: unknown): NodeSeal | undefined {
     recovery_seal: type !== 'shamir',
   };
 }
+
+/** Returns the status of a node that was sealed with a pending migration, if this error shows that it is unsealed now. */
+export function unsealedInMigration(error: unknown, sealed: SealStatus): SealStatus | undefined {
+  if (!sealed.migration || sealFromError(error) === undefined) return undefined;
+  return { ...sealed, sealed: false, progress: 0, nonce: '' };
+}

@@ -11,7 +11,6 @@ import {
   upgradeCluster,
 } from '../../../src/lifecycle/index.ts';
 import { backupFolder } from '../../../src/node/index.ts';
-import { sealFromError } from '../../../src/seal/node-seal.ts';
 import { prepareService } from '../../interop/libraries/service.ts';
 import { clientOfAll, underLoad } from '../../interop/libraries/upgraded-cluster.ts';
 import { fillDisk } from '../../servers/full-disk.ts';
@@ -95,10 +94,7 @@ async function startSite(flavor: keyof typeof previous, procedure: (typeof proce
     for (const id of named.reverse()) {
       await restartWith(freeAuditFile, id);
       const node = root.withNode(cluster.node(id).address);
-      await unsealNode(node, keys, { migrate: (await node.sys.sealStatus()).migration }).catch(error => {
-        // An OpenBao standby may respond to the last share with the error that replaces its status once it is unsealed.
-        if (sealFromError(error) === undefined) throw error;
-      });
+      await unsealNode(node, keys, { migrate: (await node.sys.sealStatus()).migration });
     }
   }
 

@@ -44,10 +44,7 @@ function site(flavor: FakeFlavor, from: Seal = 'shamir', options: FakeClusterOpt
     /** Restarts a standby with the new seal, and unseals it with `migrate`. */
     async prepare(id: string, shares = cluster.shares) {
       configure(id);
-      // OpenBao has no status to respond with once the standby is unsealed.
-      await unsealNode(nodeOf(id).vault, shares, { migrate: true }).catch(({ message }) =>
-        expect(message).toContain('does not match'),
-      );
+      await unsealNode(nodeOf(id).vault, shares, { migrate: true });
       fake.clock.advance('10s');
     },
     elect(id: string) {
@@ -219,7 +216,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       await prepare('node2');
       elect('node2');
       fake.restart('node3', { seal: { type: 'transit' } });
-      await unsealNode(nodeOf('node3').vault, shares, { migrate: true }).catch(() => {});
+      await unsealNode(nodeOf('node3').vault, shares, { migrate: true });
       yield* shares;
     }
     expect((await failure(rekey({ shares: prompt() }))).code).toBe('CLUSTER_MISMATCH');
