@@ -1,15 +1,17 @@
 import type { VaultClient } from '../client.ts';
 import { appliedIndexOf } from '../cluster/applied-index.ts';
 import { longWait } from '../cluster/long-wait.ts';
+import { type NodeState, readNode, roleOf } from '../cluster/node-state.ts';
 import { eachNode, queryNodes, slowNodeTimeoutMs } from '../cluster/query-nodes.ts';
 import { hasApplied, type Replica, untilApplied } from '../cluster/until-applied.ts';
 import type { OnFailure } from '../core/poll.ts';
 import { runAtMost } from '../core/wait.ts';
+import { findNonMembers } from './cluster-unseal/find-non-members.ts';
 
 export interface Replication {
   /**
    * The addresses of nodes that have not confirmed the new keys. It has node IDs too if the client does not
-   * know all members.
+   * know all members. Nodes that are proven to be no members are left out.
    */
   readonly missed: readonly string[];
   /** `false` if there may be members that could not be checked. */
@@ -59,15 +61,41 @@ export async function untilReplicated(vault: VaultClient, call: ReplicationCall 
     if (lastIndex > written) written = lastIndex;
   const known = await waitBriefly(vault, written, readNodes, call);
   const others = await waitBriefly(vault, written, limit => readUnknownMembers(vault, limit), call);
+  const silent = vault.nodes.filter(
+    address => !known?.some(node => node.name === address && hasApplied(node, written)),
+  );
+  const nonMembers = silent.length > 0 ? await readNonMembers(vault, silent, signal) : [];
   return {
     missed: [
-      ...vault.nodes.filter(
-        address => !known?.some(node => node.name === address && hasApplied(node, written)),
-      ),
+      ...silent.filter(address => !nonMembers.includes(address)),
       ...(others ?? []).filter(member => !hasApplied(member, written)).map(({ name }) => name),
     ],
     isComplete: others !== undefined,
   };
+}
+
+/**
+ * A client may still list former members. Unsealed, they could elect a leader of their own, and depose the cluster's.
+ *
+ * @param silent - The addresses that have not confirmed the new keys. They are not queried again.
+ */
+async function readNonMembers(
+  vault: VaultClient,
+  silent: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<readonly string[]> {
+  const read = (address: string): NodeState | Promise<NodeState> =>
+    silent.includes(address)
+      ? { address, status: undefined, error: undefined, ...roleOf(undefined) }
+      : readNode(vault.withNode(address), signal);
+  try {
+    const states = await Promise.all(vault.nodes.map(read));
+    const leader = states.find(({ active }) => active);
+    return leader === undefined ? [] : await findNonMembers(vault.withNode(leader.address), states, signal);
+  } catch (error) {
+    if (signal?.aborted) throw error;
+    return [];
+  }
 }
 
 /** Returns the standbys according to the leader, if the cluster has more members than the client knows. */

@@ -37,7 +37,7 @@ export function stepsAfterRekey(facts: RekeyFacts): string[] {
 function stepsForMissedNodes({ missed, isComplete }: Replication): string[] {
   return [
     missed.length > 0 &&
-      `${missed.join(', ')} may have missed the rekey. Unseal such a node with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares. If it has a pending seal migration, first restart it without the new seal, even if it is unsealed: its election would make the old shares the recovery keys.`,
+      `${missed.join(', ')} may have missed the rekey. Keep a former member stopped, because it can depose the leader. Unseal a member with the old shares once, and let it catch up. Then restart it, and unseal it with the new shares. If it has a pending seal migration, first restart it without the new seal, even if it is unsealed: its election would make the old shares the recovery keys.`,
     !isComplete &&
       'Check that every member was running and unsealed: only the nodes of this client could be checked. One that missed the rekey needs the old shares once.',
   ].filter(step => step !== false);

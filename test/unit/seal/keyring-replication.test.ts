@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { type CeremonyEvent, rekeyCluster } from '../../../src/seal/index.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
-import { type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
+import { failWith, type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
 
 const onlyMissedBy = (name: string): unknown[] => [
   expect.stringMatching(new RegExp(`^${name} may have missed the new encryption key`)),
@@ -106,4 +106,37 @@ it('rotateKeyring does not list a node in nextSteps just because it takes 5 s to
     return send();
   });
   expect((await rotateKeyring(vault)).nextSteps).toEqual([]);
+});
+
+describe('rekeyCluster with a client that lists a stopped node', () => {
+  async function rekeyWithout(isRemoved: boolean, canListMembers = true) {
+    const { fake, vault, direct, keys, intercept } = interceptedCluster();
+    fake.kill('node3');
+    if (isRemoved) await direct.raft.removePeer('node3');
+    if (!canListMembers) intercept(/raft\/configuration$/, failWith(403, 'permission denied'));
+    const plan = { shares: keys, secret_shares: 3, secret_threshold: 2, onKeys() {} };
+    return { ...(await rekeyCluster(vault, plan)), url: fake.node('node3').url, vault };
+  }
+
+  it('does not advise unsealing a former member, and neither does rotateKeyring', async () => {
+    const { missedNodes, nextSteps, url, vault } = await rekeyWithout(true);
+    expect([missedNodes, (await rotateKeyring(vault)).nextSteps]).toEqual([[], []]);
+    expect(nextSteps?.join()).not.toContain(url);
+  });
+
+  it('advises unsealing a member', async () => {
+    const { missedNodes, nextSteps, url } = await rekeyWithout(false);
+    expect([missedNodes, nextSteps?.[0]]).toEqual([
+      [url],
+      expect.stringContaining('with the old shares once'),
+    ]);
+  });
+
+  it('says to keep a former member stopped if its token may not list the members', async () => {
+    const { missedNodes, nextSteps, url } = await rekeyWithout(true, false);
+    expect([missedNodes, nextSteps?.[0]]).toEqual([
+      [url],
+      expect.stringContaining('Keep a former member stopped'),
+    ]);
+  });
 });
