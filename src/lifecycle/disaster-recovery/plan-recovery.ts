@@ -21,6 +21,7 @@ import {
   situationOf,
   situationOptions,
 } from './recovery-situation.ts';
+import { withUnreachedLeader } from './unreached-leader.ts';
 import { type Situation, sealedStep, unsealStep } from './unseal-steps.ts';
 import { withOutages, withRisks } from './with-findings.ts';
 
@@ -69,7 +70,7 @@ export function planRecovery(
   const problems = availabilityProblems(known);
   try {
     let planned = withUnclearNodes(leastInvasivePlan(situation), known, situation);
-    planned = withEmptyNodes(planned, known, situation);
+    planned = withEmptyNodes(withUnreachedLeader(planned, known, situation), known, situation);
     planned = withUnfitNodes(withRisks(planned, problems, situation), known, situation);
     const steps = [...nonMemberSteps(planned, known), ...planned.steps, ...wrongAddressSteps(known)];
     return withOutages({ ...planned, steps }, problems, leaderWithQuorum(situation));
