@@ -12,6 +12,8 @@ export type DelayMs = (from: string, to: string) => number;
  */
 export class FaultyNetwork {
   delayMs: DelayMs = () => 0;
+  /** Returns an observer for a new connection between nodes. It sees the caller's bytes just after their delivery. */
+  tap: ((from: string) => (bytes: Buffer) => void) | undefined;
   readonly #processes: () => readonly { readonly id: string; readonly pid: number | undefined }[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
@@ -30,7 +32,8 @@ export class FaultyNetwork {
       if (caller.destroyed) return;
       const called = connect({ host: '127.0.0.1', port: port(), allowHalfOpen: true, noDelay: true });
       if (caller.readableEnded) called.end();
-      this.#carry(caller, called, () => this.delayMs(from, to));
+      const observe = callers === 'nodes' ? this.tap?.(from) : undefined;
+      this.#carry(caller, called, () => this.delayMs(from, to), observe);
       this.#carry(called, caller, () => this.delayMs(to, from));
     });
     this.#servers.push(server);
@@ -48,7 +51,7 @@ export class FaultyNetwork {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #carry(source: Socket, sink: Socket, delayMs: () => number): void {
+  #carry(source: Socket, sink: Socket, delayMs: () => number, observe?: (bytes: Buffer) => void): void {
     let queue = Promise.resolve();
     const deliver = (act: () => void): void => {
       const sentMs = performance.now();
@@ -58,7 +61,12 @@ export class FaultyNetwork {
       });
     };
     this.#sockets.add(source);
-    source.on('data', bytes => deliver(() => sink.write(bytes)));
+    source.on('data', (bytes: Buffer) =>
+      deliver(() => {
+        sink.write(bytes);
+        observe?.(bytes);
+      }),
+    );
     source.on('end', () => deliver(() => sink.end()));
     source.on('error', () => deliver(() => sink.destroy()));
     source.on('close', () => this.#sockets.delete(source));
