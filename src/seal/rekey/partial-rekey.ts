@@ -1,11 +1,13 @@
 /** A server replaces its keys in several writes. If it fails between them, it goes on serving, but may accept no set of shares. */
 import { hasTag, tagError } from '../../core/error-tag.ts';
 import { VaultError } from '../../core/errors.ts';
-import type { RekeyCall } from './rekey-attempt.ts';
+import { finishAdvice, type RekeyCall } from './rekey-attempt.ts';
 import type { Verification } from './verify-new-shares.ts';
 
-export const partialRekeyAdvice: string =
-  'Keep both sets and all older backups, and do not restart, seal or step down any node until rehearseShares accepts a set. If none works, the server has stored only part of the new keys: see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
+export const noRestartAdvice: string =
+  'Until rehearseShares accepts a set, restart no node, do not seal or step down one, and keep all older backups. If no set works, the server has stored only part of the new keys: see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
+
+export const partialRekeyAdvice: string = `Keep both sets of shares. ${noRestartAdvice}`;
 
 export function noProvenShares({ where }: RekeyCall, problem: string, cause?: unknown): VaultError {
   const error = new VaultError('NOT_CONVERGED', `${where}: ${problem}. ${partialRekeyAdvice}`, { cause });
@@ -26,7 +28,7 @@ export async function keepingPending<Result>(
     return await rehearse({ ...call, takeOver: false });
   } catch (error) {
     if (!hasTag(error, 'other-rekey')) throw error;
-    const problem = `${describeFailedVerification(failure)}, and a rekey is still pending. Do not cancel it: run the same plan again, which sends the new shares again`;
+    const problem = `${describeFailedVerification(failure)}, and a rekey is still pending. Do not cancel it: ${finishAdvice}`;
     throw noProvenShares(call, problem, failure);
   }
 }

@@ -289,9 +289,11 @@ interface PendingRekey {
   readonly required: number;
 }
 
+export const finishAdvice: string =
+  'finish it by running its plan again without "takeOver", with a key store that has the new shares, and with "newShares" if only their holders can read it';
+
 /** No response shows whether a rekey that waits for its verification has already failed between two writes. */
-export const unverifiedRekeyAdvice: string =
-  'If its verification was cut off, it may have stored part of the new keys: restart no node, and finish it by running its plan again. "takeOver" cancels it, and with it that repair, so set it only if no new share was sent and nobody is working on it';
+export const unverifiedRekeyAdvice: string = `If its verification was cut off, it may have stored part of the new keys: restart no node, and ${finishAdvice}. "takeOver" cancels it, and with it that repair, so set it only if no new share was sent and nobody is working on it`;
 
 /** Throws if a rekey is in progress that the caller may not cancel. Call it before anyone is prompted for a share. */
 export function expectNoOtherRekey(

@@ -14,7 +14,7 @@ import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { readClusterAddresses } from './cluster-addresses.ts';
 import { completeReport } from './complete-report.ts';
 import { sharesOf } from './new-shares.ts';
-import { partialRekeyAdvice } from './partial-rekey.ts';
+import { noRestartAdvice } from './partial-rekey.ts';
 import { checkRekeyPlan, planInOptions, type RekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
 import { withRekeyPermission } from './rekey-routes.ts';
@@ -47,6 +47,7 @@ export interface RekeyOptions {
 const rekeyOptions: OptionTable<RekeyOptions> = { ...ceremonyOptions, onProgress: 'callback' };
 
 const where = 'rekeyCluster';
+const rerunAdvice: string = `keep both sets of shares, and run the same plan again. ${noRestartAdvice}`;
 const started: RekeyProgress = { step: 'started', done: 0, total: 2 };
 
 /**
@@ -120,7 +121,7 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
   run.report({ step: 'started', done: 0 });
   const state = (): string =>
     run.mayBeValid
-      ? `Either set of shares may be valid, so keep both. Log in again, and run the same plan again. ${partialRekeyAdvice}`
+      ? `Either set of shares may be valid. Log in again, ${rerunAdvice}`
       : 'The old shares are still valid. Log in again, and run the same plan with "takeOver"';
   const outcome = await withRekeyPermission(vault, call, state, status =>
     replaceShares(run, stored, status),
@@ -128,11 +129,7 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
     // These errors say themselves what has become of the shares.
     if (isVaultError(error, 'INVALID_INPUT') || isVaultError(error, 'SHARES_REJECTED')) throw error;
     if (hasTag(error, 'says-valid-shares')) throw error;
-    if (run.mayBeValid)
-      throw withUnfinished(
-        error,
-        `The rekey may be unfinished: run the same plan again. ${partialRekeyAdvice}`,
-      );
+    if (run.mayBeValid) throw withUnfinished(error, `The rekey may be unfinished: ${rerunAdvice}`);
     throw withUnfinished(
       error,
       progress.done > 0

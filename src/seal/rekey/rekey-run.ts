@@ -225,23 +225,16 @@ async function findValidSet(
   sets: Readonly<Record<RekeyOutcome['valid'], readonly TakenShare[]>>,
   verification: Verification,
 ): Promise<RekeyOutcome['valid']> {
-  const { outcome, wasRejected, failure } = verification;
+  const { wasRejected, failure } = verification;
   // The new shares may be valid by now: it is too late to abort.
-  return await keepingPending(
-    { ...call, signal: withoutAbort(call.signal) },
-    verification,
-    async lateCall => {
-      // Old shares that were entered as new ones would pass this test too.
-      const areOld = sets.new.every(share => belongsTo(sets.old, share));
-      if (!areOld && (await areSharesValid(vault, sets.new, { ...lateCall, isAddedCheck: wasRejected })))
-        return 'new';
-      if (
-        outcome === 'unsent' ||
-        (await areSharesValid(vault, sets.old, { ...lateCall, isAddedCheck: true }))
-      )
-        return 'old';
-      const problem = `${describeFailedVerification(failure)}, and the server accepts neither the old nor the new shares`;
-      throw noProvenShares(call, problem, failure);
-    },
-  );
+  const lateCall = { ...call, signal: withoutAbort(call.signal) };
+  return await keepingPending(lateCall, verification, async testCall => {
+    // Old shares that were entered as new ones would pass this test too.
+    const areOld = sets.new.every(share => belongsTo(sets.old, share));
+    if (!areOld && (await areSharesValid(vault, sets.new, { ...testCall, isAddedCheck: wasRejected })))
+      return 'new';
+    if (await areSharesValid(vault, sets.old, { ...testCall, isAddedCheck: true })) return 'old';
+    const problem = `${describeFailedVerification(failure)}, and the server accepts neither the old nor the new shares`;
+    throw noProvenShares(call, problem, failure);
+  });
 }

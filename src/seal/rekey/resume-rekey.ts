@@ -51,7 +51,7 @@ export async function resumeRekey(
         `${call.where}: the server rejected "newShares" for the pending rekey of ${plan.keyStore?.name}. Run this again with the new shares from that store. ${unverifiedRekeyAdvice}`,
       );
     // An earlier run may have stored part of the keys, even if this one did not get to send its last share.
-    const mayBeValid = pending?.outcome === 'unknown' || pending?.outcome === 'unsent';
+    const mayBeValid = pending?.outcome === 'unknown';
     return await keepingPending(call, { ...pending, mustStayPending: mayBeValid }, testCall =>
       findOutcome({ vault, plan, store, before, newIntake, pending, mayBeValid }, testCall),
     );
@@ -113,7 +113,7 @@ async function findOutcome(run: ResumedRun, call: RekeyCall): Promise<RekeyOutco
       ? await currentScheme(vault, lateCall)
       : { secret_shares: cutOff.shares, secret_threshold: cutOff.threshold },
   );
-  await rejectCurrentShares(plan, verdict);
+  if (!store.isUnfinished) await rejectCurrentShares(plan, verdict);
   if (mayBeValid) return { ...(await areValid(verdict, finishedNow, 'stored')), isUnconfirmed: true };
   await rejectCompromisedStore(plan, before);
   const outcome = await areValid(verdict, 'an earlier run had finished the rekey', 'finished');

@@ -22,10 +22,10 @@ export interface UnverifiedRekey {
 
 export interface Verification {
   /**
-   * `unsent` if the last share was never sent. After `unknown`, the server may have stored all of the new keys, some or
-   * none, so only {@link areSharesValid} shows whether a set is valid.
+   * After `unknown`, the server may have stored all of the new keys, some or none, so only {@link areSharesValid}
+   * shows whether a set is valid.
    */
-  readonly outcome: 'valid' | 'refused' | 'unsent' | 'unknown';
+  readonly outcome: 'valid' | 'refused' | 'unknown';
   /** The rekey may be pending with part of its keys stored. Only sending its shares again repeats all its writes. */
   readonly mustStayPending?: boolean;
   /** The last share got a 400, and the rekey stayed pending. OpenBao responds so to a failed write too. */
@@ -44,9 +44,10 @@ export async function verifyNewShares(
 ): Promise<Verification> {
   const { api } = rekey;
   const call = { signal: withoutAbort(rekeyCall.signal) };
-  let outcome: Verification['outcome'] = 'unsent';
+  let wasLastSent = false;
   let mustStayPending = false;
   let wasRejected = false;
+  let isGone = false;
   let failure: VaultError | undefined;
   for (let round = 1; round <= maxRounds + Number(mustStayPending); round++) {
     // A failed write usually costs the node its leadership, so one more round follows the election.
@@ -55,7 +56,8 @@ export async function verifyNewShares(
     let status: RekeyVerifyStatus | undefined;
     try {
       status = await api.verifyStatus(call);
-      if (!status.started) return { outcome, failure };
+      // A rekey that is pending after ours has gone is someone else's.
+      if (!status.started || isGone) return { outcome: 'unknown', failure };
       // Discard the shares of an earlier round, because OpenBao would count one of them twice.
       if (status.progress > 0) status = await api.restartVerification(call);
       for (const { bytes } of shares) {
@@ -66,32 +68,37 @@ export async function verifyNewShares(
       }
       if (!mustStayPending) return { outcome: 'refused' };
     } catch (error) {
-      if ((isDenied(error) || isVaultError(error, 'INVALID_INPUT')) && outcome === 'unsent') throw error;
+      if ((isDenied(error) || isVaultError(error, 'INVALID_INPUT')) && !wasLastSent) throw error;
       // The holders have their new shares by now, so a single failure of the KMS must not end the rekey.
-      if (isVaultError(error) && outcome === 'unsent' && round === maxRounds)
+      if (isVaultError(error) && !wasLastSent && round === maxRounds)
         expectUsableSeal(error, rekeyCall.where);
-      if (isVaultError(error, 'INVALID_REQUEST') && noRekey.test(error.message)) mustStayPending = false;
+      isGone ||= says(error, noRekey);
       // That the rekey is gone would hide why.
-      else if (isVaultError(error)) failure = error;
-      if (sent === shares.length && !cannotUseSeal(error)) {
-        const isBadRequest = isVaultError(error, 'INVALID_REQUEST');
-        const after = await readStatus(api, isBadRequest ? call : addedCheck(call));
-        // A server that has tried the shares starts their verification anew, with another nonce.
-        const isUntried = after?.nonce === status?.nonce && after?.progress === sent - 1;
-        mustStayPending ||= !isUntried && !(isVaultError(error) && wrongShares.test(error.message));
-        wasRejected = isBadRequest && after?.started === true;
-        if (wasRejected && !mustStayPending) return { outcome: 'refused' };
-        outcome = 'unknown';
-      }
+      if (isVaultError(error) && !(isGone && failure)) failure = error;
+      if (isGone) mustStayPending = false;
+      if (sent < shares.length || cannotUseSeal(error)) continue;
+      wasLastSent = true;
+      const isBadRequest = isVaultError(error, 'INVALID_REQUEST');
+      const after = await readStatus(api, isBadRequest ? call : addedCheck(call));
+      // A server that has tried the shares starts their verification anew, with another nonce.
+      if (after?.nonce !== status?.nonce) mustStayPending = true;
+      // Every round sends the same shares, so wrong ones have not written in an earlier round either.
+      if (says(error, wrongShares)) mustStayPending = false;
+      wasRejected = isBadRequest && after?.started === true;
+      if (wasRejected && !mustStayPending) return { outcome: 'refused' };
     }
   }
-  return { outcome, mustStayPending, wasRejected, failure };
+  return { outcome: 'unknown', mustStayPending, wasRejected, failure };
 }
 
 const noRekey = /no (?:rekey|rotation) configuration found/;
 
 /** Servers compare the shares with the new key before they write anything. */
 const wrongShares = /incorrect key shares supplied|failed to compute key for verification/;
+
+function says(error: unknown, text: RegExp): boolean {
+  return isVaultError(error) && text.test(error.message);
+}
 
 async function readStatus(api: RekeyApi, call: CallOptions): Promise<RekeyVerifyStatus | undefined> {
   try {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { rekeyCluster, unsealNode } from '../../../src/seal/index.ts';
 import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
-import { failWith, type Handler, interceptedCluster, nth } from './intercepted-cluster.ts';
+import { failWith, type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
 import { memoryStore } from './memory-store.ts';
 
 const transit = { seal: { type: 'transit' } } as const;
@@ -60,6 +60,17 @@ describe('an OpenBao standby reports no status once it is unsealed in a migratio
     const sealed = JSON.stringify(await node.sys.sealStatus());
     intercept(/unseal$/, async send => (await send()) && responseOf(200, sealed), nth(3));
     expect(await unseal()).toMatchObject(unsealed);
+  });
+
+  it('throws that error if the node had no pending migration', async () => {
+    const { intercept, unseal } = site();
+    intercept(/unseal$/, withFields({ migration: false }));
+    intercept(
+      /unseal$/,
+      failWith(500, 'seal type of "shamir" does not match seal type of "transit"'),
+      nth(3),
+    );
+    expect((await failure(unseal())).code).toBe('SERVER_ERROR');
   });
 
   it('says that the node is unsealed if it is called again', async () => {

@@ -25,7 +25,7 @@ import { envelopeStore, type MemoryStore, memoryStore } from './memory-store.ts'
 const scheme = { secret_shares: 3, secret_threshold: 3 };
 const [verify, start, snapshot] = [/^POST .*verify$/, /^POST .*init$/, /snapshot$/];
 const isLastShare = (count: number): boolean => count % 3 === 0;
-const keepsEverything = /Keep both sets and all older backups, and do not restart/;
+const keepsEverything = /[Kk]eep both sets.*restart no node.*keep all older backups/;
 const writeOnlyStore = (): MemoryStore => Object.assign(memoryStore(), { sealed: true });
 
 function site(options: FakeClusterOptions = {}, store: MemoryStore = memoryStore()) {
@@ -56,6 +56,12 @@ function site(options: FakeClusterOptions = {}, store: MemoryStore = memoryStore
     failWrite,
     loseBothSets,
     mark: () => mark,
+    /** Begins another operator's rekey, up to its verification. */
+    async startOther(shares: readonly string[]) {
+      const { api } = await routes();
+      const { nonce = '' } = await api.start({ ...scheme, require_verification: true });
+      for (const key of shares) await api.update({ key, nonce });
+    },
     elect() {
       fake.stepDown();
       fake.clock.advance('30s');
@@ -105,6 +111,40 @@ describe.each([
     expect((await rekey()).valid).toBe('old');
   });
 
+  it('names no set if someone else has changed the keys before it has sent a new share', async () => {
+    const { rekey, loseBothSets } = site(options);
+    const onKeys = async () => void (await loseBothSets());
+    expect((await failure(rekey({ onKeys }))).code).toBe('NOT_CONVERGED');
+  });
+
+  it("sends no share to someone else's rekey that begins after its own has completed", async () => {
+    const { rekey, intercept, startOther, newShares, sent } = site(options);
+    intercept(verify, loseResponse, nth(3));
+    intercept(/^GET .*verify$/, send => startOther(newShares()).then(send), nth(4));
+    expect((await failure(rekey())).message).not.toContain('still valid');
+    expect(sent(verify)).toHaveLength(3);
+  });
+
+  it.each<[string, Handler]>([
+    ['never arrive', failWith(502)],
+    ['do not complete it', async () => responseOf(200, '{"started":true}')],
+  ])(
+    'keeps the rekey pending if a write has failed, and the last shares of later rounds %s',
+    async (_, later) => {
+      const { rekey, intercept, failWrite, isPending, sent } = site(options);
+      intercept(verify, (...args) => (sent(verify).length === 3 ? failWrite : later)(...args), isLastShare);
+      expect([(await failure(rekey())).code, await isPending()]).toEqual(['NOT_CONVERGED', true]);
+    },
+  );
+
+  it('keeps a resumed rekey pending, even with takeOver, if it cannot send any share', async () => {
+    const { rekey, intercept, isPending, abandon } = site(options);
+    await abandon();
+    intercept(verify, failWith(502));
+    const { code } = await failure(rekey({}, { takeOver: true }));
+    expect([code, await isPending()]).toEqual(['NOT_CONVERGED', true]);
+  });
+
   it('sends the new shares again if one write fails', async () => {
     const { rekey, intercept, failWrite } = site(options);
     intercept(verify, failWrite, nth(3));
@@ -130,16 +170,23 @@ describe.each([
     expect([(await rekey()).valid, await isPending()]).toEqual(['old', false]);
   });
 
-  it('cancels the rekey without a rehearsal if the server says that a new share is wrong', async () => {
-    const { rekey, newShares, isPending, mark, sent } = site(options);
-    async function* mistyped() {
-      const two = newShares().slice(0, 2);
-      yield* [...two, wrongShare(...two)];
-    }
-    const { code, message } = await failure(rekey({ newShares: mistyped() }));
-    expect([code, await isPending(), mark()?.cancelled]).toEqual(['SHARES_REJECTED', false, true]);
-    expect([message, sent(start).length]).toEqual([expect.stringMatching(/old shares are still valid$/), 1]);
-  });
+  it.each([0, 1])(
+    'cancels the rekey without a rehearsal if the server says that a new share is wrong (%i lost responses)',
+    async lost => {
+      const { rekey, newShares, isPending, mark, sent, intercept } = site(options);
+      intercept(verify, loseResponse, nth(3 * lost));
+      async function* mistyped() {
+        const two = newShares().slice(0, 2);
+        yield* [...two, wrongShare(...two)];
+      }
+      const { code, message } = await failure(rekey({ newShares: mistyped() }));
+      expect([code, await isPending(), mark()?.cancelled]).toEqual(['SHARES_REJECTED', false, true]);
+      expect([message, sent(start).length]).toEqual([
+        expect.stringMatching(/old shares are still valid$/),
+        1,
+      ]);
+    },
+  );
 });
 
 describe('if a former OpenBao leader forwards the last new share, and the new leader responds with 400, rekeyCluster', () => {

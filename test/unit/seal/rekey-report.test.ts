@@ -81,7 +81,7 @@ describe('in the report of rekeyCluster, a node that was down', () => {
     expect(await rekey(cluster, { compromised: true })).toMatchObject({
       missedNodes: [down],
       nextSteps: containing(
-        `${down} may have missed the rekey. Unseal such a node with the old shares`,
+        `${down} may have missed the rekey. Keep a former member stopped, because it can depose the leader. Unseal a member with the old shares`,
         'Take a backup',
         'Give the new shares',
         'The keyring was rotated first',

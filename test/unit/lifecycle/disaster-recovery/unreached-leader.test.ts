@@ -5,9 +5,10 @@ import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { networkError } from '../../http/scripted-transport.ts';
 
 /** Surveys three nodes, of which node1 leads. A firewall hides the `blocked` ones from the client only. */
-function survey(blocked: readonly string[], killed: readonly string[] = []) {
+function survey(blocked: readonly string[], killed: readonly string[] = [], sealed: readonly string[] = []) {
   const { fake, connect } = unsealedCluster({ seed: 1, now: () => Date.UTC(2030, 0, 1) });
   for (const id of killed) fake.kill(id);
+  for (const id of sealed) fake.restart(id);
   if (killed.length > 0) fake.clock.advance('30s');
   const transport: Transport = request =>
     blocked.some(id => fake.node(id).url === request.origin)
@@ -29,6 +30,10 @@ it.each([
     expect(steps).toEqual([expect.stringMatching(/^fix the connection .* restart no node$/)]);
   },
 );
+
+it('the recovery plan still unseals a sealed node that the client reaches', async () => {
+  expect(planRecovery(await survey(['node1'], [], ['node3'])).action).toBe('unseal');
+});
 
 it('the recovery plan writes no peers.json for nodes that are called lost, but lead', async () => {
   const lost = ['node1', 'node3'];
