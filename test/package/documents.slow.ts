@@ -51,6 +51,8 @@ const given: Readonly<Record<string, string>> = {
     declare const backups: BackupSchedule, alert: (event: unknown) => void;`,
   'docs/recovery.md': `
     declare const vault: import('@org/vault-lifecycle').VaultClient;`,
+  'docs/reference/recovery-steps.md': `
+    declare const restart: (node: import('@org/vault-lifecycle/lifecycle').ClusterNode) => Promise<void>;`,
   'docs/restore.md': `
     import type { ClusterNode } from '@org/vault-lifecycle/lifecycle';
     declare const nodes: [ClusterNode, ...ClusterNode[]];

@@ -1,12 +1,15 @@
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { Readable } from 'node:stream';
+import consumers from 'node:stream/consumers';
 import { transformSync } from 'esbuild';
 import * as engines from '../../../src/engines/index.ts';
 import * as client from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import * as node from '../../../src/node/index.ts';
+import * as archive from '../../../src/raft/archive/index.ts';
 import * as secrets from '../../../src/secrets/index.ts';
+import * as shamir from '../../../src/shamir/index.ts';
 
 interface Reading {
   /** Variables that the reader has from earlier pages. */
@@ -38,11 +41,14 @@ export function runProgram(
   const modules = {
     'node:crypto': crypto,
     'node:fs': fs,
+    'node:stream/consumers': consumers,
     '@org/vault-lifecycle': client,
     '@org/vault-lifecycle/engines': engines,
     '@org/vault-lifecycle/lifecycle': lifecycle,
     '@org/vault-lifecycle/node': { ...node, promptShares },
+    '@org/vault-lifecycle/raft/archive': archive,
     '@org/vault-lifecycle/secrets': secrets,
+    '@org/vault-lifecycle/shamir': shamir,
   };
   const body = transformSync(code, { loader: 'ts' }).code.replaceAll(
     /^import (\{.*?\}) from (".*?");/gms,
