@@ -14,21 +14,18 @@ const notInNamespaces =
 /** Paths that are rejected below a namespace's path, or that belong to the root namespace. */
 const rootOnly = /^sys\/(audit|audit-hash|host-info|quotas|config|loggers)(\/.*)?$/;
 
-/**
- * Checks the namespace of a request to an unsealed OpenBao. Returns the error response, or `undefined` if the
- * request may proceed.
- */
+/** Checks the namespace of a request to OpenBao. Returns the error response, or `undefined` if the request may proceed. */
 export function namespaceErrorReply(
   node: FakeNode,
   wire: WireRequest,
   path: string,
 ): WireResponse | undefined {
   const named = namespaceHeader(wire);
-  if (named === '' && !node.core.namespaces.any) return undefined;
-  if (named !== '' && everywhere.test(path)) return undefined;
   if (named !== '' && notInNamespaces.test(path)) {
     return errorsReply(400, 'operation unavailable in namespaces');
   }
+  // The other checks need the list of namespaces, which a sealed server cannot read.
+  if (!node.isOpen || (named === '' ? !node.core.namespaces.any : everywhere.test(path))) return undefined;
   const target = namespaceTarget(node.core, wire, path);
   if (target === undefined) return errorsReply(404, 'namespace not found');
   const { namespace, path: rest } = target;

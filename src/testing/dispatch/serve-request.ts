@@ -93,7 +93,10 @@ function serveTarget(node: FakeNode, wire: WireRequest): WireOutcome {
 
 function servePath(node: FakeNode, wire: WireRequest, path: string): WireOutcome {
   // 8. The namespace exists, is neither sealed nor locked, and has this path.
-  const closed = node.isOpen && mayBeInNamespace(node.core, wire) && namespaceErrorReply(node, wire, path);
+  const hasNamespace = node.isOpen
+    ? mayBeInNamespace(node.core, wire)
+    : node.facts.openbao && wire.headers['x-vault-namespace'] !== undefined;
+  const closed = hasNamespace && namespaceErrorReply(node, wire, path);
   if (closed) return responded(closed);
 
   if (isHelpRequest(wire)) {
