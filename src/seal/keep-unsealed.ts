@@ -158,9 +158,9 @@ async function keepAllUnsealed(
     hold: node => plan.hold(node),
   };
   const { signal, unsubscribe } = eitherSignal(closed, options.signal);
-  await Promise.all(clients.map(node => keepOneUnsealed(withoutSession(node), options, signal))).finally(
-    unsubscribe,
-  );
+  // With a namespace, every poll would succeed, and the server would reject the first unseal.
+  const watched = clients.map(node => withoutSession(node.requestNamespace ? node.withNamespace('') : node));
+  await Promise.all(watched.map(node => keepOneUnsealed(node, options, signal))).finally(unsubscribe);
 }
 
 /**
