@@ -10,6 +10,7 @@ import { NotConvergedError } from '../../seal/errors.ts';
 import type { AnyBootstrapPlan } from './bootstrap-plan.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { roleName } from './changes/roles.ts';
+import { warnOfNamespacedCredentials } from './check-namespace.ts';
 import { howToGetRootToken } from './root-token-advice.ts';
 import { withSpareToken } from './spare-token.ts';
 
@@ -36,6 +37,7 @@ export async function deliverCredentials(
       const name = roleName(mount, role);
       const exists = !ledger.isOnlyPlanned({ kind: 'role', name });
       if (exists && (await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
+      warnOfNamespacedCredentials(root);
       await ledger.apply({ action: 'create', kind: 'secret-id', name, fields: {} }, () =>
         withSpareToken(run, root, async spare => {
           // This read stops a run that has no spare token because its root token is already revoked.
