@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { onActiveNode } from '../../cluster/active-node.ts';
 import { longWait } from '../../cluster/long-wait.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { ServerError } from '../../http/errors/error-from-response.ts';
 import type { MountInfo, MountTable } from '../../sys/routes.ts';
 import type { UpgradeRun } from './upgrade-run.ts';
 
@@ -29,14 +30,21 @@ export function readMounts(run: UpgradeRun, hasNamespaces: boolean): Promise<rea
       for (const child of children) mounts.push(...(await readNamespace(leader, namespace + child)));
       return mounts;
     } catch (error) {
-      if (!isVaultError(error, 'NAMESPACE_SEALED')) throw error;
-      run.unchecked.add(
-        `the mounts of the namespace ${namespace}: it is sealed. Unseal it with its own shares`,
-      );
+      const reason = whyClosed(error);
+      if (reason === undefined) throw error;
+      run.unchecked.add(`the mounts of the namespace ${namespace}: ${reason}`);
       return [];
     }
   };
   return onActiveNode(run.vault, run.call, leader => readNamespace(leader, ''));
+}
+
+/** Returns why a namespace serves no requests, or `undefined` if the error is not about the namespace. */
+function whyClosed(error: unknown): string | undefined {
+  if (isVaultError(error, 'NAMESPACE_SEALED')) return 'it is sealed. Unseal it with its own shares';
+  const isLocked =
+    error instanceof ServerError && error.errors.some(text => text.includes('namespace has been locked'));
+  return isLocked ? 'it is locked' : undefined;
 }
 
 function mountsOf(table: MountTable, kind: Mount['kind'], namespace: string): Mount[] {
