@@ -1,6 +1,7 @@
 import { AuthMountMissingError } from '../auth/auth-mount-missing-error.ts';
 import { MfaRequiredError } from '../auth/mfa.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
+import { propertiesOf } from '../core/properties-of.ts';
 import { isUnrouted } from '../http/errors/intermediary.ts';
 import { never, type RenewalState } from '../renewal/state.ts';
 
@@ -39,7 +40,9 @@ export function noTokenError(
       lastFailure.noLockout;
     const lock = noLock ? '' : '; five rejected logins lock the role for 15 minutes';
     const then = givesUp || next === undefined ? '' : `; the next attempt is at ${next}`;
-    const message = `${where}: the server denies logins: ${why}${lock}${then}`;
+    // No server has denied or counted a login that the client refused to send.
+    const what = propertiesOf(cause).unsent === true ? why : `the server denies logins: ${why}${lock}`;
+    const message = `${where}: ${what}${then}`;
     return new VaultError('LOGIN_FAILED', message, { cause, retryable: true });
   }
   const code = lastFailure?.code ?? 'LOGIN_FAILED';
