@@ -248,14 +248,21 @@ export class LiveSession<Client extends Requester> implements Session<Client> {
 
   /**
    * Revokes leases one by one if their token cannot be revoked: a batch token, or one that the caller
-   * supplied. Otherwise, revoking the token revokes its leases.
+   * supplied. Otherwise, revoking the token revokes its leases, except for those in child namespaces.
    */
   async #cleanUp(signal: AbortSignal): Promise<void> {
     const { live, tokens, report } = this.#renewal;
-    if (live === undefined || tokens.allRevocable) return;
-    const onLeft: OnLeft = failure =>
-      report.emit({ type: 'revoke-failed', accessor: live.accessor, ...failure });
-    await Promise.all([...this.#cleanups].map(cleanup => cleanup(live.text, signal, onLeft)));
+    if (live === undefined) return;
+    const { accessor, text } = live;
+    const { allRevocable } = tokens;
+    const onLeft: OnLeft = failure => report.emit({ type: 'revoke-failed', accessor, ...failure });
+    await Promise.all(
+      [...this.#cleanups].map(cleanup =>
+        allRevocable
+          ? cleanup.beforeRevocation?.(accessor, text, signal, onLeft)
+          : cleanup(text, signal, onLeft),
+      ),
+    );
   }
 
   /** Returns the token for a request. */

@@ -48,6 +48,9 @@ export interface Session<Client = VaultClient> extends AsyncDisposable {
    * you supplied stays valid, so the leases of each `LeaseSet` of this session are revoked instead. Later
    * requests throw `SESSION_CLOSED`. May be called more than once.
    *
+   * OpenBao before 2.7.3 does not revoke a token's leases in child namespaces. Those of a `LeaseSet` are revoked
+   * one by one, but **other credentials and certificates from there stay valid.**
+   *
    * `await using` and the `signal` option of the session call it too.
    */
   close(options?: CloseOptions): Promise<void>;

@@ -33,7 +33,7 @@ const outages: readonly VaultErrorCode[] = [
  * Retries are at most 30 s apart by default, and 1 s once the certificate has expired, unless the server
  * denies them. If the certificate would outlive its issuer, it is requested for the remaining time, so
  * renewals become more frequent until there is a new issuer. With `generate_lease` on the role, it is also
- * replaced at each login, and revoked when the session closes.
+ * replaced at each login, and revoked when the session closes, except in a child namespace before OpenBao 2.7.3.
  *
  * Request: `POST /{pki}/issue/{role}`. Permissions: update. Retries: yes; after a lost response, the server has one
  * certificate whose key nobody holds.

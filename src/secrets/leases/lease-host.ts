@@ -6,6 +6,7 @@ import type { LeaseClient, LeaseEvent, LeaseIssue } from './lease.ts';
 
 /** What a `LeaseSet` needs from each of its leases. */
 export interface HostedLease {
+  readonly leaseId: string;
   wake(): void;
   followToken(): void;
   /** Makes the callers of `ready` check again. */
@@ -39,8 +40,8 @@ export interface LeaseHost {
    * @param asCaller - The async context of a call on the lease, whose token may be allowed what the creator's is not.
    */
   revoke(leaseId: string, asCaller?: InContext): Promise<void>;
-  /** Whether the session has closed, and revoked the token that these credentials were issued to. */
-  isRevokedWithToken(issue: LeaseIssue<unknown>): boolean;
+  /** Whether the session has closed, and revoked a token whose revocation ends these credentials. */
+  isRevokedWithToken(issue: LeaseIssue<unknown>, leaseId: string): boolean;
   /** Runs `work` in the caller's async context, as soon as the concurrency limit allows. */
   run(work: () => Promise<void>): void;
   /** Like `run`, but closing the set waits for `work`. */

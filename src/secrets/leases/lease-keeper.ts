@@ -6,7 +6,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { priorityController } from '../../core/priority.ts';
-import { addCleanup } from '../../core/session-cleanup.ts';
+import { addCleanup, type OnLeft } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { timeoutClockOf } from '../../core/timeout-clock.ts';
 import { approvalOf } from '../../http/errors/approval-pending.ts';
@@ -20,7 +20,7 @@ import type { InContext } from '../caller-fallback.ts';
 import { DueQueue } from './due-queue.ts';
 import type { LeaseClient, LeaseEvent, LeaseHolder, LeaseIssue } from './lease.ts';
 import type { HostedLease, LeaseFailure, LeaseHost } from './lease-host.ts';
-import { revokeLease } from './lease-requests.ts';
+import { isInChildNamespace, revokeLease } from './lease-requests.ts';
 
 export interface LeaseKeeperOptions {
   readonly concurrency: number;
@@ -53,8 +53,10 @@ export class LeaseKeeper implements LeaseHost {
   readonly #revocations = new Set<Promise<void>>();
   #onRevoked: (() => void) | undefined;
   #removeCleanup: (() => void) | undefined;
-  /** The token for revocations, if the session has closed without revoking it. */
+  /** The token for revocations, once the session's client sends no more requests. */
   #lastToken: string | undefined;
+  /** The accessor of that token, if the session revokes it. */
+  #endingAccessor: string | undefined;
   /** Whether the closing session has revoked all of its tokens. */
   #areTokensRevoked: boolean | undefined;
   #running = 0;
@@ -90,15 +92,9 @@ export class LeaseKeeper implements LeaseHost {
       operationMs: 60_000,
     };
     if (this.#holder !== undefined) {
-      this.#removeCleanup = addCleanup(this.#holder, (token, timeout, onLeft) => {
-        this.feed.listen(({ type, name, code = 'TIMEOUT', message = 'there was no time left' }) => {
-          if (type === 'revoke-failed')
-            onLeft?.({ code, message: `session: a lease of ${name} was not revoked: ${message}` });
-        });
-        this.#lastToken = token;
-        onAbort(timeout, () => this.#giveUp.abort());
-        return this.close();
-      });
+      const beforeRevocation = this.#closeBeforeRevocation.bind(this);
+      const cleanup = Object.assign(this.#closeWithToken.bind(this), { beforeRevocation });
+      this.#removeCleanup = addCleanup(this.#holder, cleanup);
       this.#stops.push(onAbort(this.#holder.signal, () => this.#closeWithSession()));
       this.#follow(this.#holder);
     }
@@ -116,7 +112,36 @@ export class LeaseKeeper implements LeaseHost {
     return this.#ending;
   }
 
-  /** The session revokes its tokens next, and the server revokes the leases with them. */
+  /** Revokes the leases one by one, with the last token of the closing session. */
+  #closeWithToken(token: string, timeout: AbortSignal, onLeft?: OnLeft): Promise<void> {
+    this.feed.listen(({ type, name, code = 'TIMEOUT', message = 'there was no time left' }) => {
+      if (type === 'revoke-failed')
+        onLeft?.({ code, message: `session: a lease of ${name} was not revoked: ${message}` });
+    });
+    this.#lastToken = token;
+    onAbort(timeout, () => this.#giveUp.abort());
+    return this.close();
+  }
+
+  /** Revokes only the leases that the server would not revoke with the token. */
+  async #closeBeforeRevocation(
+    accessor: string,
+    token: string,
+    timeout: AbortSignal,
+    onLeft?: OnLeft,
+  ): Promise<void> {
+    this.#endingAccessor = accessor;
+    if (![...this.leases].some(({ leaseId }) => this.#outlivesRevocation(leaseId))) return;
+    await this.#closeWithToken(token, timeout, onLeft);
+    // Until now, the session's `revoke-failed` events were about these leases, and not about its tokens.
+    this.#closeWithSession();
+  }
+
+  #outlivesRevocation(leaseId: string): boolean {
+    return this.#endingAccessor !== undefined && isInChildNamespace(leaseId, this.#endingAccessor);
+  }
+
+  /** The session revokes its tokens next, and the server revokes the remaining leases with them. */
   #closeWithSession(): void {
     this.#holder?.onEvent(({ type }) => {
       if (type === 'token-revoked') this.#areTokensRevoked ??= true;
@@ -125,7 +150,8 @@ export class LeaseKeeper implements LeaseHost {
     void this.close({ revoke: false });
   }
 
-  isRevokedWithToken(issue: LeaseIssue<unknown>): boolean {
+  isRevokedWithToken(issue: LeaseIssue<unknown>, leaseId: string): boolean {
+    if (this.#outlivesRevocation(leaseId)) return false;
     return (
       this.#areTokensRevoked === true && (sessionOf<LeaseHolder>(issue) ?? this.#holder) === this.#holder
     );
@@ -139,7 +165,10 @@ export class LeaseKeeper implements LeaseHost {
     // Once the leases are stopped, queued renewals do nothing. Only the revocations of replaced leases still
     // run.
     for (const lease of leases) lease.stop();
-    if (options.revoke !== false) await this.#revokeAll([...leases]);
+    const due = leases.filter(
+      ({ leaseId }) => this.#endingAccessor === undefined || this.#outlivesRevocation(leaseId),
+    );
+    if (options.revoke !== false) await this.#revokeAll(due);
     for (const lease of leases) lease.release();
     this.#hasEnded = true;
     this.leases.clear();

@@ -74,6 +74,16 @@ export function isInvalidLeaseError(error: unknown): boolean {
   );
 }
 
+/**
+ * Whether a lease is in another namespace than the token with this accessor. OpenBao before 2.7.3 does not revoke
+ * such a lease with the token. Outside the root namespace, lease IDs and accessors end with the six characters of
+ * their namespace's ID. A token does not, if the server issues server-side consistent tokens.
+ */
+export function isInChildNamespace(leaseId: string, accessor: string): boolean {
+  const suffix = /\/\w{24}(\.\w{6})$/.exec(leaseId)?.[1];
+  return suffix !== undefined && !accessor.endsWith(suffix);
+}
+
 /** Throws unless the server confirms that the lease is valid. */
 export async function lookUpLease(vault: Requester, lease_id: string): Promise<void> {
   const { signal } = priorityController('renewal');

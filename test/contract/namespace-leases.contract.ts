@@ -1,0 +1,124 @@
+/** OpenBao revokes a token without its leases in child namespaces, so a closing session has to revoke those. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { appRole, openSession } from '../../src/index.ts';
+import { LeaseSet } from '../../src/secrets/index.ts';
+import { captureWarnings } from '../support/process-warnings.ts';
+import { startTestbed, type Testbed } from './dependents/testbed.ts';
+import { fact } from './facts.ts';
+import { unique } from './shared.ts';
+
+type User = { readonly username: string };
+
+describe.runIf(fact('hasNamespaces'))('session.close()', () => {
+  let testbed: Testbed;
+
+  beforeAll(async () => {
+    testbed = await startTestbed();
+    await testbed.root.write('sys/namespaces/team');
+    await testbed.root.in('team').write('sys/namespaces/shop');
+    for (const admin of [testbed.root, testbed.root.in('team'), testbed.root.in('team/shop')]) {
+      await testbed.mountDatabase(admin, 'database');
+      await admin.write('sys/auth/approle', { type: 'approle' });
+    }
+  });
+  afterAll(() => testbed.stop());
+
+  /** Logs in at `home`. The token may revoke leases only with `revokesIn`, and only in that child namespace. */
+  async function logIn(home: string, revokesIn?: string) {
+    const { subject } = testbed;
+    const admin = subject.root.withNamespace(home);
+    const name = unique('app');
+    const paths = ['database/creds/app', '+/database/creds/app'];
+    if (revokesIn !== undefined) paths.push(`${revokesIn}/sys/leases/revoke`);
+    const rules = paths.map(path => `path "${path}" { capabilities = ["read", "update"] }`);
+    await admin.sys.policies.write(name, rules.join('\n'));
+    const roles = admin.auth.approle();
+    await roles.writeRole(name, { token_policies: [name] });
+    const { secret_id: secretId } = await roles.createSecretId(name);
+    const seen = { revocations: 0, failures: [] as string[], warnings: captureWarnings() };
+    const vault = subject.connect({
+      namespace: home,
+      transport(request) {
+        if (request.path.includes('sys/leases/revoke')) seen.revocations++;
+        return subject.transport(request);
+      },
+    });
+    const session = await openSession(vault, appRole({ roleId: await roles.readRoleId(name), secretId }), {
+      onEvent: event => void (event.type === 'revoke-failed' && seen.failures.push(event.code)),
+    });
+    return { session, seen };
+  }
+
+  const untilDropped = ({ username }: User) =>
+    testbed.subject.eventually('the user is dropped', async () => !testbed.users.has(username), {
+      timeoutMs: 10_000,
+    });
+
+  it.for([
+    { home: '', child: 'team', by: 'path' },
+    { home: '', child: 'team', by: 'withNamespace' },
+    { home: 'team', child: 'shop', by: 'path' },
+  ])('revokes a lease of $child, issued by $by to a token of $home', async ({ home, child, by }) => {
+    const { session, seen } = await logIn(home, child);
+    const user = await (by === 'path'
+      ? new LeaseSet(session).issue<User>(`${child}/database/creds/app`)
+      : new LeaseSet(session.vault.withNamespace(child)).issue<User>('database/creds/app'));
+    expect(testbed.users).toContain(user.data.username);
+    await session.close();
+    await untilDropped(user.data);
+    await user.revoke();
+    expect(seen).toMatchObject({ failures: [], warnings: [] });
+  });
+
+  it('revokes the replaced credentials of a child namespace that are still in use', async () => {
+    const { session } = await logIn('', 'team');
+    const user = await new LeaseSet(session).issue<User>('team/database/creds/app');
+    const replaced = user.data;
+    user.hold();
+    await new Promise<void>((resolve, reject) => {
+      user.onChange(() => resolve());
+      session.login().catch(reject);
+    });
+    expect(testbed.users).toContain(replaced.username);
+    await session.close();
+    for (const data of [replaced, user.data]) await untilDropped(data);
+  });
+
+  it('reports a lease of a child namespace that it may not revoke, and lease.revoke() then warns of it alone', async () => {
+    const { session, seen } = await logIn('');
+    const leases = new LeaseSet(session);
+    const own = await leases.issue<User>('database/creds/app');
+    const left = await leases.issue<User>('team/database/creds/app');
+    await session.close();
+    await untilDropped(own.data);
+    expect(testbed.users).toContain(left.data.username);
+    expect(seen).toEqual({ revocations: 1, failures: ['PERMISSION_DENIED'], warnings: [] });
+    await own.revoke();
+    await left.revoke();
+    expect(seen.warnings).toEqual([expect.stringContaining('team/database/creds/app may still work')]);
+  });
+
+  it.for(['', 'team'])(
+    "ends a lease in the token's own namespace %j with the token, without a request, permission or warning",
+    async home => {
+      const { session, seen } = await logIn(home);
+      const user = await new LeaseSet(session).issue<User>('database/creds/app');
+      expect(testbed.users).toContain(user.data.username);
+      await session.close();
+      await untilDropped(user.data);
+      await user.revoke();
+      expect(seen).toEqual({ revocations: 0, failures: [], warnings: [] });
+    },
+  );
+
+  it('leaves one-off credentials of a child namespace, and with "revoke: false" those of a LeaseSet too', async () => {
+    const [first, second] = [await logIn('', 'team'), await logIn('', 'team')];
+    const own = await first.session.vault.read<User>('database/creds/app');
+    const oneOff = await first.session.vault.read<User>('team/database/creds/app');
+    const kept = await new LeaseSet(second.session).issue<User>('team/database/creds/app');
+    await second.session.close({ revoke: false });
+    await first.session.close();
+    await untilDropped(own.data);
+    for (const { data } of [oneOff, kept]) expect(testbed.users).toContain(data.username);
+  });
+});
