@@ -5,6 +5,7 @@ import { VaultError } from '../../core/errors.ts';
 import { productOf } from '../../core/product.ts';
 import { isRejection, undefinedIf } from '../../http/ignore-failure.ts';
 import type { SnapshotOrigin } from '../../raft/archive/snapshot-origin.ts';
+import { hasRootKeyShares } from '../../seal/key-generation/root-key-shares.ts';
 import { forceWarning } from './key-change.ts';
 import type { RestoreSnapshotOptions } from './restore-options.ts';
 
@@ -55,6 +56,15 @@ export async function checkVersion(
     `restoreSnapshot: the snapshot was written by ${needed}, but ${leader.nodes[0]} runs ${names[product]} ${health.version}. Nothing was changed. ` +
       'A server that cannot read the data never becomes active, and then no other snapshot can be restored. ' +
       `Restore it on ${needed} or later, or choose a backup of this version. To try it anyway, set ${isMigration ? `"force". ${forceWarning}` : '"allowVersionMismatch"'}`,
+  );
+}
+
+/** Throws if OpenBao could never unseal the data of a snapshot. No option overrules this. */
+export function expectOpenBaoCanUnseal(records: ReadonlyMap<string, Uint8Array>): void {
+  if (!hasRootKeyShares(records)) return;
+  throw new VaultError(
+    'RESTORE_NOT_APPLIED',
+    'restoreSnapshot: the snapshot has key shares from before Vault 1.3, which OpenBao cannot unseal; nothing was changed. Rekey that cluster on Vault, and take a new backup',
   );
 }
 

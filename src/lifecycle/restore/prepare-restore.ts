@@ -19,7 +19,7 @@ import {
   type Origin,
 } from './check-origin.ts';
 import { findSealProblem } from './check-seal.ts';
-import { checkVersion } from './check-version.ts';
+import { checkVersion, expectOpenBaoCanUnseal } from './check-version.ts';
 import { type ExternalState, findExternalState } from './external-state.ts';
 import { checkKeyChange, expectNoMigration, type RestoredShares } from './key-change.ts';
 import { type ClusterState, readCluster } from './read-cluster.ts';
@@ -133,6 +133,9 @@ async function checkTarget(
   const { leader } = target;
   const { product, difference } = await checkVersion(leader, contents.origin, options);
   const cluster = await readCluster(leader, options);
+  // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
+  const isOpenBao = product === 'openbao' || cluster.records?.has('core/root-key') === true;
+  if (isOpenBao) expectOpenBaoCanUnseal(contents.keyRecords);
   const snapshot = { meta: good.meta, records: contents.keyRecords, takenAtMs: () => time.takenAtMs() };
   const origin = await findOrigin(leader, snapshot, cluster, signal);
   const sealProblem = await findSealProblem(leader, cluster, signal);
@@ -147,8 +150,6 @@ async function checkTarget(
   );
   await expectNoMigration(vault, shares, options);
   const replaced = findReplacedKeys(contents.keyRecords, cluster.records);
-  // If the server hides its version, `product` is that of the snapshot. Only OpenBao stores this record.
-  const isOpenBao = product === 'openbao' || cluster.records?.has('core/root-key') === true;
   const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
   const available = restart ? await workingNodes(waits, target.available) : target.available;
   const members = await findMembers(waits, { ...target, available }, options);

@@ -10,11 +10,13 @@ import { latestIndex, type ReplicationStatus, untilApplied } from '../../cluster
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { hasRootKeyShares } from '../../seal/key-generation/root-key-shares.ts';
 import { trySnapshotShares } from '../../seal/shares/try-snapshot-shares.ts';
 import { withoutSession } from '../../seal/watch/poll-node.ts';
 import { formatShare } from '../../shamir/share-text.ts';
 import { type QuorumView, quorumOf } from '../members/quorum.ts';
 import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
+import { isRootKey } from '../snapshot-reader/keyring.ts';
 import type { SnapshotContents } from '../snapshots/snapshot-contents.ts';
 import { changesSeal, type RestoredShares } from './key-change.ts';
 import { isRejectedLogin } from './rejected-login.ts';
@@ -49,19 +51,25 @@ export async function proveShares(
       'shares',
       `are required with "restart"; the snapshot needs ${describeKeyGeneration(mark)}`,
     );
-  const blob = contents.keyRecords.get('core/hsm/barrier-unseal-keys') ?? new Uint8Array();
   const { proven } = await trySnapshotShares(
     { shares, option: 'shares', where, signal },
     mark,
-    async (key, set) => {
-      // A seal encrypts the root key in the same format as the checksums.
-      const rootKey = await decryptChecksums(blob, await importUnsealKey(key));
-      if (!(rootKey instanceof Uint8Array)) return undefined;
-      rootKey.fill(0);
-      return { proven: set.map(({ bytes }) => formatShare(bytes, 'hex')) };
-    },
+    async (key, set) =>
+      (await unseals(key, contents))
+        ? { proven: set.map(({ bytes }) => formatShare(bytes, 'hex')) }
+        : undefined,
   );
   return proven;
+}
+
+async function unseals(key: Uint8Array, { keyRecords }: SnapshotContents): Promise<boolean> {
+  const record = (name: string): Uint8Array => keyRecords.get(name) ?? new Uint8Array();
+  if (hasRootKeyShares(keyRecords)) return await isRootKey(key, 'core/keyring', record('core/keyring'));
+  // A seal encrypts the root key in the same format as the checksums.
+  const rootKey = await decryptChecksums(record('core/hsm/barrier-unseal-keys'), await importUnsealKey(key));
+  if (!(rootKey instanceof Uint8Array)) return false;
+  rootKey.fill(0);
+  return true;
 }
 
 /** Returns the nodes that apply a new entry in time. */

@@ -1,3 +1,4 @@
+import { isVaultError } from '../../core/errors.ts';
 import { damagedRecord, unknownLayout } from './errors.ts';
 import { bytesOf, readJson, readKey, readList } from './record-parsers.ts';
 
@@ -56,6 +57,18 @@ export async function decryptRecord(keyring: Keyring, name: string, value: Uint8
   const plain = await decrypt(key, value.subarray(headerBytes), format === 2 ? name : '');
   if (plain === undefined) throw damagedRecord(name);
   return plain;
+}
+
+/** Returns whether a key decrypts `core/keyring`. The key stays intact. */
+export async function isRootKey(key: Uint8Array, name: string, value: Uint8Array): Promise<boolean> {
+  try {
+    const plain = await decryptRecord(new Map([[1, await importKey(new Uint8Array(key))]]), name, value);
+    plain.fill(0);
+    return true;
+  } catch (error) {
+    if (isVaultError(error, 'SNAPSHOT_INVALID')) return false;
+    throw error;
+  }
 }
 
 /** Decrypts `core/keyring`. Its header says term 1, but it is encrypted with the root key. */

@@ -5,11 +5,12 @@ import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
 import type { CeremonyListener } from '../../seal/ceremony-event.ts';
 import { describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { keyGenerationOfRecords } from '../../seal/key-generation/key-records.ts';
+import { hasRootKeyShares } from '../../seal/key-generation/root-key-shares.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import { trySnapshotShares } from '../../seal/shares/try-snapshot-shares.ts';
 import { unknownLayout, where } from './errors.ts';
 import { type SnapshotIndex, sha256Hex } from './index-snapshot.ts';
-import { decryptKeyring, decryptRecord, type Keyring, termOf } from './keyring.ts';
+import { decryptKeyring, decryptRecord, isRootKey, type Keyring, termOf } from './keyring.ts';
 import { readJson, readKey } from './record-parsers.ts';
 import { type BlobDecryptor, keyDecryptor, readBlob, type SealedBlob } from './seals.ts';
 
@@ -45,6 +46,12 @@ export async function unlock(input: UnlockInput): Promise<Unlocked> {
   const mark = keyGenerationOfRecords(input.core);
   if (mark === undefined)
     throw unknownLayout(`${input.prefix}core/seal-config`, 'is missing or has an unknown form');
+  if (hasRootKeyShares(input.core)) {
+    return await tryShares(input, mark, async key => {
+      const keyring = await unlockWithKey(input, key);
+      return keyring && { keyring, mark, openBlob: await keyDecryptor(key) };
+    });
+  }
   const blob = readBlob(...recordOf(input, rootKeyRecord));
   const { stored, ...decrypted } = await (mark.seal === 'shamir' ? decryptWithShares : decryptWithSeal)(
     input,
@@ -56,7 +63,12 @@ export async function unlock(input: UnlockInput): Promise<Unlocked> {
 
 /** Like {@link unlock}, for shares that are already combined. Returns `undefined` for a wrong key. */
 export async function unlockWithKey(input: UnlockInput, unsealKey: Uint8Array): Promise<Keyring | undefined> {
-  // The import overwrites its argument, and the caller still needs the key.
+  // Each import overwrites its argument, and the caller still needs the key.
+  if (hasRootKeyShares(input.core)) {
+    const record = recordOf(input, 'core/keyring');
+    if (!(await isRootKey(unsealKey, ...record))) return undefined;
+    return await decryptKeyring(new Uint8Array(unsealKey), ...record);
+  }
   const openBlob = await keyDecryptor(new Uint8Array(unsealKey));
   const stored = await openBlob(readBlob(...recordOf(input, rootKeyRecord)));
   return stored && (await openKeyring(input, stored));

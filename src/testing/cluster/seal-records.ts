@@ -33,7 +33,11 @@ export function writeSealRecords(
       }),
     );
   const written = new Map<string, Uint8Array>();
-  written.set(records.config, config(type, type === 'shamir' ? scheme : { shares: 1, threshold: 1 }, 1));
+  const storedKeys = store.get(records.rootKey) === undefined ? 0 : 1;
+  written.set(
+    records.config,
+    config(type, type === 'shamir' ? scheme : { shares: 1, threshold: 1 }, storedKeys),
+  );
   if (type !== 'shamir') written.set(recoveryConfig, config('shamir', scheme, 0));
   for (const name of blobs) {
     const sealed = store.get<string>(name);

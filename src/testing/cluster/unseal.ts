@@ -1,6 +1,6 @@
-import { combineParts, isRecoveryKey, openRootKey } from '../storage/barrier.ts';
+import { combineParts, isRecoveryKey, openRootKey, records } from '../storage/barrier.ts';
 import { wrongRecoveryKey } from '../storage/recover-root-key.ts';
-import { errorResponse } from '../wire/server-error.ts';
+import { ErrorResponse, errorResponse } from '../wire/server-error.ts';
 import { finishJoin } from './join.ts';
 import { sameBytes } from './key-ceremony.ts';
 import { expectRecoveryKey } from './kms-outage.ts';
@@ -47,6 +47,9 @@ function openSeal(node: FakeNode, key: Uint8Array): void {
     throw errorResponse(
       `invalid key: failed to setup unseal key: crypto/aes: invalid key size ${key.length}`,
     );
+  // OpenBao has dropped the support for shares of the root key itself.
+  if (world.facts.openbao && ownDisk(node).get(records.rootKey) === undefined)
+    throw new ErrorResponse(500, 'failed to create cipher: crypto/aes: invalid key size 0');
   const rootKey = openRootKey(ownDisk(node), serviceKey ?? key);
   if (rootKey === undefined) {
     throw errorResponse(

@@ -86,6 +86,8 @@ export function putRootKey(store: Storage, unsealKey: Uint8Array, rootKey: Uint8
 
 /** The root key, or `undefined` if this is not the unseal key. */
 export function openRootKey(store: Readable, unsealKey: Uint8Array): Uint8Array | undefined {
+  // Before Vault 1.3, the shares were those of the root key itself. Such data can arrive in a snapshot.
+  if (store.get(records.rootKey) === undefined) return openKeyring(store, unsealKey) && unsealKey;
   const plain = openRecord(store, records.rootKey, unsealKey);
   // Snapshots of earlier releases hold the bare key.
   if (plain === undefined || plain.length === 32) return plain;

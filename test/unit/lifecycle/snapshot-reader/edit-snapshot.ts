@@ -7,6 +7,7 @@ import { openBytes, sealRecord } from '../../../../src/testing/storage/seal-byte
 export interface SnapshotEditor {
   /** The records as they are stored. */
   readonly records: Map<string, Uint8Array>;
+  readonly rootKey: Uint8Array;
   nameLike(pattern: RegExp): string;
   read(name: string): Buffer;
   write(name: string, plain: Uint8Array | string): void;
@@ -35,6 +36,7 @@ export async function editSnapshot(file: Uint8Array, unsealKey: Uint8Array): Pro
   );
   return {
     records,
+    rootKey: Buffer.from(rootKey, 'base64'),
     nameLike(pattern) {
       const name = [...records.keys()].find(one => pattern.test(one));
       if (name === undefined) throw new Error(`no record matches ${pattern}`);
