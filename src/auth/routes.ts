@@ -89,7 +89,7 @@ export interface TokenRole {
   readonly token_num_uses?: number;
   readonly token_no_default_policy?: boolean;
   readonly token_bound_cidrs?: readonly string[];
-  /** The same as `token_explicit_max_ttl`. */
+  /** The older name of `token_explicit_max_ttl`. To change the role, edit that field. */
   readonly explicit_max_ttl?: number;
   /** The same as `token_period`. */
   readonly period?: number;
