@@ -210,3 +210,30 @@ it('a token with write but no read permission can apply a bootstrap plan, but ca
   expect((await run(plan, client_token)).nextSteps).toEqual([expect.stringContaining('tune it yourself')]);
   expect((await dryRun(plan)).changes.map(keyOf)).toEqual(['mount kv/']);
 });
+
+it.for([
+  ['generic', 'kv'],
+  ['generic', 'kv-v1'],
+  ['generic', 'generic'],
+  ['kv', 'generic'],
+] as const)(
+  'bootstrapCluster takes an existing %s engine for the %s of its plan',
+  async ([existing, type]) => {
+    await root.sys.mounts.enable('old', { type: existing });
+    await root.kv1('old').write('a', { state: 'kept' });
+    expect(await run({ mounts: { old: { type } } })).toMatchObject({ changes: [], conflicts: [] });
+    expect(await root.kv1('old').read('a')).toEqual({ state: 'kept' });
+  },
+);
+
+it.for([
+  ['kv-v2', 'options.version'],
+  ['transit', 'type'],
+] as const)(
+  'bootstrapCluster does not take a generic engine for %s, whose %s differs',
+  async ([type, field]) => {
+    await root.sys.mounts.enable('old', { type: 'generic' });
+    const { conflicts } = await dryRun({ mounts: { old: { type } } });
+    expect(conflicts.flatMap(({ fields }) => Object.keys(fields))).toEqual([field]);
+  },
+);
