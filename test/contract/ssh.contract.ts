@@ -1,11 +1,14 @@
 // @module-tag heavy
 
 import { beforeEach, expect, it, vi } from 'vitest';
+import { isVaultError } from '../../src/core/errors.ts';
 import { type SshCaRequest, ssh } from '../../src/engines/ssh/index.ts';
 import { needsProgram } from '../support/needs-program.ts';
+import { captureWarnings } from '../support/process-warnings.ts';
 import { workshop } from '../unit/node/certificates/tools.ts';
 import { failure, responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
+import { target } from './target.ts';
 
 // RSA keys and other programs take seconds on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
@@ -102,3 +105,32 @@ it('an SSH role keeps its networks and port only if it is for one-time passwords
   await root.write(path, { ...role, key_type: 'ca', allow_user_certificates: true });
   expect(Object.keys((await root.read<object>(path)).data).filter(name => name in hosts)).toEqual([]);
 });
+
+const anyUser = { allowed_users: '*', default_user: 'deploy' };
+
+it.for([
+  { role: anyUser, principals: [], openbao: '(none)', vault: 'deploy' },
+  { role: anyUser, principals: ' , ', openbao: '(none)', vault: 'deploy' },
+  { role: anyUser, principals: ['ada'], openbao: 'ada', vault: 'ada' },
+  { role: anyUser, principals: undefined, openbao: 'deploy', vault: 'deploy' },
+  { role: { allowed_users: '*' }, principals: [], openbao: '(none)', vault: 'rejected' },
+  { role: { allowed_users: '*' }, principals: undefined, openbao: '(none)', vault: 'rejected' },
+  { role: { allowed_domains: '*' }, principals: [], openbao: '(none)', vault: 'rejected' },
+  { role: { allowed_users: 'deploy' }, principals: [], openbao: 'rejected', vault: 'rejected' },
+  { role: { ...anyUser, allowed_users: 'deploy' }, principals: [], openbao: 'rejected', vault: 'deploy' },
+])(
+  'ssh.sign for $principals with the role $role gives $openbao on OpenBao and $vault on Vault, and warns only of an empty list',
+  async ({ role, principals, openbao, vault }) => {
+    const { engine, run, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+    await engine.writeRole('any', { allow_user_certificates: true, allow_host_certificates: true, ...role });
+    const warnings = captureWarnings();
+    const cert_type = 'allowed_domains' in role ? 'host' : 'user';
+    const outcome = await engine.sign('any', { public_key, cert_type, valid_principals: principals }).then(
+      ({ signed_key }) => /Principals:\s+(\S+)/.exec(run('ssh-keygen -L -f cert', { cert: signed_key }))?.[1],
+      (error: unknown) => (isVaultError(error, 'INVALID_REQUEST') ? 'rejected' : error),
+    );
+    expect(outcome).toBe(target().line.startsWith('openbao') ? openbao : vault);
+    const isEmpty = principals !== undefined && openbao !== 'ada';
+    expect(warnings).toEqual(isEmpty ? [expect.stringContaining('"valid_principals" is empty')] : []);
+  },
+);

@@ -3,7 +3,10 @@ import type { Duration } from '../../core/duration.ts';
 export interface SshSignRequest {
   /** The content of a `.pub` file. */
   readonly public_key: string;
-  /** User names, or host names for a host certificate. Default: the role's `default_user`. */
+  /**
+   * User names, or host names for a host certificate. Default: the role's `default_user`. **For an empty list,
+   * OpenBao signs a certificate for any user or host** if the role allows `*`.
+   */
   readonly valid_principals?: string | readonly string[] | undefined;
   /** Default `user`. */
   readonly cert_type?: 'user' | 'host' | undefined;
@@ -50,7 +53,10 @@ export interface SshRole {
   readonly ttl: number;
   readonly max_ttl: number;
   readonly not_before_duration: number;
-  /** Whether a certificate may name no principal, which can make it valid for any user or host. */
+  /**
+   * Whether a certificate may name no principal, which can make it valid for any user or host. OpenBao also allows
+   * that if `allowed_users`, or for a host `allowed_domains`, is `*`.
+   */
   readonly allow_empty_principals?: boolean;
   /** OpenBao only: the CA that signs. */
   readonly issuer_ref?: string;

@@ -77,15 +77,19 @@ function readPublicKey(line = ''): Buffer {
 }
 
 function principalsOf({ input, core }: SignCall, role: Role, type: 'user' | 'host'): string[] {
-  const principals = splitList(input.valid_principals || (type === 'user' ? role.default_user : ''));
-  if (principals.length === 0 && !role.allow_empty_principals) {
+  const { openbao } = core.facts;
+  const requested = splitList(input.valid_principals ?? '');
+  // Vault takes an empty list for a missing one, and OpenBao does not.
+  const isMissing = openbao ? input.valid_principals === undefined : requested.length === 0;
+  const principals = isMissing && type === 'user' ? splitList(role.default_user) : requested;
+  const allowed = type === 'user' ? role.allowed_users : role.allowed_domains;
+  if (principals.length === 0 && !role.allow_empty_principals && !(openbao && allowed === '*')) {
     throw errorResponse(
-      core.facts.openbao
+      openbao
         ? 'refusing to issue unsafe, globally-valid certificate with no principals specified; set valid_principals or default_user'
         : 'empty valid principals not allowed by role',
     );
   }
-  const allowed = type === 'user' ? role.allowed_users : role.allowed_domains;
   if (allowed === '*' || principals.length === 0) return principals;
   if (allowed === '') throw errorResponse('role is not configured to allow any principals');
   const fits = (name: string, entry: string): boolean =>
