@@ -120,3 +120,26 @@ storage "raft" {
   await write(1_900_000);
   await responseError('PAYLOAD_TOO_LARGE', write(2_000_000));
 });
+
+it.each([
+  ['48h', '0h', 48, 768],
+  ['0', '1000h', 768, 1000],
+  ['0s', '0s', 768, 768],
+  ['1h', '2h', 1, 2],
+])(
+  'default_lease_ttl = %j and max_lease_ttl = %j give a login %i hours, and a token at most %i',
+  async (ttl, maxTtl, hours, maxHours) => {
+    const settings = `storage "inmem" {}\ndefault_lease_ttl = "${ttl}"\nmax_lease_ttl = "${maxTtl}"`;
+    const vault = new VaultClient({ address: (await server(settings)).address });
+    const { keys, root_token } = await vault.sys.init({ secret_shares: 1, secret_threshold: 1 });
+    await vault.sys.unseal({ key: keys[0] as string });
+    const root = vault.withToken(root_token);
+    const password = 'correct-horse-battery';
+    await root.sys.auth.enable('userpass', { type: 'userpass' });
+    await root.write('auth/userpass/users/ada', { password });
+    const login = await vault.write('auth/userpass/login/ada', { password });
+    expect(login.auth?.lease_duration).toBe(hours * 3600);
+    const longest = await root.write('auth/token/create', { policies: ['default'], ttl: '2000h' });
+    expect(longest.auth?.lease_duration).toBe(maxHours * 3600);
+  },
+);
