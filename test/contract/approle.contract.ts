@@ -202,7 +202,7 @@ describe('an AppRole login', () => {
   it('throws CREDENTIALS_REJECTED for a wrong role ID or secret ID, with a message that says what to check', async () => {
     const { secret_id } = await approle.createSecretId(role);
     const message = messageLike(
-      'POST /auth/{+approle}/login: 400 invalid role or secret ID (check the role ID, and issue a new secret ID if this one is expired or used up; five failed logins lock the role)',
+      'POST /auth/{+approle}/login: 400 invalid role or secret ID (check the role ID, and issue a new secret ID if this one is expired or used up; an OpenBao standby also rejects one that it has not replicated yet; five failed logins lock the role)',
     );
     const wrong = { role_id, secret_id: 'canary-wrong-secret-id' };
     const first = await responseError('CREDENTIALS_REJECTED', anonymous.login(wrong));

@@ -100,6 +100,9 @@ export function lacksEncryptionKey(error: object): boolean {
 const tooLarge =
   /value being too large|request body too large|JSON \w+(?: value)? exceeds allowed|due to high complexity/;
 
+/** A standby of OpenBao checks credentials against its own data, and responds to a new one as to a wrong one. */
+export const notReplicated: string = 'an OpenBao standby also rejects one that it has not replicated yet';
+
 interface Traits {
   readonly retryable?: boolean;
   readonly unsent?: boolean;
@@ -269,12 +272,11 @@ export function errorFromResponse(
         mentions('invalid secret id') ||
         mentions('invalid role ID')
       ) {
-        const advice =
-          'check the role ID, and issue a new secret ID if this one is expired or used up; five failed logins lock the role';
+        const advice = `check the role ID, and issue a new secret ID if this one is expired or used up; ${notReplicated}; five failed logins lock the role`;
         return new InvalidRequestError('CREDENTIALS_REJECTED', fields, advice);
       }
       if (mentions('invalid username or password'))
-        return new InvalidRequestError('CREDENTIALS_REJECTED', fields, undefined);
+        return new InvalidRequestError('CREDENTIALS_REJECTED', fields, notReplicated);
       if (mentions('wrapping token is not valid or does not exist')) {
         return new InvalidRequestError(
           'WRAPPING_TOKEN_INVALID',

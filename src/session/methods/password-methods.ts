@@ -4,7 +4,11 @@ import { isVaultError } from '../../core/errors.ts';
 import { readRequiredOptions } from '../../core/options/read-required-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { Secret } from '../../core/secret.ts';
-import { InvalidRequestError, type ResponseErrorFields } from '../../http/errors/error-from-response.ts';
+import {
+  InvalidRequestError,
+  notReplicated,
+  type ResponseErrorFields,
+} from '../../http/errors/error-from-response.ts';
 import { withheldFor } from '../../renewal/classify-failure.ts';
 import { type PasswordType, wrongPassword } from '../../renewal/wrong-password.ts';
 import { type AuthMethod, alreadyRejectedError, type LoginContext, withheldMsOf } from './auth-method.ts';
@@ -131,7 +135,9 @@ export function passwordMethod(
           retry?.postpone();
         }
         const leftMs = retry?.leftMs(directory);
-        const advice = leftMs === undefined ? undefined : retryAdvice(leftMs);
+        // Only userpass keeps its passwords in the cluster.
+        const otherCause = type === 'userpass' ? notReplicated : undefined;
+        const advice = leftMs === undefined ? otherCause : retryAdvice(leftMs);
         throw withheldFor(
           leftMs ?? withheldMsOf([source]),
           new InvalidRequestError('CREDENTIALS_REJECTED', error, advice),

@@ -80,7 +80,7 @@ function tampered(what: string, remedy: CredentialsRemedy): CredentialsError {
 function rethrow(error: unknown, remedy: CredentialsRemedy): never {
   if (!isVaultError(error, 'WRAPPING_TOKEN_INVALID')) throw error;
   throw new CredentialsError(
-    `${wrappedName}: the wrapping token was used already, or has expired. If none of your processes used it, somebody else has the secret_id: destroy it by its accessor`,
+    `${wrappedName}: the wrapping token was used already, has expired, or has not reached an OpenBao standby yet. If none of your processes used it, somebody else may have the secret_id: destroy it by its accessor`,
     { code: 'WRAPPING_TOKEN_INVALID', remedy, cause: error },
   );
 }

@@ -321,7 +321,7 @@ describe('wrappedSecretId', () => {
     await expect(wrappedSecretId(options).read(context)).rejects.toMatchObject({
       code: 'WRAPPING_TOKEN_INVALID',
       remedy: 'none',
-      message: expect.stringContaining('somebody else has the secret_id'),
+      message: expect.stringContaining('somebody else may have the secret_id'),
     });
   });
 
