@@ -26,12 +26,12 @@ const outages: readonly VaultErrorCode[] = [
 ];
 
 /**
- * Returns a certificate that renews itself. After about two thirds of its lifetime, it is replaced by a new
- * one with a new key. While the server is unreachable, the old one stays in use and retries continue.
+ * Returns a certificate that renews itself. After about two thirds of its lifetime, it is replaced, with a new
+ * key. During an outage, the old one stays in use and retries continue.
  * Renewals stop when the session closes, and do not keep the process alive.
  *
  * Retries are at most 30 s apart by default, and 1 s once the certificate has expired, unless the server
- * denies them. If the certificate would outlive its issuer, it is requested for the remaining time, so
+ * denies them. If it would outlive its issuer, it is requested for the remaining time, so
  * renewals become more frequent until there is a new issuer. With `generate_lease` on the role, it is also
  * replaced at each login, and revoked when the session closes, except in a child namespace before OpenBao 2.7.3.
  *

@@ -75,8 +75,7 @@ const closeOptions: OptionTable<{ readonly revoke?: boolean | undefined }> = {
  * A lease is revoked together with the token that created it. If you pass a session or its client, all
  * credentials are requested again when the session replaces its token, and the old token stays valid until
  * then. To revoke individual leases, the token needs `update` on `sys/leases/revoke`, which the default
- * policy does not grant. Closing the session closes the set and revokes its leases. For a lease in a child
- * namespace of OpenBao, that needs the same permission there.
+ * policy does not grant. Closing the session closes the set and revokes its leases.
  *
  * The set does not keep the process alive, except while somebody awaits one of its calls.
  *
