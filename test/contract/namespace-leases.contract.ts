@@ -84,19 +84,46 @@ describe.runIf(fact('hasNamespaces'))('session.close()', () => {
     for (const data of [replaced, user.data]) await untilDropped(data);
   });
 
-  it('reports a lease of a child namespace that it may not revoke, and lease.revoke() then warns of it alone', async () => {
-    const { session, seen } = await logIn('');
-    const leases = new LeaseSet(session);
-    const own = await leases.issue<User>('database/creds/app');
-    const left = await leases.issue<User>('team/database/creds/app');
-    await session.close();
-    await untilDropped(own.data);
-    expect(testbed.users).toContain(left.data.username);
-    expect(seen).toEqual({ revocations: 1, failures: ['PERMISSION_DENIED'], warnings: [] });
-    await own.revoke();
-    await left.revoke();
-    expect(seen.warnings).toEqual([expect.stringContaining('team/database/creds/app may still work')]);
-  });
+  it.for([
+    ['team/database', 1],
+    ['database', 0],
+  ] as const)(
+    'ends a lease of %s that is being issued, with %i revocations',
+    async ([mount, revocations]) => {
+      const { session, seen } = await logIn('', 'team');
+      let user: User | undefined;
+      let closed: Promise<void> | undefined;
+      const issue = async () => {
+        const response = await session.vault.read<User>(`${mount}/creds/app`);
+        user = response.data;
+        closed = session.close();
+        return response;
+      };
+      await expect(new LeaseSet(session).issue({ name: 'late', issue })).rejects.toThrow('closed');
+      await closed;
+      await untilDropped(user as User);
+      expect(seen).toEqual({ revocations, failures: [], warnings: [] });
+    },
+  );
+
+  it.for(['the same', 'another'])(
+    'reports a lease of a child namespace that it may not revoke, and lease.revoke() does not warn of an own one in %s set',
+    async which => {
+      const { session, seen } = await logIn('');
+      const leases = new LeaseSet(session);
+      const own = await (which === 'another' ? new LeaseSet(session) : leases).issue<User>(
+        'database/creds/app',
+      );
+      const left = await leases.issue<User>('team/database/creds/app');
+      await session.close();
+      await untilDropped(own.data);
+      expect(testbed.users).toContain(left.data.username);
+      expect(seen).toEqual({ revocations: 1, failures: ['PERMISSION_DENIED'], warnings: [] });
+      await own.revoke();
+      await left.revoke();
+      expect(seen.warnings).toEqual([expect.stringContaining('team/database/creds/app may still work')]);
+    },
+  );
 
   it.for(['', 'team'])(
     "ends a lease in the token's own namespace %j with the token, without a request, permission or warning",

@@ -128,7 +128,10 @@ export interface PkiRole {
   readonly province: readonly string[];
   readonly street_address: readonly string[];
   readonly postal_code: readonly string[];
-  /** Whether each certificate gets a lease, and is revoked together with the token that requested it. */
+  /**
+   * Whether each certificate gets a lease, and is revoked together with the token that requested it. OpenBao before 2.7.3
+   * does not revoke it with a token of a parent namespace.
+   */
   readonly generate_lease: boolean;
   /**
    * Whether the server skips storing certificates. They then cannot be listed, or revoked by serial number.

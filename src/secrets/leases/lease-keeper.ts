@@ -6,6 +6,7 @@ import { isVaultError } from '../../core/errors.ts';
 import { EventFeed } from '../../core/event-feed.ts';
 import { onAbort } from '../../core/on-abort.ts';
 import { priorityController } from '../../core/priority.ts';
+import { propertiesOf } from '../../core/properties-of.ts';
 import { addCleanup, type OnLeft } from '../../core/session-cleanup.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { timeoutClockOf } from '../../core/timeout-clock.ts';
@@ -57,8 +58,10 @@ export class LeaseKeeper implements LeaseHost {
   #lastToken: string | undefined;
   /** The accessor of that token, if the session revokes it. */
   #endingAccessor: string | undefined;
-  /** Whether the closing session has revoked all of its tokens. */
-  #areTokensRevoked: boolean | undefined;
+  /** Whether the closing session has revoked each token, by its accessor. */
+  readonly #areTokensRevoked = new Map<unknown, boolean>();
+  /** The calls that wait for their first credentials. */
+  readonly #firstIssues = new Set<Promise<unknown>>();
   #running = 0;
   #catchingUp = false;
   #cancelTimer: (() => void) | undefined;
@@ -131,10 +134,23 @@ export class LeaseKeeper implements LeaseHost {
     onLeft?: OnLeft,
   ): Promise<void> {
     this.#endingAccessor = accessor;
-    if (![...this.leases].some(({ leaseId }) => this.#outlivesRevocation(leaseId))) return;
-    await this.#closeWithToken(token, timeout, onLeft);
-    // Until now, the session's `revoke-failed` events were about these leases, and not about its tokens.
+    const mayOutlive =
+      this.#firstIssues.size > 0 || [...this.leases].some(({ leaseId }) => this.#outlivesRevocation(leaseId));
+    if (!mayOutlive) return;
+    const closed = this.#closeWithToken(token, timeout, onLeft);
     this.#closeWithSession();
+    await closed;
+  }
+
+  /** Lets a closing session wait for a call, whose credentials it may have to revoke. */
+  async track<Result>(firstIssue: Promise<Result>): Promise<Result> {
+    this.#firstIssues.add(firstIssue);
+    return await firstIssue.finally(() => this.#firstIssues.delete(firstIssue));
+  }
+
+  /** Whether the closing session is about to revoke a token whose revocation ends this lease. */
+  endsWithToken(leaseId: string): boolean {
+    return this.#endingAccessor !== undefined && !this.#outlivesRevocation(leaseId);
   }
 
   #outlivesRevocation(leaseId: string): boolean {
@@ -143,18 +159,20 @@ export class LeaseKeeper implements LeaseHost {
 
   /** The session revokes its tokens next, and the server revokes the remaining leases with them. */
   #closeWithSession(): void {
-    this.#holder?.onEvent(({ type }) => {
-      if (type === 'token-revoked') this.#areTokensRevoked ??= true;
-      if (type === 'revoke-failed') this.#areTokensRevoked = false;
+    // A lease that is left causes `revoke-failed` too, but before its token is revoked.
+    this.#holder?.onEvent(event => {
+      const { type, accessor } = propertiesOf(event);
+      if (type === 'token-revoked' || type === 'revoke-failed')
+        this.#areTokensRevoked.set(accessor, type === 'token-revoked');
     });
     void this.close({ revoke: false });
   }
 
   isRevokedWithToken(issue: LeaseIssue<unknown>, leaseId: string): boolean {
     if (this.#outlivesRevocation(leaseId)) return false;
-    return (
-      this.#areTokensRevoked === true && (sessionOf<LeaseHolder>(issue) ?? this.#holder) === this.#holder
-    );
+    const outcomes = [...this.#areTokensRevoked.values()];
+    const areRevoked = outcomes.length > 0 && !outcomes.includes(false);
+    return areRevoked && (sessionOf<LeaseHolder>(issue) ?? this.#holder) === this.#holder;
   }
 
   async #end(options: { readonly revoke?: boolean | undefined }): Promise<void> {
@@ -165,9 +183,7 @@ export class LeaseKeeper implements LeaseHost {
     // Once the leases are stopped, queued renewals do nothing. Only the revocations of replaced leases still
     // run.
     for (const lease of leases) lease.stop();
-    const due = leases.filter(
-      ({ leaseId }) => this.#endingAccessor === undefined || this.#outlivesRevocation(leaseId),
-    );
+    const due = leases.filter(({ leaseId }) => !this.endsWithToken(leaseId));
     if (options.revoke !== false) await this.#revokeAll(due);
     for (const lease of leases) lease.release();
     this.#hasEnded = true;
@@ -193,6 +209,11 @@ export class LeaseKeeper implements LeaseHost {
       for (let lease = queue.pop(); lease !== undefined; lease = queue.pop()) await lease.revokeLeft();
     };
     await Promise.all(Array.from({ length: this.#concurrency }, worker));
+    if (this.#endingAccessor !== undefined && !giveUp.signal.aborted)
+      await Promise.race([
+        Promise.allSettled(this.#firstIssues),
+        new Promise(end => onAbort(giveUp.signal, () => end(undefined))),
+      ]);
     while (this.#revocations.size > 0) await Promise.allSettled(this.#revocations);
     this.#onRevoked = undefined;
     cancel();

@@ -72,10 +72,10 @@ const closeOptions: OptionTable<{ readonly revoke?: boolean | undefined }> = {
  * TTL. When a lease cannot be renewed any more, it requests new credentials before the old ones expire. It
  * also follows the password of a static role.
  *
- * A lease is revoked together with the token that created it. If you pass a session or its client, all
- * credentials are requested again when the session replaces its token, and the old token stays valid until
- * then. To revoke individual leases, the token needs `update` on `sys/leases/revoke`, which the default
- * policy does not grant. Closing the session closes the set and revokes its leases.
+ * A lease is revoked together with its token. With a session or its client, all credentials are requested
+ * again when the session replaces its token, and the old token stays valid until then. Closing the session closes
+ * the set and revokes its leases. Revoking individual leases, or those of OpenBao's child namespaces, needs `update`
+ * on `sys/leases/revoke`, which the default policy lacks.
  *
  * The set does not keep the process alive, except while somebody awaits one of its calls.
  *
@@ -157,20 +157,7 @@ export class LeaseSet implements AsyncDisposable {
         'issue',
         'must be a path or a function, which is passed as { name, issue }',
       );
-    // A failure of the first request is the caller's to handle.
-    const first = await requestCredentials(this.#keeper, issue, call);
-    const isStatic = isStaticResponse(name, first.response);
-    if (isStatic) first.binding.release();
-    const lease = isStatic
-      ? new StaticLease(this.#keeper, name, issue, first.response.data)
-      : new LiveLease(this.#keeper, name, issue, first);
-    if (this.#keeper.closed) {
-      await this.#discard(lease);
-      throw closedError();
-    }
-    this.#keeper.leases.add(lease);
-    // The token may have changed during the request.
-    lease.followToken();
+    const lease = await this.#keeper.track(this.#issueFirst(name, issue, call));
     try {
       if (!lease.usable) await lease.ready({ signal: call.signal, timeoutMs: call.timeoutMs });
     } catch (error) {
@@ -193,11 +180,33 @@ export class LeaseSet implements AsyncDisposable {
     return this.close();
   }
 
+  async #issueFirst<Data>(
+    name: string,
+    issue: LeaseIssue<Data>,
+    call: CallOptions,
+  ): Promise<StaticLease<Data> | LiveLease<Data>> {
+    // A failure of the first request is the caller's to handle.
+    const first = await requestCredentials(this.#keeper, issue, call);
+    const isStatic = isStaticResponse(name, first.response);
+    if (isStatic) first.binding.release();
+    const lease = isStatic
+      ? new StaticLease(this.#keeper, name, issue, first.response.data)
+      : new LiveLease(this.#keeper, name, issue, first);
+    if (this.#keeper.closed) {
+      await this.#discard(lease);
+      throw closedError();
+    }
+    this.#keeper.leases.add(lease);
+    // The token may have changed during the request.
+    lease.followToken();
+    return lease;
+  }
+
   /** Revokes a lease that the caller never received. Unlike `lease.revoke`, it does not warn of a failure. */
   async #discard(lease: HostedLease): Promise<void> {
     lease.stop();
     this.#keeper.remove(lease);
-    await inForeground(lease.revokeLeft());
+    if (!this.#keeper.endsWithToken(lease.leaseId)) await inForeground(lease.revokeLeft());
     lease.release();
   }
 
