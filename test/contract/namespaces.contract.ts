@@ -120,11 +120,16 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
     };
     const admin = async (client: VaultClient): Promise<VaultClient> =>
       client.withToken((await client.auth.approle().login(credentials('admin'))).client_token);
-    const run = (namespace: string, more: Partial<BootstrapPlan>, token: string = subject.rootToken) =>
+    const run = (
+      namespace: string,
+      more: Partial<BootstrapPlan>,
+      token: string = subject.rootToken,
+      planOnly = false,
+    ) =>
       bootstrapCluster(
         subject.nodes.map(({ id }) => ({ id, vault: vault.withNamespace(namespace) })),
         { ...plan, ...more },
-        { token },
+        { token, planOnly },
       );
     await run('root', { emergencyLogin: true });
     expect(warnedBefore.splice(0)).toEqual([0, 0, 0]);
@@ -155,6 +160,27 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
     expect(warnedBefore).toEqual([1, 1]);
     expect(await subject.root.sys.policies.list()).toContain('root');
   });
+
+  it('does not warn in a dry run, which delivers nothing', async () => {
+    const { subject, warnings, run } = await bootstrapped();
+    // It gets as far as the audit devices, which only the root namespace has.
+    await expect(run('team', {}, subject.rootToken, true)).rejects.toThrow('GET /sys/audit');
+    expect(warnings).toEqual([]);
+  });
+
+  it.for([
+    ['keeps', 'team'],
+    ['revokes', ''],
+  ])(
+    '%s the root token if only "configure" vouches for other access, in the namespace %j',
+    async ([verb, namespace = '']) => {
+      const { subject, run } = await bootstrapped();
+      const report = await run(namespace, { appRoles: {}, configure() {}, revokeRootToken: true });
+      const works = await subject.root.auth.token.lookupSelf().then(Boolean, () => false);
+      expect([report.rootTokenRevoked, works]).toEqual([verb === 'revokes', verb === 'keeps']);
+      expect(report.nextSteps.some(step => step.includes('"team"'))).toBe(verb === 'keeps');
+    },
+  );
 
   it('applies a plan that has nothing to deliver without a warning', async () => {
     const { subject, warnings, run } = await bootstrapped();

@@ -24,6 +24,15 @@ export function warnOfNamespacedCredentials(vault: VaultClient): void {
   warnOnce(message, message, 'CREDENTIALS');
 }
 
+/** Says why the cluster's root token must stay although `configure` has run, if that has got a client with a namespace. */
+export function describeConfiguredNamespace(vault: VaultClient): string | undefined {
+  const namespace = namespaceOf(vault);
+  return (
+    namespace &&
+    `"configure" ran in the namespace "${namespace}", whose logins cannot administer the cluster; ${advice}`
+  );
+}
+
 function namespaceOf({ requestNamespace }: VaultClient): string | undefined {
   return requestNamespace === '' || requestNamespace === 'root' ? undefined : requestNamespace;
 }

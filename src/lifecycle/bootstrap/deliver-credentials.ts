@@ -37,12 +37,12 @@ export async function deliverCredentials(
       const name = roleName(mount, role);
       const exists = !ledger.isOnlyPlanned({ kind: 'role', name });
       if (exists && (await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
-      warnOfNamespacedCredentials(root);
       await ledger.apply({ action: 'create', kind: 'secret-id', name, fields: {} }, () =>
         withSpareToken(run, root, async spare => {
           // This read stops a run that has no spare token because its root token is already revoked.
           const role_id = await approle.readRoleId(role, run.call);
           const secret_id = crypto.randomUUID();
+          warnOfNamespacedCredentials(root);
           await deliver({ mount, role, role_id, secret_id });
           const created = await register(run, approle, role, secret_id).catch(async (error: unknown) => {
             if (spare === undefined || !isVaultError(error, 'PERMISSION_DENIED')) throw error;
