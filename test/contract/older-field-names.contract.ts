@@ -128,3 +128,18 @@ it("the ttl of a new token or secret ID takes effect beside a role's token_ttl, 
     expect((await root.auth.token.create(tokenRequest, options)).lease_duration).toBe(60);
   expect(warnings.filter(text => text.includes('"ttl"'))).toEqual([]);
 });
+
+it('a secret below a folder named auth may have a ttl and a token_ttl', async () => {
+  const mount = unique('kv');
+  await root.sys.mounts.enable(mount, { type: 'kv' });
+  const warnings = captureWarnings();
+  await root.write(`${mount}/auth/settings`, { ttl: '1h', token_ttl: '15m' });
+  expect(warnings).toEqual([]);
+});
+
+it('one address is the same with and without its prefix length', async () => {
+  const warnings = captureWarnings();
+  const limits = { bound_cidrs: '10.0.0.1/32', token_bound_cidrs: ['10.0.0.1'] };
+  await root.write(`${kinds.user.folder}/${unique('one')}`, { password, ...limits });
+  expect(warnings).toEqual([]);
+});

@@ -9,7 +9,7 @@ import type { PreparedRequest } from '../request/prepare.ts';
 /** The older names of a role's settings, each with a function that gives equal settings the same value. */
 const olderNames: Readonly<Record<string, (value: unknown) => unknown>> = {
   policies: asSet,
-  bound_cidrs: asSet,
+  bound_cidrs: value => asSet(String(value).replaceAll(/(?<=\.\d+)\/32\b|\/128\b/g, '')),
   period: asDuration,
   ttl: asDuration,
   max_ttl: asDuration,
@@ -17,8 +17,9 @@ const olderNames: Readonly<Record<string, (value: unknown) => unknown>> = {
   num_uses: Number,
 };
 
-/** For a new token or secret ID, the names without `token_` are the ones that take effect. */
-const issuesCredential = /\/auth\/token\/create(?:-orphan|\/[^/]+)?$|\/role\/[^/]+\/(?:custom-)?secret-id$/;
+/** Names such as `ttl` are common elsewhere too: they take effect for a new token or secret ID, and are data in KV. */
+const rolePath = /\/(?:(?:roles?|users|certs)\/[^/]+|config)$/;
+const namesOnAnyPath: readonly string[] = ['policies', 'period'];
 
 /**
  * Warns if a role or user of any auth method was written with `policies` beside a different `token_policies`, or the
@@ -26,9 +27,9 @@ const issuesCredential = /\/auth\/token\/create(?:-orphan|\/[^/]+)?$|\/role\/[^/
  */
 export function warnOfShadowedFields({ call, path }: PreparedRequest): void {
   if (call.body === undefined || !/^\/v1\/(?:.+\/)?auth\//.test(path) || call.route.includes('{+kv')) return;
-  if (issuesCredential.test(path)) return;
   const fields = propertiesOf(call.body);
   for (const [name, comparable] of Object.entries(olderNames)) {
+    if (!namesOnAnyPath.includes(name) && !rolePath.test(path)) continue;
     const [older, newer] = [fields[name], fields[`token_${name}`]];
     // A role that was read has a zero for a limit that it lacks. An empty list of policies is a restriction.
     const isSet = name === 'policies' ? Boolean(older) : restricts(name, older);
