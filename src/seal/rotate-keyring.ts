@@ -1,7 +1,7 @@
 import type { VaultClient } from '../client.ts';
 import { activeNode } from '../cluster/active-node.ts';
 import { checkDurations } from '../cluster/check-durations.ts';
-import { withUnfinished } from '../cluster/interrupted.ts';
+import { mayHaveWritten, withUnfinished } from '../cluster/interrupted.ts';
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
 import { messageOf } from '../core/is-error.ts';
 import { readOptions } from '../core/options/read-options.ts';
@@ -84,7 +84,16 @@ export async function addEncryptionKey(
   const where = 'rotateKeyring';
   const node = await activeNode(vault, { where, signal, timeoutMs });
   const { term } = await node.sys.keyStatus({ signal });
-  await sysKeys(node).rotate.keyring({ signal });
+  try {
+    await sysKeys(node).rotate.keyring({ signal });
+  } catch (error) {
+    if (!mayHaveWritten(error)) throw error;
+    // A server stores the keyring first, and the record from which its standbys learn the new key last.
+    throw withUnfinished(
+      error,
+      `The rotation may have stopped halfway, and then the standbys lack the new encryption key. Bring back each node that is down or has sealed itself, and let it catch up. If sys.keyStatus() then shows a term above ${term}, restart each standby, one at a time, and unseal it unless it has auto-unseal`,
+    );
+  }
   return await pollUntil(
     async pollSignal => await node.sys.keyStatus({ signal: pollSignal }),
     now => now.term > term,

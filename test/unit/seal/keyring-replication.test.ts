@@ -3,7 +3,16 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { type CeremonyEvent, rekeyCluster } from '../../../src/seal/index.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
-import { failWith, type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
+import { failure } from '../../support/failure.ts';
+import { networkError } from '../http/scripted-transport.ts';
+import {
+  failWith,
+  type Handler,
+  interceptedCluster,
+  loseResponse,
+  nth,
+  withFields,
+} from './intercepted-cluster.ts';
 
 const onlyMissedBy = (name: string): unknown[] => [
   expect.stringMatching(new RegExp(`^${name} may have missed the new encryption key`)),
@@ -28,6 +37,32 @@ describe('rotateKeyring with a standby that lags', () => {
   it('names only that standby in nextSteps if it does not catch up', async () => {
     const { vault, url } = withLag();
     expect((await rotateKeyring(vault)).nextSteps).toEqual(onlyMissedBy(url));
+  });
+});
+
+describe('rotateKeyring whose request fails', () => {
+  async function errorAfter(handler: Handler): Promise<VaultError> {
+    const { vault, intercept } = interceptedCluster();
+    intercept(/^(PUT|POST) .*\/sys\/rotate$/, handler);
+    return await failure(rotateKeyring(vault));
+  }
+
+  it.each([
+    ['the response is lost', loseResponse, 'NETWORK'],
+    ['a storage write fails', failWith(400, 'failed to create new encryption key'), 'INVALID_REQUEST'],
+    ['the server fails', failWith(500), 'SERVER_ERROR'],
+  ])('says that the standbys may lack the new key if %s', async (_, handler, code) => {
+    expect(await errorAfter(handler)).toMatchObject({
+      code,
+      message: expect.stringMatching(/a term above 1, restart each standby/),
+    });
+  });
+
+  it.each<[string, Handler]>([
+    ['it is denied', failWith(403, 'permission denied')],
+    ['it is never sent', () => Promise.reject(networkError('ECONNREFUSED'))],
+  ])('advises no restart if %s', async (_, handler) => {
+    expect((await errorAfter(handler)).message).not.toContain('restart');
   });
 });
 
