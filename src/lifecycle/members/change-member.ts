@@ -1,5 +1,5 @@
 import type { VaultClient } from '../../client.ts';
-import { withUnfinished } from '../../cluster/interrupted.ts';
+import { mayHaveWritten, withUnfinished } from '../../cluster/interrupted.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { confirmCommit, uncheckedStep } from '../../cluster/spare-node.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
@@ -188,7 +188,14 @@ async function applyChange(
   }
   if (plan.refusals.length > 0) throw new QuorumAtRiskError(plan);
   report('change');
-  await handlers.apply(leader, { signal: options.signal });
+  await handlers.apply(leader, { signal: options.signal }).catch((error: unknown) => {
+    // A membership change is a single raft entry, so a rejection leaves nothing behind.
+    if (!mayHaveWritten(error) || error.code === 'INVALID_REQUEST') throw error;
+    throw withUnfinished(
+      error,
+      `The request to ${requested.kind} ${requested.id} may have been applied, and then a rerun rejects this id: ${howToConfirm(handlers)}`,
+    );
+  });
   const { members, nextSteps } = await untilCommitted(vault, leader, plan, options, handlers);
   return {
     plan: withOutcome(plan, members),
@@ -245,16 +252,19 @@ async function untilCommitted(
     onFailure: failure => report('change', failure),
     missing: () => missing,
   }).catch((error: unknown) => {
-    const steps = ['check the raft configuration', ...nextSteps(undefined)].join(
-      '. Once it shows the change and the cluster accepts writes, ',
-    );
     throw withUnfinished(
       error,
-      `The request to ${requested.kind} ${requested.id} was accepted, but is not confirmed: ${steps}`,
+      `The request to ${requested.kind} ${requested.id} was accepted, but is not confirmed: ${howToConfirm({ nextSteps })}`,
     );
   });
   report('finished');
   return committed as Committed;
+}
+
+function howToConfirm({ nextSteps }: Pick<ChangeHandlers, 'nextSteps'>): string {
+  return ['check the raft configuration', ...nextSteps(undefined)].join(
+    '. Once it shows the change and the cluster accepts writes, ',
+  );
 }
 
 async function readOnce({ raft }: VaultClient, call: CallOptions): Promise<MembershipStatus> {

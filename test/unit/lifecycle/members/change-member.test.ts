@@ -14,6 +14,33 @@ async function withNonVoter(): Promise<ClusterWithSpare> {
   return cluster;
 }
 
+describe('a membership change whose request fails', () => {
+  it.each([
+    ['remove-peer', removeNode, 'node2', 'stop the server node2 and wipe'],
+    ['demote', demoteNode, 'node2', 'check the raft configuration'],
+    ['promote', promoteNode, 'node3', 'check the raft configuration'],
+  ])(
+    'says that %s may have been applied, and that a rerun is then rejected',
+    async (route, change, id, step) => {
+      const { fake, vault } = await withNonVoter();
+      fake.faults.on({ path: `/v1/sys/storage/raft/${route}` }).reset('after-commit');
+      const { code, message } = await failure(change(vault, id));
+      expect(code).toBe('NETWORK');
+      expect(message).toContain('may have been applied, and then a rerun rejects this id');
+      expect(message).toContain(step);
+      // Autopilot applies a promotion or a demotion a few seconds later.
+      fake.clock.advance(30_000);
+      expect((await failure(change(vault, id))).code).toBe('INVALID_INPUT');
+    },
+  );
+
+  it.each([400, 403])('does not say so if the leader rejects it with %d', async status => {
+    const { fake, vault } = clusterWithSpare();
+    fake.faults.on({ path: '/v1/sys/storage/raft/remove-peer' }).respond(status, { errors: ['rejected'] });
+    expect((await failure(removeNode(vault, 'node3'))).message).not.toContain('may have been applied');
+  });
+});
+
 describe('the wait after a membership change', () => {
   it.each([
     ['remove-peer', removeNode, 'node2'],
