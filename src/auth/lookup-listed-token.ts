@@ -1,3 +1,4 @@
+import { amendError } from '../core/amend-error.ts';
 import type { Clock } from '../core/clock.ts';
 import { isVaultError } from '../core/errors.ts';
 import { sleepInRealTime } from '../core/real-time.ts';
@@ -41,12 +42,23 @@ export async function lookupListedToken<Call extends WaitOptions, Result>(
       await lookup(`unknown-${accessor}`, addedCheck(call)).catch(ignoreDeleted);
       // Servers revoke a new token that is looked up before its lease is stored, so the retry must not be immediate.
       await pauseAfterListing(clock, call, settleMs);
-      return await lookup(accessor, addedCheck(call)).catch(ignoreDeleted);
+      return await lookup(accessor, addedCheck(call)).catch(ignoreDeleted).catch(explainLoneDenial);
     } catch (error) {
       // Without another response, the denial is all that the server has said.
       throw isVaultError(error) && ('status' in error || error.code === 'ABORTED') ? error : denial;
     }
   }
+}
+
+/**
+ * A server stores a token's accessor before the token, and denies every lookup of an accessor that stays alone. A policy
+ * that denies one accessor looks the same, so the token cannot be skipped.
+ */
+function explainLoneDenial(error: unknown): never {
+  if (!isVaultError(error, 'PERMISSION_DENIED')) throw error;
+  const advice =
+    'The lookup of another accessor was not denied, so this one may have no token, as after a leader has failed while it created one. Write to auth/token/tidy on the active node, which removes such accessors in the background, and run this again';
+  throw amendError(error, { message: `${error.message}. ${advice}` });
 }
 
 function ignoreDeleted(error: unknown): undefined {

@@ -122,7 +122,21 @@ describe('findRootTokens', () => {
   it('fails if the lookup of a token is denied', async () => {
     const { vault } = openCluster(failing('/lookup-accessor', 403, 'permission denied'));
     await vault.auth.token.create({ policies: ['root'] });
-    expect((await failure(findRootTokens(vault))).code).toBe('PERMISSION_DENIED');
+    const { code, message } = await failure(findRootTokens(vault));
+    expect(code).toBe('PERMISSION_DENIED');
+    expect(message).not.toContain('tidy');
+  });
+
+  it('says how to remove an accessor without a token, if only its lookup is denied', async () => {
+    let orphan = 'none yet';
+    const denied = failing('/lookup-accessor', 403, 'permission denied');
+    const { vault } = openCluster(
+      send => request => (String(request.body).includes(`"${orphan}"`) ? denied(send) : send)(request),
+    );
+    orphan = (await vault.auth.token.create({ policies: ['root'] })).accessor;
+    const { code, message } = await failure(findRootTokens(vault));
+    expect(code).toBe('PERMISSION_DENIED');
+    expect(message).toContain('auth/token/tidy on the active node');
   });
 });
 
