@@ -13,6 +13,17 @@ export function beforeNextRestore(address: string): string {
 }
 
 /**
+ * A leader installs a snapshot before it sends it to any follower. If it is deposed in between, its raft log no longer
+ * fits that of its successor, and not even another restore repairs that.
+ */
+function ifRestoredAlone(address: string): string {
+  return (
+    `If the log of ${address} has "restored user snapshot" for this upload while the cluster has its previous data, it alone has the snapshot, and cannot catch up. ` +
+    'In that case, do not start or unseal it with its data, but replace it: stop it, call removeNode, and call addNode when it runs with an empty data directory'
+  );
+}
+
+/**
  * Returns `undefined` if the node that received the snapshot was not seen to fail.
  *
  * @param wasSealed - Whether any poll found it sealed. An unsealer may have unsealed it since.
@@ -23,9 +34,10 @@ export function describeFailedLeader(
   { leader, unresponsive }: ApplyStatus,
 ): string | undefined {
   const accepted = `${address} accepted the snapshot and`;
-  if (wasSealed)
-    return `${accepted} sealed itself, or was restarted. ${storageCause}. ${beforeNextRestore(address)}`;
-  if (leader === undefined || leader.address === address) return undefined;
+  const hasSuccessor = leader !== undefined && leader.address !== address;
+  const advice = (hasSuccessor ? `${ifRestoredAlone(address)}. ` : '') + beforeNextRestore(address);
+  if (wasSealed) return `${accepted} sealed itself, or was restarted. ${storageCause}. ${advice}`;
+  if (!hasSuccessor) return undefined;
   const event = unresponsive.includes(address) ? 'became unreachable' : 'lost the leadership';
-  return `${accepted} ${event}. ${beforeNextRestore(address)}`;
+  return `${accepted} ${event}. ${advice}`;
 }

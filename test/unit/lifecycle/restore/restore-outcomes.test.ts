@@ -321,6 +321,16 @@ describe('restoreSnapshot says what became of a leader that has restored nothing
     expect(message).toContain(`http://10.0.0.1:8200 accepted the snapshot and ${event}`);
     expect(message.includes('disk is full')).toBe(event === 'sealed itself');
   });
+
+  it.each<[string, boolean, NonNullable<Script['after']>]>([
+    ['is sealed', true, { 0: ['sealed', 'leader'] }],
+    ['is down', true, { 0: ['dead', 'leader'] }],
+    ['is a standby', true, { 0: ['standby', 'leader'] }],
+    ['was unsealed and elected meanwhile', false, { 0: sealed, 2: ['leader'] }],
+  ])('if it %s, whether it may have to be replaced (%s)', async (_, mayHoldSnapshot, after) => {
+    const { message } = await failure(restore({ after }));
+    expect(/"restored user snapshot".* replace it/.test(message)).toBe(mayHoldSnapshot);
+  });
 });
 
 it.each<[string, States, boolean]>([
