@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { VaultError } from '../../../src/core/errors.ts';
 import { migrateSeal, unsealNode } from '../../../src/seal/index.ts';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
+import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { heavyUnless } from '../../support/heavy-tag.ts';
 
@@ -41,6 +43,36 @@ function site(flavor: FakeFlavor, first: Seal) {
     },
   };
 }
+
+describe('migrateSeal that fails', () => {
+  const warning = /"seal migration initiated".* can no longer decrypt their root key/;
+
+  it('says what can be lost if no node takes over after the step-down, also on a rerun', async () => {
+    const { fake, migrate } = site('openbao-2.7', 'shamir');
+    const migration = migrate('shamir', 'transit', id => {
+      if (id === 'node3') fake.faults.on({ path: /step-down/ }).respond(204);
+    });
+    expect((await failure(migration)).message).toMatch(warning);
+    fake.partition(['node1'], ['node2'], ['node3']);
+    fake.clock.advance(30_000);
+    expect((await failure(migrate('shamir', 'transit'))).message).toMatch(warning);
+  });
+
+  it.each([
+    ['before the step-down', 'node3', 1],
+    ['after every node has the migrated keys', 'node2', 2],
+  ])('does not say so %s', async (_, failing, nth) => {
+    const { fake, migrate } = site('openbao-2.7', 'transit');
+    let restarts = 0;
+    const migration = migrate('transit', 'shamir', id => {
+      if (id === failing && ++restarts === nth) throw new VaultError('NOT_CONVERGED', 'deployment failed');
+    });
+    const { message } = await failure(migration);
+    expect(message).toContain('The migration is unfinished');
+    expect(message).not.toMatch(warning);
+    expect(fake.leader()).toBeDefined();
+  });
+});
 
 for (const flavor of ['openbao-2.7', 'vault-2.0'] as const)
   describe(`migrateSeal on ${flavor}`, heavyUnless(flavor === 'openbao-2.7'), () => {
