@@ -17,9 +17,9 @@ export interface CutPlan {
    * to commit them. By default, a stall begins just before the request, and a kill follows the first write.
    */
   readonly afterWrites?: number | undefined;
-  /** Counts the writes of the next leader instead, and kills that one. */
-  readonly ofNextLeader?: boolean | undefined;
-  /** Takes the place of `afterWrites` on a node without followers. It is polled every millisecond. */
+  /** Returns whether a write of this node counts now. A kill then ends that node. Default: it led before the request. */
+  readonly counts?: ((node: ServerNode) => boolean) | undefined;
+  /** Takes the place of `afterWrites` for writes that no follower gets. It is polled every millisecond. */
   readonly when?: (() => boolean) | undefined;
   /** Default: 4,000, which costs the leader its lease. */
   readonly stallMs?: number | undefined;
@@ -70,7 +70,8 @@ export function planCut(plan: CutPlan, { transport, network, writes, nodes, lead
   }
 
   function arm(leader: ServerNode): void {
-    const { when, ofNextLeader = false } = plan;
+    const { when, counts = node => node === leader } = plan;
+    const nodeOf = (id: string): ServerNode => nodes.find(node => node.id === id) as ServerNode;
     if (when !== undefined) {
       const timer = setInterval(() => when() && begin(leader), 1).unref();
       disarm = () => clearInterval(timer);
@@ -78,8 +79,8 @@ export function planCut(plan: CutPlan, { transport, network, writes, nodes, lead
     else
       disarm = writes.after(
         afterWrites,
-        id => (id === leader.id) !== ofNextLeader,
-        from => begin(nodes.find(node => node.id === from)),
+        id => counts(nodeOf(id)),
+        from => begin(nodeOf(from)),
       );
   }
 

@@ -1,4 +1,5 @@
 /** Inspects and unseals nodes without the client under test. */
+import { readFileSync } from 'node:fs';
 import { plainRequest, type ServerNode, waitUntil } from '../../../servers/index.ts';
 
 /** Returns the status of `sys/health`, or `undefined` if the node does not respond. */
@@ -39,4 +40,8 @@ export async function untilCaughtUp(node: ServerNode, leader: ServerNode): Promi
       everyMs: 200,
     },
   );
+}
+
+export function hasLogged(node: ServerNode, text: string): boolean {
+  return readFileSync(node.logPath, 'utf8').includes(text);
 }
