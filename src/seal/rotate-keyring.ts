@@ -68,7 +68,7 @@ export async function rotateKeyring(
  */
 export function stepsAfterRotation({ missed, isComplete }: Replication): string[] {
   const remedy =
-    'Let such a node catch up. Then restart it while the others have a quorum, and unseal it unless it has auto-unseal. Until then it looks healthy, but cannot read new data or lead.';
+    'Keep a former member stopped. Let a member catch up. Then restart it while the others have a quorum, and unseal it unless it has auto-unseal. Until then it looks healthy, but cannot read new data or lead.';
   return [
     missed.length > 0 && `${missed.join(', ')} may have missed the new encryption key. ${remedy}`,
     !isComplete &&
