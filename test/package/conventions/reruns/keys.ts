@@ -100,7 +100,7 @@ export const keyRows: readonly Row[] = [
     },
   },
   {
-    advice: 'The current shares are still valid. Log in again',
+    advice: 'This call has changed no share. Log in again',
     cause: 'the token expires during each rehearsal',
     arrange: site => withExpiringToken(site, (vault, options) => rehearseShares(vault, site.shares, options)),
   },
