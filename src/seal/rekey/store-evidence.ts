@@ -35,11 +35,13 @@ export async function readStoreEvidence(
 ): Promise<StoreEvidence> {
   const wereRead = shares.length > 0;
   const checks = wereRead ? [] : ((await store?.loadChecks?.()) ?? []);
-  const mark = await store?.loadMark?.().catch((error: unknown) => {
+  let mark: KeyMark | undefined;
+  try {
+    mark = await store?.loadMark?.();
+  } catch (error) {
     // Shares that were read are evidence enough to finish their rekey.
     if (!wereRead) throw error;
-    return undefined;
-  });
+  }
   // A changed generation proves nothing, because another rekey may have changed it.
   const isUnfinished = present.generation !== undefined && mark?.previousGeneration === present.generation;
   const compared = isUnfinished || mark?.cancelled ? 'different' : compareKeyGenerations(mark, present);

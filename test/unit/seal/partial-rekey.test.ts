@@ -253,6 +253,17 @@ describe('a resumed rekey', () => {
     expect((await failure(rekey(plan))).code).toBe('SHARES_REJECTED');
   });
 
+  it.each([
+    ['is synchronous', () => undefined],
+    ['fails', () => Promise.reject(new Error('disk gone'))],
+  ])('finishes with shares that it can read if loadMark %s', async (_, loadMark) => {
+    const store = memoryStore();
+    const { rekey, abandon } = site({}, store);
+    await abandon();
+    Object.assign(store, { loadMark });
+    expect((await rekey()).valid).toBe('new');
+  });
+
   it('does not call the old shares valid if it is aborted, or cannot save the new ones', async () => {
     const store = memoryStore();
     const { rekey, abandon } = site({}, store);
