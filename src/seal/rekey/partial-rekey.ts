@@ -5,7 +5,7 @@ import { finishAdvice, type RekeyCall } from './rekey-attempt.ts';
 import type { Verification } from './verify-new-shares.ts';
 
 export const noRestartAdvice: string =
-  'Until rehearseShares accepts a set, restart no node, do not seal or step down one, and keep all older backups. If no set works, the server has stored only part of the new keys: see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
+  'Until rehearseShares lists a set as "proven", restart no node, do not seal or step down one, and keep all older backups. If no set works, or nodes seal themselves, the server has stored only part of the new keys: then unseal no node either, and see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
 
 export const partialRekeyAdvice: string = `Keep both sets of shares. ${noRestartAdvice}`;
 

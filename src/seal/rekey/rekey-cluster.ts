@@ -19,6 +19,7 @@ import { checkRekeyPlan, planInOptions, type RekeyPlan } from './rekey-plan.ts';
 import type { RekeyReport } from './rekey-report.ts';
 import { withRekeyPermission } from './rekey-routes.ts';
 import { type RekeyProgress, type RekeyRun, replaceShares } from './rekey-run.ts';
+import { hasUnsettledRekey } from './store-evidence.ts';
 
 export type { RekeyPlan } from './rekey-plan.ts';
 export type { RekeyReport } from './rekey-report.ts';
@@ -117,7 +118,11 @@ async function rekey(vault: VaultClient, plan: RekeyPlan, options: RekeyOptions)
       },
       mayBeValid: false,
     }),
-  );
+  ).catch(async (error: unknown) => {
+    // A rekey that has stopped halfway can be the reason why there is no active node.
+    if (!(await hasUnsettledRekey(plan.keyStore))) throw error;
+    throw withUnfinished(error, `The rekey may be unfinished: ${rerunAdvice}`);
+  });
   run.report({ step: 'started', done: 0 });
   const state = (): string =>
     run.mayBeValid

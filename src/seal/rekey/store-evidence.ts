@@ -48,6 +48,16 @@ export async function readStoreEvidence(
   return { shares, checks, generation: wereRead ? 'unknown' : compared, mark, isUnfinished };
 }
 
+/** Returns whether the store's mark shows a rekey that has neither finished nor been cancelled. */
+export async function hasUnsettledRekey(store: KeyStore | undefined): Promise<boolean> {
+  try {
+    const mark = await store?.loadMark?.();
+    return mark?.pendingRekey !== undefined && !mark.cancelled;
+  } catch {
+    return false;
+  }
+}
+
 /** Returns whether shares that the cluster accepts can be shown to be the store's. */
 export function canRecognizeShares({ shares, checks, generation }: StoreEvidence): boolean {
   return shares.length > 0 || checks.length > 0 || generation === 'same';

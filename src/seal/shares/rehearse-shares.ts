@@ -30,7 +30,7 @@ export interface RehearseOptions {
  * `shares[0]`.
  */
 export interface Rehearsal {
-  /** The holders whose shares are valid for the cluster. */
+  /** The holders whose shares are valid for the cluster. It is empty if all shares belong to another key. */
   readonly proven: readonly string[];
   /**
    * The holders whose shares are invalid: mistyped, truncated, duplicated, from another cluster, or older

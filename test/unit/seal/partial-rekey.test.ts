@@ -264,6 +264,16 @@ describe('a resumed rekey', () => {
     expect((await rekey()).valid).toBe('new');
   });
 
+  it.each([
+    ['says to restart no node', 'pending', true],
+    ['has no such advice', 'finished', false],
+  ])('%s if no node is active, and the rekey of its store is %s', async (_, state, warns) => {
+    const { rekey, abandon, intercept } = site();
+    await (state === 'pending' ? abandon() : rekey());
+    intercept(/sys\/leader$/, withFields({ is_self: false, leader_address: '' }));
+    expect(keepsEverything.test((await failure(rekey())).message)).toBe(warns);
+  });
+
   it('does not call the old shares valid if it is aborted, or cannot save the new ones', async () => {
     const store = memoryStore();
     const { rekey, abandon } = site({}, store);
