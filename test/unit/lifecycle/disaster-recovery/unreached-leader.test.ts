@@ -25,9 +25,14 @@ it.each([
   'the recovery plan blames the connection if only the client cannot reach %s',
   async (_, blocked, killed) => {
     const { action, on, reason, steps } = planRecovery(await survey(blocked, killed));
-    expect([action, on]).toEqual(['wait', blocked]);
+    expect([action, on]).toEqual(['wait', ['node1']]);
     expect(reason).toMatch(/^node1 leads/);
-    expect(steps).toEqual([expect.stringMatching(/^fix the connection .* restart no node$/)]);
+    expect(steps).toEqual([
+      expect.stringMatching(/^fix the connection .* to node1, .* restart no node/),
+      ...[...blocked, ...killed]
+        .slice(1)
+        .map(id => expect.stringMatching(`^${id} .* start it if it is down$`)),
+    ]);
   },
 );
 
