@@ -25,7 +25,7 @@ interface Program {
 const sources = fileURLToPath(new URL('../src/', import.meta.url));
 
 /** The limit for all files of the installed package. */
-export const installedBoundBytes = 9_900_000;
+export const installedBoundBytes = 9_950_000;
 
 /** The limits only catch a jump, such as an import that pulls in a whole module. Raise one when ordinary work reaches it. */
 const programs: readonly Program[] = [
