@@ -102,8 +102,8 @@ function rehearsalAdvice({ isUnfinished }: StoreEvidence): string {
 }
 
 /**
- * Returns `old` only if the store is shown not to hold the shares that the cluster has accepted. Holders who are
- * asked for their current shares after a finished rekey rightly enter the new ones.
+ * Returns `old` only if the store is shown not to hold a finished rekey of the shares that the cluster has accepted.
+ * Holders who are asked for their current shares after a finished rekey rightly enter the new ones.
  */
 async function judgeStore(
   vault: VaultClient,
