@@ -63,7 +63,7 @@ export async function checkNodes(run: UpgradeRun): Promise<CheckedNodes> {
 }
 
 /** If the nodes differ, only the leader shows which seal the cluster has. */
-function isSealKnown(nodes: readonly NodeState[]): boolean {
+export function isSealKnown(nodes: readonly NodeState[]): boolean {
   const statuses = nodes.flatMap(({ status }) => status ?? []);
   return (
     nodes.some(({ active }) => active) ||

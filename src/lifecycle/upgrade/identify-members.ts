@@ -1,4 +1,4 @@
-import { onActiveNode } from '../../cluster/active-node.ts';
+import { activeNode, onActiveNode } from '../../cluster/active-node.ts';
 import { leaderAddressSteps } from '../../cluster/leader-address.ts';
 import { type MemberState, matchNodes } from '../../cluster/match-members.ts';
 import type { NodeState } from '../../cluster/node-state.ts';
@@ -19,6 +19,8 @@ export async function identifyMembers(
 ): Promise<{ readonly members: readonly MemberState[]; readonly addressSteps: readonly string[] }> {
   const { signal } = run.call;
   await expectLeaderAmong(run, nodes);
+  // An election must not use up the time in which the standbys report to its winner.
+  if (!nodes.some(({ active }) => active)) await activeNode(run.vault, run.call);
   const { servers, members, own } = await pollNodes(
     run,
     () =>

@@ -14,7 +14,7 @@ import { QuorumAtRiskError } from '../members/quorum-at-risk-error.ts';
 import { checkAdmin } from './check-admin.ts';
 import { checkEnterprise, noteKeptBuild } from './check-enterprise.ts';
 import { checkLockouts } from './check-lockouts.ts';
-import { awaitsUnseal, checkNodes, isUpgraded, nodesDownError } from './check-nodes.ts';
+import { awaitsUnseal, checkNodes, isSealKnown, isUpgraded, nodesDownError } from './check-nodes.ts';
 import { checkSeal } from './check-seal.ts';
 import { identifyMembers } from './identify-members.ts';
 import { oldSealSteps } from './next-steps.ts';
@@ -32,20 +32,15 @@ import { changesEdition } from './versions.ts';
  */
 export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> {
   run.progress('check');
-  const checked = await checkNodes(run);
-  const { nodes, changes } = checked;
-  const unfit = await checkStandbys(run, nodes);
-  // An earlier run may have stopped at a node that has the new version, but cannot become active.
-  for (const node of nodes)
-    if (isUpgraded(run, node) && isUnsealed(node) && !unfit.has(node.address)) run.finished.add(node.address);
-  if (run.finished.size < nodes.length && !checked.oldest.recovery_seal && run.plan.shares === undefined)
-    throw new InvalidInputError(
-      'shares',
-      'are required: a node with a Shamir seal is sealed after its restart',
+  let checked = await checkCluster(run);
+  // The nodes were read during an election, which has ended since.
+  if (!isSealKnown(checked.nodes)) checked = await checkCluster(run);
+  const { nodes, changes, members, addressSteps } = checked;
+  if (!isSealKnown(nodes))
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${where}: the nodes have different seals, and no leader showed which is the cluster's. No node was restarted. Run this again once the cluster keeps a leader`,
     );
-  await regainQuorum(run, nodes);
-
-  const { members, addressSteps } = await identifyMembers(run, nodes);
   const pending = members.filter(({ address }) => !run.finished.has(address));
   const downtime = checkDowntime(run, members, pending);
   if (pending.length > 0) await checkEnterprise(run, checked);
@@ -66,17 +61,33 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
   const backup = await ensureBackup(run, checked, leader, pending);
   return {
     ...checked,
-    members,
     pending,
     leader,
-    unfit,
-    addressSteps,
     mounts,
     lockouts,
     downtime,
     wrongShares,
     backup,
   };
+}
+
+/** Checks the nodes, and then waits for a leader to match them with its members. */
+async function checkCluster(
+  run: UpgradeRun,
+): Promise<CheckedNodes & Pick<PreparedUpgrade, 'unfit' | 'members' | 'addressSteps'>> {
+  const checked = await checkNodes(run);
+  const { nodes } = checked;
+  const unfit = await checkStandbys(run, nodes);
+  // An earlier run may have stopped at a node that has the new version, but cannot become active.
+  for (const node of nodes)
+    if (isUpgraded(run, node) && isUnsealed(node) && !unfit.has(node.address)) run.finished.add(node.address);
+  if (run.finished.size < nodes.length && !checked.oldest.recovery_seal && run.plan.shares === undefined)
+    throw new InvalidInputError(
+      'shares',
+      'are required: a node with a Shamir seal is sealed after its restart',
+    );
+  await regainQuorum(run, nodes);
+  return { ...checked, unfit, ...(await identifyMembers(run, nodes)) };
 }
 
 /** Returns the standbys whose setup has not finished, which the run restarts first. Throws for one that fails requests. */
