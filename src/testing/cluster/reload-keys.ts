@@ -78,7 +78,12 @@ export function catchUpWithRotation({ state }: FakeNode, nowMs: number): void {
  * read the address, so it sends no heartbeats, although it replicates and votes.
  */
 export function cannotFindLeader({ state: { unknownRotation }, group }: FakeNode): boolean {
-  return unknownRotation !== undefined && (group?.state.activeSinceMs ?? 0) >= unknownRotation.atMs;
+  if (unknownRotation === undefined || group === undefined) return false;
+  const { activeSinceMs, activeSinceKeyTerm = Number.POSITIVE_INFINITY } = group.state;
+  // On a frozen clock, only the term of the key shows whether the election followed the rotation.
+  return activeSinceMs === unknownRotation.atMs
+    ? activeSinceKeyTerm >= unknownRotation.term
+    : activeSinceMs > unknownRotation.atMs;
 }
 
 export function keyringOf(node: FakeNode): Keyring | undefined {

@@ -34,6 +34,21 @@ describe('a standby that has missed a key rotation', () => {
   });
 });
 
+it('a standby that has missed a key rotation cannot find a leader that was elected in the same millisecond', async () => {
+  const { fake, vault, shares, nodeOf } = unsealedCluster({
+    flavor: 'openbao-2.7',
+    seed: 1,
+    timing: { activationMs: 0 },
+  });
+  fake.kill('node3');
+  await vault.write('sys/rotate', {});
+  fake.elect('node2');
+  fake.clock.advance('3m');
+  fake.restart('node3');
+  await unsealCluster(vault, shares);
+  expect((await failure(nodeOf('node3').vault.sys.leader())).message).toContain('no decryption key');
+});
+
 it('a standby that returns in time for the new key is healthy', async () => {
   const { fake, vault, shares } = await site('1m');
   expect((await unsealCluster(vault, shares)).nextSteps).toEqual([]);
