@@ -7,6 +7,7 @@ import type { SubjectNode } from './target.ts';
 export function connector(
   nodes: readonly SubjectNode[],
   transport: Transport,
+  random?: VaultClientOptions['random'],
 ): (options?: Partial<VaultClientOptions>) => VaultClient {
   return (options = {}) => {
     const [first, ...others] = nodes.map(node => node.address);
@@ -14,6 +15,7 @@ export function connector(
       address: first ?? '',
       nodes: others,
       retry: { baseDelayMs: 50 },
+      random,
       ...options,
       transport: watchTransport(options.transport ?? transport),
       onEvent(event) {

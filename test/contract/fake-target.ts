@@ -1,5 +1,6 @@
 import type { Transport } from '../../src/http/transport.ts';
-import { createFakeCluster, createFakeVault, type Fake, type FakeFlavor } from '../../src/testing/index.ts';
+import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
+import { clientRandom, createFakeCluster, createFakeVault } from '../support/fakes.ts';
 import { movingClock } from '../support/moving-clock.ts';
 import { connector } from './connect.ts';
 import type { StartOptions, Subject, SubjectNode } from './target.ts';
@@ -45,7 +46,7 @@ function subjectOf(
   nodes: readonly SubjectNode[],
   fetch: typeof globalThis.fetch,
 ): Subject {
-  const connect = connector(nodes, fake.transport);
+  const connect = connector(nodes, fake.transport, clientRandom());
   let turn = 0;
   const balanced: Transport = request => {
     const origin = nodes[turn++ % nodes.length]?.address ?? '';

@@ -215,7 +215,7 @@ describe('sys.init and sys.unseal', () => {
     expect(health).toMatchObject({ status: 200, initialized: true, sealed: false, standby: false });
     expect(health.version).toBe(target().version);
     expect(health.cluster_id).toBe(done.cluster_id);
-    expect(Math.abs(health.server_time_utc - Date.now() / 1000)).toBeLessThan(600);
+    expect(Math.abs(health.server_time_utc - subject.clock.nowMs() / 1000)).toBeLessThan(600);
   });
 
   it('an unsealed node ignores shares and rejects unseal with reset: true', async () => {

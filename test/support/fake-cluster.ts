@@ -1,13 +1,8 @@
 import { VaultClient, type VaultClientOptions } from '../../src/client.ts';
 import type { Clock } from '../../src/core/clock.ts';
 import type { ClusterNode } from '../../src/lifecycle/index.ts';
-import {
-  createFakeCluster,
-  type FakeCluster,
-  type FakeClusterOptions,
-  type FakeFlavor,
-  type Flavor,
-} from '../../src/testing/index.ts';
+import type { FakeCluster, FakeClusterOptions, FakeFlavor, Flavor } from '../../src/testing/index.ts';
+import { clientRandom, createFakeCluster } from './fakes.ts';
 import { movingClock } from './moving-clock.ts';
 
 /** A fake cluster and its clients, which use the fake's transport and `clock` unless `options` has others. */
@@ -37,9 +32,16 @@ export function emptyCluster<F extends FakeFlavor = Flavor>(
 ): EmptyCluster<F> {
   const fake = createFakeCluster(fakeOptions);
   const clock = movingClock(fake);
+  const random = clientRandom();
   const nodeOf: EmptyCluster['nodeOf'] = (id, options) => ({
     id,
-    vault: new VaultClient({ address: fake.node(id).url, transport: fake.transport, clock, ...options }),
+    vault: new VaultClient({
+      address: fake.node(id).url,
+      transport: fake.transport,
+      clock,
+      random,
+      ...options,
+    }),
   });
   return { fake, clock, nodeOf, allNodes: options => fake.nodes.map(({ id }) => nodeOf(id, options)) };
 }

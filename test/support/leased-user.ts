@@ -7,8 +7,9 @@ import {
   LeaseSet,
   type LeaseSetOptions,
 } from '../../src/secrets/index.ts';
-import { createFakeVault, type FakeVault } from '../../src/testing/index.ts';
+import type { FakeVault } from '../../src/testing/index.ts';
 import { PausingClock } from '../model/credentials/pausing-clock.ts';
+import { createFakeVault } from './fakes.ts';
 
 interface Options extends LeaseSetOptions {
   readonly ttl?: Duration;

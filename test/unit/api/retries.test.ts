@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { api } from '../../../src/api/index.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { wrappedSecretId } from '../../../src/session/methods/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { failureOf } from '../../support/failure.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 /** Returns how often a path is requested if its first response is lost. */
 async function timesSent(path: string, read: (vault: VaultClient) => Promise<unknown>): Promise<number> {

@@ -21,8 +21,8 @@ import {
 } from '../../../src/index.ts';
 import { bootstrapCluster, recoverSecrets, takeBackup, unsealNode } from '../../../src/lifecycle/index.ts';
 import { keyFile } from '../../../src/node/index.ts';
-import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
+import { createFakeCluster, createFakeVault } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { packageCopy } from '../../support/package-copy.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';

@@ -4,7 +4,7 @@ import { isVaultError, openSession, tokenMethod, VaultClient } from '../../../sr
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import { httpsAgent } from '../../../src/node/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { captureWarnings } from '../../support/process-warnings.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
 import { snapshotOf } from '../lifecycle/snapshot-reader/random-tree.ts';

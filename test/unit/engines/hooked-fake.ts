@@ -1,6 +1,7 @@
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import { createFakeVault, type FakeVault } from '../../../src/testing/index.ts';
+import type { FakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 type Hook = (request: TransportRequest, send: () => Promise<TransportResponse>) => Promise<TransportResponse>;
 

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { remount } from '../../../src/engines/admin/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 
 const move = { from: 'secret', to: 'moved', timeoutMs: 5000 };

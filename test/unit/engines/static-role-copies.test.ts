@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { database } from '../../../src/engines/index.ts';
 import { VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { captureWarnings } from '../../support/process-warnings.ts';
 
 async function template() {

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { Secret } from '../../../src/core/secret.ts';
 import { database, plugins } from '../../../src/engines/index.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
+import { createFakeCluster } from '../../support/fakes.ts';
 import { captureWarnings } from '../../support/process-warnings.ts';
 import { type Step, scriptedTransport } from '../http/scripted-transport.ts';
 

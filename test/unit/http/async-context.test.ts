@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterAll, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { bodyOf, loopback } from '../node/loopback.ts';
 import { transports } from '../node/transports.ts';
 import { one, scriptedCluster, two } from './scripted-cluster.ts';

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Transport } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { loadConfig } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { scriptedTransport } from './scripted-transport.ts';
 
 it.each([/\/ui\/mounts\//, /\/metadata\//])(

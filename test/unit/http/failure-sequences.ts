@@ -1,7 +1,7 @@
 /** Plays every sequence of failed attempts against the fake, and keeps what the fake really applied. */
 import { type Transport, type TransportRequest, TransportTimeout } from '../../../src/http/transport.ts';
 import type { VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { networkError, type Step, scriptedTransport } from './scripted-transport.ts';
 

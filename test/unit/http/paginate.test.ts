@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { type ListResponse, type PageQuery, paginate } from '../../../src/http/response/paginate.ts';
 import { VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { scriptedTransport } from './scripted-transport.ts';
 
 /** A list under a `pagination_limit`. It compares `after` with the stored names, and returns them as `show` spells them. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { allowWarnings } from '../../support/process-warnings.ts';
 
 allowWarnings(/"colour" has no effect/);

@@ -110,7 +110,8 @@ it('certificate() falls back to a shorter ttl to stay within the lifetime of the
   await pki(root).writeRole('web', { key_type: 'ec', ttl: '1h' });
   await pki(root).generateRoot({ common_name: 'Root', key_type: 'ec', ttl: '30m' });
   await using tls = await certificate(vault, { role: 'web', request: { common_name: 'localhost' } });
-  expect([Math.round((Number(tls.current.expiresAt) - Date.now()) / 60_000), blocked.length]).toEqual([
-    27, 1,
-  ]);
+  expect([
+    Math.round((Number(tls.current.expiresAt) - vault.clock.nowMs()) / 60_000),
+    blocked.length,
+  ]).toEqual([27, 1]);
 });

@@ -5,7 +5,8 @@ import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { SnapshotSink } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
+import { movingClock } from '../../support/moving-clock.ts';
 
 const kept: SnapshotSink = {
   open: async () => ({ write: async () => {}, commit: async () => {}, discard: async () => {} }),
@@ -23,7 +24,7 @@ describe.each([
 ])('an onEvent or onProgress callback that fails %s', (_when, observer) => {
   it('does not interrupt bootstrapCluster, which delivers the keys once', async () => {
     const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
-    const vault = new VaultClient({ address: fake.url, transport: fake.transport });
+    const vault = new VaultClient({ address: fake.url, transport: fake.transport, clock: movingClock(fake) });
     let keys = 0;
     const plan = {
       init: { secret_shares: 1, secret_threshold: 1 },
@@ -43,6 +44,7 @@ describe.each([
       address: fake.url,
       transport: fake.transport,
       token: fake.keys.root,
+      clock: movingClock(fake),
     });
     expect((await unsealNode(vault, fake.keys.unseal, { onProgress: observer })).sealed).toBe(false);
     expect((await saveSnapshot(vault, kept, { onProgress: observer })).attempts).toBe(1);

@@ -3,9 +3,9 @@ import { VaultClient } from '../../../src/client.ts';
 import { restoreDrill } from '../../../src/lifecycle/index.ts';
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
 import { combine, diagnose, parseShare } from '../../../src/shamir/index.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
 import { runProgram } from '../../interop/libraries/manual-reader.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { createFakeCluster } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { enableKv, snapshotOf } from './snapshot-reader/random-tree.ts';
 

@@ -8,8 +8,8 @@ import * as lifecycle from '../../../src/lifecycle/index.ts';
 import * as node from '../../../src/node/index.ts';
 import { lintPolicy } from '../../../src/policy/index.ts';
 import { checkShare } from '../../../src/seal/shares/check-share.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { MemoryStore } from '../lifecycle/memory-store.ts';
 import { shown } from './shown.ts';
 

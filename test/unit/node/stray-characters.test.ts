@@ -14,9 +14,9 @@ import {
   tokenFile,
 } from '../../../src/node/index.ts';
 import { jwt, userpass, wrappedSecretId } from '../../../src/session/methods/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { scriptedTransport } from '../http/scripted-transport.ts';
 import { loopback } from './loopback.ts';
 

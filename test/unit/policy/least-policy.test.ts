@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { leastPolicy } from '../../../src/policy/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { allowWarnings } from '../../support/process-warnings.ts';
 import { clientWith, isAllowed, policyOf } from './policy-helpers.ts';
 

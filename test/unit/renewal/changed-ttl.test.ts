@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { appRole, openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 const minute = 60_000;
 

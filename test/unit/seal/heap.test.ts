@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { createFakeCluster } from '../../../src/testing/index.ts';
+import { createFakeCluster, realTime } from '../../support/fakes.ts';
 
 it('no share remains as a string on the heap after unsealNode or rehearseShares', {
   timeout: 180_000,
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'heap-'));
-  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1 });
+  const fake = createFakeCluster({ flavor: 'openbao-2.7', nodes: 1, now: realTime });
   onTestFinished(async () => {
     await fake[Symbol.asyncDispose]();
     rmSync(folder, { recursive: true });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { rekeyCluster, rotateKeyring, unsealNode } from '../../../src/lifecycle/index.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { createFakeCluster } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { manualClock } from '../http/manual-clock.ts';
 import { scriptedTransport } from '../http/scripted-transport.ts';

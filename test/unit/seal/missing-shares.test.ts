@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { bootstrapCluster, type KeyStore, storedShares, unsealNode } from '../../../src/lifecycle/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { allowWarnings } from '../../support/process-warnings.ts';
 import { scriptedTransport } from '../http/scripted-transport.ts';
 

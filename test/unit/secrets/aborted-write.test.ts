@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { abortDuringSleep } from '../seal/abort-during-sleep.ts';
 

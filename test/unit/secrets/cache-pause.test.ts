@@ -2,8 +2,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { systemClock } from '../../../src/core/clock.ts';
 import { secretCache } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { networkError, type ScriptedResponse, scriptedTransport } from '../http/scripted-transport.ts';
 
 const secret = { body: { data: { data: { colour: 'blue' }, metadata: { version: 1 } } } };

@@ -3,8 +3,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { certificate } from '../../../src/engines/index.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 const minute = 60_000;
 const paths = { lease: 'database/creds/app', 'static role': 'database/static-creds/app' };

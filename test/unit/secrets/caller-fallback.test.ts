@@ -5,8 +5,8 @@ import { poolSource } from '../../../src/engines/database/pool-source.ts';
 import { certificate } from '../../../src/engines/index.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { LeaseSet, loadConfig, watchSecret } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 type Login = { username: string; password: string };
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { VaultClient } from '../../../src/index.ts';
 import { loadConfig } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 it('an error of loadConfig names the policy path if a policy denied the read, but not if no token was sent', async () => {
   const fake = createFakeVault();

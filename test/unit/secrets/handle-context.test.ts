@@ -45,7 +45,7 @@ describe.each(Object.entries(handles))('%s', (_, open) => {
         },
         {
           clock: {
-            nowMs: () => Date.now(),
+            nowMs: (): number => fake.clock.now(),
             monotonicMs: () => clock.monotonicMs(),
             schedule: (ms, run) => clock.schedule(ms, run),
           },

@@ -2,8 +2,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 const tenants = ['ada', 'bob', 'nobody'];
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { type Transport, TransportTimeout } from '../../../src/http/transport.ts';
 import { type Kv2, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
-import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../support/fakes.ts';
 import { heavyUnless } from '../../support/heavy-tag.ts';
 import { movingClock } from '../../support/moving-clock.ts';
 import { manualClock } from '../http/manual-clock.ts';

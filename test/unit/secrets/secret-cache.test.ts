@@ -14,7 +14,7 @@ import {
 } from '../../../src/secrets/index.ts';
 import { appRole } from '../../../src/session/methods/approle-method.ts';
 import { openSession } from '../../../src/session/open-session.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ScriptedServer } from '../session/scripted-server.ts';
 

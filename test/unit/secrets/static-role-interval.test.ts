@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 /** Follows a role that rotates after an hour. `reads` has the minute of each read after the first. */
 async function following(fields: object, staticRoleIntervalMs?: number) {

@@ -5,7 +5,7 @@ import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import { watchSecret } from '../../../src/secrets/index.ts';
 import { tokenMethod } from '../../../src/session/methods/token-method.ts';
 import { openSession } from '../../../src/session/open-session.ts';
-import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../support/fakes.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 

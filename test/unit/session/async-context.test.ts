@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect, it, onTestFinished } from 'vitest';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
 import { secretCache } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 const users = ['ada', 'bob', 'eve'];
 

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AuthMethod, appRole, openSession, VaultClient } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { PausingClock } from '../../model/credentials/pausing-clock.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { networkError } from '../http/scripted-transport.ts';
 
 it.each([

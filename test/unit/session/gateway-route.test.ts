@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { scriptedTransport } from '../http/scripted-transport.ts';
 

@@ -9,9 +9,9 @@ import {
   oidc,
 } from '../../../src/node/logins/index.ts';
 import { firstOf, jwt, kubernetes, ldap, userpass } from '../../../src/session/methods/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { freePort } from '../../servers/free-port.ts';
 import { failure } from '../../support/failure.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { loginContext, mountLogin } from '../../support/logins/describe-login.ts';
 import { type StandInResponse, startHttpStandIn } from '../../support/logins/http-stand-in.ts';
 import { temporaryFile } from '../../support/logins/temporary-file.ts';

@@ -15,7 +15,7 @@ import { openSession } from '../../../src/session/open-session.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { SessionEvent } from '../../../src/session/session-event.ts';
 import type { SessionOptions } from '../../../src/session/session-options.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { networkError, scriptedTransport } from '../http/scripted-transport.ts';
 import { ScriptedServer } from './scripted-server.ts';

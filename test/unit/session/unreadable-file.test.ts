@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { appRole, openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { unreadable } from '../../../src/node/files/read-small-file.ts';
 import { firstOf } from '../../../src/session/methods/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 /** The file of the secret ID fails once with this code. */
 function failingOnce(code: string) {

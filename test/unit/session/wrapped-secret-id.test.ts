@@ -4,7 +4,7 @@ import type { Transport } from '../../../src/http/transport.ts';
 import { type AuthMethod, appRole, openSession, type SessionEvent, tokenMethod } from '../../../src/index.ts';
 import type { CredentialContext } from '../../../src/session/methods/credential-source.ts';
 import { firstOf, wrappedSecretId } from '../../../src/session/methods/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const minute = 60_000;

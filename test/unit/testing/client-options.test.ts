@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { createFakeCluster, createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../support/fakes.ts';
 
 const policiesOf = async (vault: VaultClient) => (await vault.auth.token.lookupSelf()).policies;
 

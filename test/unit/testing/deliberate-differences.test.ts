@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { der, objectId } from '../../../src/testing/x509/der.ts';
 import { attribute, commonName, signingRequest, text } from '../../contract/signing-request.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 // The fake differs from servers here on purpose, so these cannot be contract tests.
 

@@ -7,8 +7,8 @@ import {
 } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { findGoodBackup } from '../../../../src/lifecycle/backups/find-good-backup.ts';
 import { takeBackup } from '../../../../src/lifecycle/backups/take-backup.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
 import { MemoryStore } from '../memory-store.ts';

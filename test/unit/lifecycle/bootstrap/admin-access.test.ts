@@ -8,9 +8,9 @@ import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstra
 import { KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
 import { generateRootToken } from '../../../../src/seal/index.ts';
 import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyCluster } from '../../../support/fake-cluster.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { allowWarnings } from '../../../support/process-warnings.ts';
 

@@ -7,11 +7,12 @@ import {
   type BootstrapEvent,
   bootstrapCluster,
 } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
-import { createFakeVault, type FakeCluster } from '../../../../src/testing/index.ts';
+import type { FakeCluster } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { createFakeVault, realTime } from '../../../support/fakes.ts';
 
 beforeEach(() => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
 });
 
 afterEach(() => {
@@ -20,7 +21,7 @@ afterEach(() => {
 
 /** A node that accepts every request whose path contains `part`, and hangs until the request is aborted. */
 function hangingAt(part: string): { readonly node: ClusterNode; readonly pending: () => number } {
-  const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
+  const fake = createFakeVault({ state: 'uninitialized', storage: 'raft', now: realTime });
   let pending = 0;
   const transport: Transport = request => {
     if (!request.path.includes(part)) return fake.transport(request);
@@ -74,7 +75,7 @@ describe.each([
 });
 
 it('bootstrapCluster retries a node whose first request hangs', async () => {
-  const fake = createFakeVault({ state: 'uninitialized', storage: 'raft' });
+  const fake = createFakeVault({ state: 'uninitialized', storage: 'raft', now: realTime });
   let isHanging = true;
   const transport: Transport = request => (isHanging ? new Promise(() => {}) : fake.transport(request));
   const node = { id: 'node1', vault: new VaultClient({ address: fake.url, transport }) };
@@ -87,7 +88,7 @@ it('bootstrapCluster retries a node whose first request hangs', async () => {
 
 describe('bootstrapCluster on a running cluster', () => {
   const finished = (): { fake: FakeCluster; nodes: ClusterNode[]; posts: Set<string>; token: string } => {
-    const { fake, token, allNodes } = unsealedCluster();
+    const { fake, token, allNodes } = unsealedCluster({ now: realTime });
     const posts = new Set<string>();
     const transport: Transport = request => {
       if (request.method === 'POST') posts.add(request.origin);

@@ -7,8 +7,8 @@ import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-
 import { InitResultLostError, KeysNotHandedOverError } from '../../../../src/lifecycle/bootstrap/errors.ts';
 import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts';
 import type { InitResult } from '../../../../src/sys/routes.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure, failureOf } from '../../../support/failure.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import pgpKeys from '../../seal/fixtures/pgp-keys.json' with { type: 'json' };
 import { emptyServers } from './servers.ts';
 

@@ -5,9 +5,10 @@ import type { Transport } from '../../../../src/http/transport.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
-import { createFakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
 

@@ -3,8 +3,8 @@ import { VaultClient } from '../../../../src/client.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { clusterWithSpare } from './cluster-with-spare.ts';
 

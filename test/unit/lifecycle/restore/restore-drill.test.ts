@@ -8,13 +8,10 @@ import type {
 } from '../../../../src/lifecycle/restore/restore-drill-plan.ts';
 import type { RestoreProgress } from '../../../../src/lifecycle/restore/restore-options.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
-import {
-  createFakeCluster,
-  createFakeVault,
-  type FakeClusterOptions,
-} from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
 import { MemoryStore } from '../memory-store.ts';

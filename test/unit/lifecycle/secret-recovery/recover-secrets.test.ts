@@ -5,8 +5,8 @@ import { recoverSecrets } from '../../../../src/lifecycle/secret-recovery/recove
 import { versionName } from '../../../../src/lifecycle/snapshot-reader/kv2-names.ts';
 import { openSnapshot } from '../../../../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { unsealKeyOf } from '../../../../src/lifecycle/snapshots/unseal-key.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
 import { editSnapshot } from '../snapshot-reader/edit-snapshot.ts';
@@ -18,6 +18,8 @@ const db = { mount: 'secret', path: 'app/db' };
 async function backedUp(before?: (vault: VaultClient) => Promise<unknown>) {
   const { fake, vault, shares } = await fakeWithSecrets();
   await before?.(vault);
+  // The time of its creation tells a recovered secret from the original.
+  fake.clock.advance('1s');
   const through = (transport: Transport) =>
     new VaultClient({ address: fake.url, token: fake.keys.root, transport, retry: { attempts: 1 } });
   return {

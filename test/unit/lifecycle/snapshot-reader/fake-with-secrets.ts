@@ -1,5 +1,6 @@
 import { VaultClient } from '../../../../src/client.ts';
-import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import type { FakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { enableKv, snapshotOf } from './random-tree.ts';
 
 export interface FakeWithSecrets {

@@ -3,8 +3,8 @@ import { appRole, openSession, tokenMethod } from '../../../../src/index.ts';
 import { pruneBackups, takeBackup, unsealNode, verifyBackup } from '../../../../src/lifecycle/index.ts';
 import { upgradeCluster } from '../../../../src/lifecycle/upgrade/upgrade-cluster.ts';
 import { isDowngrade, isNewer, matchesVersion } from '../../../../src/lifecycle/upgrade/versions.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { type OldFake, oldFake, rewriting, type Shape } from './old-fake.ts';
 
 const replacing = (old: OldFake, from: string, to: string) =>

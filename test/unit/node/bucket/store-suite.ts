@@ -19,8 +19,8 @@ import {
 import { backupBucket } from '../../../../src/node/bucket/backup-bucket.ts';
 import type { BackupBucketOptions } from '../../../../src/node/bucket/bucket-options.ts';
 import { backupFolder } from '../../../../src/node/files/backup-folder.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { waitUntil } from '../../../servers/wait-until.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { checkPruning } from './pruning-property.ts';
 import { bytesOf } from './s3-stand-in.ts';
 import { begin, finish, holds, keysOf, large, partBytes, put, runningVault, sizes, small } from './tools.ts';

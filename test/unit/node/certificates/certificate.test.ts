@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { describe, expect, it, vi } from 'vitest';
 import { type CertificateEvent, certificate, pki } from '../../../../src/engines/pki/index.ts';
 import { VaultClient } from '../../../../src/index.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { leasedUser } from '../../../support/leased-user.ts';
 import { allowWarnings } from '../../../support/process-warnings.ts';
 import { onFake } from './on-fake.ts';

@@ -5,7 +5,8 @@ import {
   certificate,
 } from '../../../../src/engines/pki/index.ts';
 import { appRole, openSession, type Session, VaultClient } from '../../../../src/index.ts';
-import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import type { FakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault, realTime } from '../../../support/fakes.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { mountPki } from './tools.ts';
 
@@ -20,7 +21,7 @@ interface OnFake {
 }
 
 export async function onFake(): Promise<OnFake> {
-  const fake = createFakeVault({ rootToken: 'root' });
+  const fake = createFakeVault({ rootToken: 'root', now: realTime });
   fake.clock.freeze();
   const clock = new VirtualClock(fake.clock.now());
   clock.onMove = () => fake.clock.advance(Math.max(0, clock.nowMs() - fake.clock.now()));

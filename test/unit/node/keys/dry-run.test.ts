@@ -6,7 +6,7 @@ import { VaultClient } from '../../../../src/client.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { holderFiles, keyFile } from '../../../../src/node/keys/index.ts';
 import { type KeyStore, keyStores } from '../../../../src/seal/stores/index.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 const holders = [
   { name: 'Alice', age: 'age1tfnnydkv4fgysflxmrj6mtts5et4ful4u8q7tqp9aeuhx8ed0unqwpxd0d' },

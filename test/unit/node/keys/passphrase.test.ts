@@ -9,8 +9,8 @@ import { bootstrapCluster, keyStores, rekeyCluster } from '../../../../src/lifec
 import { HiddenInput } from '../../../../src/node/keys/hidden-input.ts';
 import { type HolderFilesOptions, holderFiles, shareFiles } from '../../../../src/node/keys/index.ts';
 import { promptPassphrase } from '../../../../src/node/keys/passphrase.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { memoryStore } from '../../seal/memory-store.ts';
 import { openCluster } from '../../seal/open-cluster.ts';

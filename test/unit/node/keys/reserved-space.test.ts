@@ -7,7 +7,7 @@ import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts
 import { keyFile } from '../../../../src/node/keys/index.ts';
 import { rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
 import { unsealNode } from '../../../../src/seal/unseal-node.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 
 it('a keyFile passed as "onKeys" reserves disk space before init and rekey generate keys', async () => {

@@ -9,8 +9,8 @@ import { type ClusterKeys, type KeyStore, keysExist } from '../../../../src/seal
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { reservesSpace } from '../../../../src/seal/stores/reserve-space.ts';
 import { saveKeys } from '../../../../src/seal/stores/save-keys.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure, failureOf } from '../../../support/failure.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 

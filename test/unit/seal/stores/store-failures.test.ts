@@ -4,8 +4,8 @@ import type { Transport, TransportResponse } from '../../../../src/http/transpor
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { checkStoreScheme } from '../../../../src/seal/stores/store-scheme.ts';
 import { vaultKeyStore } from '../../../../src/seal/stores/vault-key-store.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure, failureOf } from '../../../support/failure.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { memoryStore } from '../memory-store.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 
 describe("the fake's fetch", () => {
   it('accepts strings, URLs and Requests, with text, bytes, Blobs or streams as the body', async () => {

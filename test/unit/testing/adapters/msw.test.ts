@@ -1,8 +1,8 @@
 import { http } from 'msw';
 import { type SetupServer, setupServer } from 'msw/node';
 import { afterEach, describe, expect, test } from 'vitest';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { mswHandlers } from '../../../../src/testing/msw/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 
 let server: SetupServer | undefined;
 afterEach(() => server?.close());

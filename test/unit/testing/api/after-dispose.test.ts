@@ -3,8 +3,8 @@ import { http } from 'msw';
 import { setupServer } from 'msw/node';
 import { describe, expect, it, vi } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
 import { mswHandlers } from '../../../../src/testing/msw/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 
 /** Returns the error message of a call that throws or rejects, or `no error`. */
 async function errorOf(call: () => unknown): Promise<string> {

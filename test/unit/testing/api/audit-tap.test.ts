@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 const device = { type: 'file', path: 'file', options: { file_path: 'discard' } };

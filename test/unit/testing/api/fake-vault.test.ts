@@ -1,11 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
-import {
-  createFakeCluster,
-  createFakeVault,
-  type FakeVault,
-  type Flavor,
-} from '../../../../src/testing/index.ts';
+import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { turns } from '../turns.ts';
 

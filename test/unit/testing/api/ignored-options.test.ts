@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { createFakeCluster, type FakeCluster } from '../../../../src/testing/index.ts';
+import type { FakeCluster } from '../../../../src/testing/index.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
 
 const handle = (): undefined => undefined;

@@ -1,13 +1,8 @@
 import { inspect } from 'node:util';
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import {
-  createFakeCluster,
-  createFakeVault,
-  type FakeVault,
-  type SeedFixture,
-  type SeedState,
-} from '../../../../src/testing/index.ts';
+import type { FakeVault, SeedFixture, SeedState } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 import fixture from './fixture.json' with { type: 'json' };
 

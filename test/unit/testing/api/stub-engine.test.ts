@@ -1,12 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createFakeCluster,
-  createFakeVault,
-  type FakeVault,
-  type Flavor,
-  type StubLeaseView,
-  type StubRequest,
-} from '../../../../src/testing/index.ts';
+import type { FakeVault, Flavor, StubLeaseView, StubRequest } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 interface Database {

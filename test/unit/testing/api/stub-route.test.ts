@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 function setUp() {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { joinNode, rekeyCluster, unsealNode } from '../../../../src/lifecycle/index.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { memoryStore } from '../../seal/memory-store.ts';
 

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeVault, type Fake, type FakeCluster } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { realTime } from '../../../support/fakes.ts';
 
 afterEach(() => vi.useRealTimers());
 
@@ -18,7 +19,7 @@ function single() {
 }
 
 function cluster() {
-  const { fake, vault } = unsealedCluster({ seed: 7 });
+  const { fake, vault } = unsealedCluster({ seed: 7, now: realTime });
   onTestFinished(() => fake[Symbol.asyncDispose]());
   fake.clock.freeze();
   return { fake, vault };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import type { FakeVault } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 interface Reply {
   readonly status: number;

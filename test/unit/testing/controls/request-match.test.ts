@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
-import { createFakeCluster, createFakeVault, type RequestMatch } from '../../../../src/testing/index.ts';
+import type { RequestMatch } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 describe('the patterns of faults.on() and requests.match()', () => {

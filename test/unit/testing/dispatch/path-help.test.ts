@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 const flavors = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'] as const;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 const authority = createCertificateAuthority();

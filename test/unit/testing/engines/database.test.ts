@@ -2,9 +2,10 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { database } from '../../../../src/engines/database/index.ts';
-import { createFakeVault, type DatabaseUserChange } from '../../../../src/testing/index.ts';
+import type { DatabaseUserChange } from '../../../../src/testing/index.ts';
 import { postgresConnection } from '../../../servers/start-postgres.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 async function setUp(namespace?: string) {
   const { fake, token, vault, nodeOf } = unsealedCluster({ now: () => Date.UTC(2030, 0, 1) });

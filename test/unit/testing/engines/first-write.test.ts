@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 // As on Vault 2.0.1 and 1.21.4.
 it.each([

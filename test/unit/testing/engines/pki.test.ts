@@ -2,8 +2,8 @@ import { generateKeyPairSync } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { findCrl } from '../../../../src/testing/engines/pki/crl.ts';
 import { findIssuer, type Issuer, removeIssuer } from '../../../../src/testing/engines/pki/issuers.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { Store } from '../../../../src/testing/storage/store.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 async function setUp() {

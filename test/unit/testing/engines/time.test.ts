@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 import { TestServer } from './test-server.ts';
 

@@ -1,6 +1,6 @@
 import { constants, createDecipheriv, createPrivateKey, createPublicKey, privateDecrypt } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { request } from '../sys/request.ts';
 
 /** Decrypts the result of a byok-export with the private key of the destination. */

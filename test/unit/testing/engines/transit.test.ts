@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import type { FakeVault } from '../../../../src/testing/index.ts';
 import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
 import { UnsupportedByFake } from '../../../../src/testing/wire/unsupported.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 import { TestServer } from './test-server.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { followFake } from '../../../../src/testing/launcher/log-events.ts';
 import { ServerLog } from '../../../../src/testing/launcher/log-line.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 it('a fake run by the vault-fake CLI writes audit lines to stdout, and keeps no request log or audit log in memory', async () => {

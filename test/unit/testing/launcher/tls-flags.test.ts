@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { generateCertificate } from '../../../../src/testing/adapters/certificate.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { flavors } from '../../../../src/testing/wire/flavor.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { launcherIn } from './launched.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
+import type { FakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { request } from '../sys/request.ts';
 
 const policy = `path "secret/*" {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
 
 it('a key filter with control flow hides nothing, and causes a warning', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 it('under a pagination_limit, the accessors of secret IDs are complete or denied, in any order', {
   tags: 'heavy',

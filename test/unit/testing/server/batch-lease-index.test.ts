@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 async function withBatchLease(no_parent = false) {
   const fake = createFakeVault({ rootToken: 'root', storage: 'raft', seed: 1 });

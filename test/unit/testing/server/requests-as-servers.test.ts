@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 // Every response in this file was recorded from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-11-25.
 type Expected = readonly [status: number, error: string | null];

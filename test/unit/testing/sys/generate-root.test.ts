@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { type Reply, request } from './request.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { request } from './request.ts';
 
 describe('leases', () => {

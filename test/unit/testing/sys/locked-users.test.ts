@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import type { Flavor } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];

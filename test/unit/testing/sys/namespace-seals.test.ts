@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeCluster, createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import type { Flavor } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { type Reply, request } from './request.ts';
 
 const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];

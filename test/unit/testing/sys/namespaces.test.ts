@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { type Reply, request } from './request.ts';
 
 const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];

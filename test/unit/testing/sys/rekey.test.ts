@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createFakeCluster,
-  createFakeVault,
-  type FakeVault,
-  type Flavor,
-} from '../../../../src/testing/index.ts';
+import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { type Reply, request } from './request.ts';
 

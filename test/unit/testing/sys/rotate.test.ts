@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { readCoreRecords } from '../../../../src/seal/key-generation/read-key-generation.ts';
-import { createFakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import type { Flavor } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { request } from './request.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];

@@ -1,7 +1,8 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../../../src/testing/index.ts';
+import type { FakeVault, Flavor } from '../../../../../src/testing/index.ts';
 import { toBase32, totpCode } from '../../../../../src/testing/server/totp.ts';
+import { createFakeVault } from '../../../../support/fakes.ts';
 import { send } from '../../send.ts';
 
 const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];

@@ -2,9 +2,10 @@ import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../../src/index.ts';
 import { configResponse, readConfig } from '../../../../../src/testing/engines/jwt/jwt-config.ts';
-import { createFakeCluster, createFakeVault, type FakeFlavor } from '../../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../../src/testing/index.ts';
 import { factsOf } from '../../../../../src/testing/wire/flavor.ts';
 import { failure } from '../../../../support/failure.ts';
+import { createFakeCluster, createFakeVault } from '../../../../support/fakes.ts';
 import { jwtIssuer } from '../../../../support/logins/jwt-issuer.ts';
 import { publicJwk } from '../../../../support/public-jwk.ts';
 
