@@ -7,13 +7,13 @@ import { LeaseSet, loadConfig, secretCache, watchSecret } from '../../../src/sec
 import { wrappedSecretId } from '../../../src/session/methods/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-const { address, wrappingToken, roleId, useNodeHttp, hasTwoNodes, watches } = JSON.parse(
+const { address, nowMs, wrappingToken, roleId, useNodeHttp, hasTwoNodes, watches } = JSON.parse(
   process.env['SERVICE'] as string,
 );
 const minute = 60_000;
 // No request times out while the test is running.
 const long = 1000 * minute;
-const clock = new VirtualClock(Date.now());
+const clock = new VirtualClock(nowMs);
 const transport = nodeTransport({ useNodeHttp });
 const nodes = hasTwoNodes ? [address.replace('127.0.0.1', 'localhost')] : [];
 const vault = new VaultClient({ address, nodes, transport, clock, timeoutMs: long, retry: { forMs: long } });

@@ -34,6 +34,7 @@ export async function runFinishingScript(
   const server = createServer(async (request, response) => {
     const { method = '', url: path = '' } = request;
     response.setHeader('content-type', 'application/json');
+    response.setHeader('date', new Date(fake.clock.now()).toUTCString());
     if (isDown) {
       if (outage === 'election') response.writeHead(503).end('{"errors":["no active Vault instance found"]}');
       return;
@@ -53,6 +54,7 @@ export async function runFinishingScript(
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const SERVICE = JSON.stringify({
     address,
+    nowMs: fake.clock.now(),
     wrappingToken,
     roleId: await roles.readRoleId('app'),
     ...options,
