@@ -9,7 +9,9 @@ import { reveal, type Secret } from '../../../src/core/secret.ts';
 import { secretIdFile, tokenFile } from '../../../src/node/logins/credential-file.ts';
 import { failure } from '../../support/failure.ts';
 import { needsPosix } from '../../support/needs-program.ts';
+import { patiently } from './loopback.ts';
 import { putSettled } from './put-settled.ts';
+import { readWhileWritten } from './read-while-written.ts';
 import { shown } from './shown.ts';
 
 let folder: string;
@@ -62,32 +64,33 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
   });
 
   it('that is still being written is read once it is complete', async () => {
-    await writeFile(path, 'half');
-    const reading = read(secretIdFile(path));
-    await new Promise(resolve => setTimeout(resolve, 30));
-    await writeFile(path, 'half and the rest'.replaceAll(' ', '-'));
-    expect(await reading).toBe('half-and-the-rest');
+    const contents = { partial: 'half', complete: 'half-and-the-rest' };
+    expect(await readWhileWritten(path, contents, () => read(secretIdFile(path)))).toBe('half-and-the-rest');
   });
 
   it('notifies a watcher when it is replaced by a rename, until the watcher is stopped', async () => {
-    await put('one');
-    const source = tokenFile(path, { pollMs: 20 });
-    let changes = 0;
-    const stop = source.watch?.(() => changes++);
+    const [changed, polled] = [vi.fn(), vi.fn()];
+    const stop = tokenFile(path, { pollMs: 20 }).watch?.(changed);
+    // All listeners of a path share one poller. Its first poll reports a missing file, and so shows that it has begun.
+    fs.watchFile(path, polled);
+    onTestFinished(() => fs.unwatchFile(path));
+    await vi.waitFor(() => expect(polled).toHaveBeenCalled(), patiently);
+    const replace = async (text: string): Promise<void> => {
+      polled.mockClear();
+      await writeFile(`${path}.new`, text);
+      // Windows cannot replace a file at the moment when the watcher polls it.
+      await vi.waitFor(() => rename(`${path}.new`, path), patiently);
+      await vi.waitFor(() => expect(polled).toHaveBeenCalled(), patiently);
+    };
+    expect(changed).not.toHaveBeenCalled();
+    await replace('one');
     await new Promise(resolve => setTimeout(resolve, 100));
-    expect(changes).toBe(0);
-    await writeFile(`${path}.new`, 'two');
-    // Windows cannot replace a file at the moment when the watcher polls it.
-    await vi.waitFor(() => rename(`${path}.new`, path), 20_000);
-    for (let waits = 0; changes === 0 && waits < 100; waits++) {
-      await new Promise(resolve => setTimeout(resolve, 20));
-    }
-    expect(changes).toBeGreaterThan(0);
+    expect(changed).toHaveBeenCalledTimes(1);
+    await replace('two');
+    expect(changed).toHaveBeenCalledTimes(2);
     stop?.();
-    const seen = changes;
-    await put('three');
-    await new Promise(resolve => setTimeout(resolve, 100));
-    expect(changes).toBe(seen);
+    await replace('three');
+    expect(changed).toHaveBeenCalledTimes(2);
   });
 
   it('with removeAfterLogin is deleted after the login, and its value is cached', async () => {

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -8,6 +8,7 @@ import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ScriptedServer } from '../session/scripted-server.ts';
 import { putSettled } from './put-settled.ts';
+import { readWhileWritten } from './read-while-written.ts';
 import { shown } from './shown.ts';
 
 let folder: string;
@@ -108,11 +109,8 @@ describe('the fallbackFile that secretCache reads when Vault is unavailable', ()
   });
 
   it('is read once it is complete if it is still being written', async () => {
-    await writeFile(path, '{ "password": ');
-    const reading = fallbackFile(path)();
-    await new Promise(resolve => setTimeout(resolve, 30));
-    await writeFile(path, '{ "password": "whole" }');
-    expect(await reading).toEqual({ password: 'whole' });
+    const contents = { partial: '{ "password": ', complete: '{ "password": "whole" }' };
+    expect(await readWhileWritten(path, contents, fallbackFile(path))).toEqual({ password: 'whole' });
   });
 
   it('rejects an empty path', () => {
