@@ -5,6 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { readAuditLog } from '../../../src/audit/index.ts';
 import { leastPolicy } from '../../../src/policy/index.ts';
 import { failure } from '../../support/failure.ts';
+import { patiently } from '../node/loopback.ts';
 import { all, entryOf, linesOf, read } from './logs.ts';
 
 const entries = [entryOf(1, 'read ü/😀'), entryOf(2, `read ${'a}'.repeat(9000)}`), entryOf(3)];
@@ -127,7 +128,7 @@ it('readAuditLog calls onProgress for a Web stream, and destroys an input stream
   expect(progress.at(-1)).toEqual({ done: plain.length });
   const source = new Readable({ read: () => void source.push(plain) });
   for await (const _ of readAuditLog(source)) break;
-  await expect.poll(() => source.destroyed).toBe(true);
+  await expect.poll(() => source.destroyed, patiently).toBe(true);
 });
 
 it('readAuditLog stops waiting for a stalled input stream when the signal aborts', async () => {

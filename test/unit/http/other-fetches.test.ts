@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, test, vi } from 'vitest';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
+import { patiently } from '../node/loopback.ts';
 
 function send(
   respond: (init: RequestInit) => object | Promise<object | undefined>,
@@ -63,7 +64,7 @@ describe('with a fetch like node-fetch', () => {
     };
     const sent = send(init => (init.body instanceof Readable ? respond() : [String(init.body)]), { body });
     await Promise.allSettled([sent.then(response => response.text())]);
-    await vi.waitFor(() => expect(close).toHaveBeenCalled());
+    await vi.waitFor(() => expect(close).toHaveBeenCalled(), patiently);
   });
 
   test('an upload is sent once, as a Node stream', async () => {

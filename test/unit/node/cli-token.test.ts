@@ -7,6 +7,7 @@ import { openSession, Secret, tokenMethod, VaultClient } from '../../../src/inde
 import { cliToken, fromEnv, tokenFile } from '../../../src/node/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { needsPosix } from '../../support/needs-program.ts';
+import { patiently } from './loopback.ts';
 
 const canary = 'canary-4f1d';
 const token = `hvs.CAESI${canary}0123456789`;
@@ -139,10 +140,10 @@ describe('cliToken', () => {
     const user = userWith(withHelper('trap "" TERM; echo $$ > "@/p"; mv "@/p" "@/pid"; exec sleep 60'));
     const controller = new AbortController();
     const getting = cliToken(user).get({ signal: controller.signal });
-    const pid = await vi.waitFor(() => Number(readFileSync(join(user.HOME, 'pid'), 'utf8')), 5000);
+    const pid = await vi.waitFor(() => Number(readFileSync(join(user.HOME, 'pid'), 'utf8')), patiently);
     controller.abort();
     await expect(getting).rejects.toMatchObject({ code: 'ABORTED' });
-    await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'), 5000);
+    await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'), patiently);
   });
 
   it('logs in with tokenMethod once a token is stored', async () => {

@@ -68,7 +68,7 @@ export async function whileTimePasses<T>(work: Promise<T>): Promise<T> {
   return await work;
 }
 
-/** Options for `vi.waitFor`, whose default timeout is one second. */
+/** Options for `vi.waitFor` and `expect.poll`, whose default timeout is one second. */
 export const patiently: { readonly timeout: number } = { timeout: 20_000 };
 
 /** A TCP server. `onRequest` writes the raw response, and may close the connection. */

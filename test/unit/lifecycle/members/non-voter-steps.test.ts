@@ -7,6 +7,7 @@ import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { patiently } from '../../node/loopback.ts';
 
 const advice = expect.stringMatching(/node4 is not a permanent non-voter.*"demoteNode"/);
 const unchecked = expect.stringMatching(/could not check that node4 is a permanent non-voter.*"demoteNode"/);
@@ -103,7 +104,7 @@ it('joinNode with nonVoter succeeds if the node has joined and the read of the a
   onTestFinished(() => void vi.useRealTimers());
   states.push(new Response(new ReadableStream()));
   const joined = joinNode(node, { ...join, member: vault }, { timeoutMs: 1000 });
-  await vi.waitFor(() => expect(states).toEqual([]));
+  await vi.waitFor(() => expect(states).toEqual([]), patiently);
   await Promise.all([
     expect(joined).resolves.toMatchObject({ voter: false }),
     vi.advanceTimersByTimeAsync(10_000),

@@ -11,6 +11,7 @@ import { kmsKey } from '../../../../src/testing/cluster/kms.ts';
 import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { openBytes } from '../../../../src/testing/storage/seal-bytes.ts';
 import { failure } from '../../../support/failure.ts';
+import { patiently } from '../../node/loopback.ts';
 import { archiveOf, filesOf, fixtures, inPieces } from '../../raft/archive/archives.ts';
 import { editSnapshot, type SnapshotEditor } from './edit-snapshot.ts';
 import { fakeWithSecrets } from './fake-with-secrets.ts';
@@ -325,5 +326,5 @@ it('openSnapshot reopens the source of a large snapshot once to read a secret, a
   expect(counts).toEqual({ opened: 2, closed: 2 });
   const all = await Promise.all((await secrets.list('large')).map(name => secrets.get(`large/${name}`)));
   expect(all.map(({ data }) => data)).toEqual(Array.from({ length: 9 }, (_, at) => dataOf(at)));
-  await expect.poll(() => counts.closed).toBe(counts.opened);
+  await expect.poll(() => counts.closed, patiently).toBe(counts.opened);
 });

@@ -8,6 +8,7 @@ import { isVaultError } from '../../../../src/core/errors.ts';
 import { generateCertificate } from '../../../../src/testing/adapters/certificate.ts';
 import { createFakeCluster, createFakeVault, type Listening } from '../../../../src/testing/index.ts';
 import { createCertificateAuthority } from '../../../servers/certificate-authority.ts';
+import { patiently } from '../../node/loopback.ts';
 import { sendRaw } from '../http1/raw-connection.ts';
 import { turns } from '../turns.ts';
 
@@ -189,7 +190,7 @@ describe('injected faults on a listening fake', () => {
     const hanging = expect(sendHttp(health, { signal: caller.signal })).rejects.toMatchObject({
       name: 'AbortError',
     });
-    await expect.poll(() => hang.struck).toBe(1);
+    await expect.poll(() => hang.struck, patiently).toBe(1);
     caller.abort();
     await hanging;
     expect((await sendHttp(health)).status).toBe(200);

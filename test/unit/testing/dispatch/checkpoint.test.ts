@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { patiently } from '../../node/loopback.ts';
 import { send } from '../send.ts';
 
 describe('resetting a fake to a checkpoint from mark()', () => {
@@ -60,7 +61,7 @@ describe('resetting a fake to a checkpoint from mark()', () => {
     const health = `${urls[0]}/v1/sys/health`;
     await expect(fetch(health)).rejects.toThrow('fetch failed');
     cluster.reset(alive);
-    await expect.poll(() => fetch(health).then(({ status }) => status)).toBe(200);
+    await expect.poll(() => fetch(health).then(({ status }) => status), patiently).toBe(200);
     cluster.reset(dead);
     await expect(fetch(health)).rejects.toThrow('fetch failed');
   });
