@@ -6,6 +6,7 @@ import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { failureOf } from '../../support/failure.ts';
 import { heldBack, loopback, patiently, stopTime } from '../node/loopback.ts';
+import { turns } from '../testing/turns.ts';
 
 const get = { method: 'GET', path: '/v1/x', headers: {} } as const;
 
@@ -79,19 +80,25 @@ describe.each<[string, Transport]>([
     expect(requests).toBe(1);
   });
 
-  test('totalTimeoutMs aborts a response that trickles in', async () => {
-    const { origin } = await loopback((_request, response) => {
-      const dripping = setInterval(() => response.write(' '), 5);
-      response.once('close', () => clearInterval(dripping));
-    });
-    expect(await failureOf(read({ origin, timeoutMs: 60_000, totalTimeoutMs: 300 }))).toMatchObject({
-      code: 'TRANSPORT_TIMEOUT',
-      message: 'no complete response within 300 ms',
-    });
-  });
-
   describe('totalTimeoutMs', () => {
     stopTime();
+
+    test('aborts a response that trickles in', async () => {
+      const { origin, nextResponse } = await heldBack();
+      const reading = failureOf(read({ origin, timeoutMs: 60_000, totalTimeoutMs: 300 }));
+      const response = await nextResponse();
+      for (let elapsedMs = 0; elapsedMs < 300; elapsedMs += 50) {
+        response.write(' ');
+        await turns();
+        vi.advanceTimersByTime(50);
+      }
+      await turns();
+      response.end();
+      expect(await reading).toMatchObject({
+        code: 'TRANSPORT_TIMEOUT',
+        message: 'no complete response within 300 ms',
+      });
+    });
 
     test('does not abort a stream', async () => {
       const { origin, nextResponse } = await heldBack();

@@ -184,6 +184,9 @@ test.each([
   ['is sent completely to a trusted server', company, ['ab']],
   ['is closed if the server is not trusted', other, []],
 ])('a stream in the first request %s', async (_, authority, expected) => {
+  // An upload begins to read its stream after a second without `100 Continue`, and then cannot be sent again.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
   const { environment, origin, bodies } = await serve(authority.issue());
   const transport = fromEnv(environment, { maxSockets: 1 }).transport as Transport;
   const body = Readable.from([Buffer.from('a'), Buffer.from('b')]);

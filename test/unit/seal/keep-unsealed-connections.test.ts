@@ -101,9 +101,12 @@ describe.each([false, true])('keepUnsealed with tls: %s', tls => {
   });
 
   it('leaves a manually sealed node sealed if an idle timeout closed the polling connection', async () => {
-    const { fake, pollAfter, nextEvent } = await watchedNode({ tls, idleMs: 500 });
+    const { fake, proxy, pollAfter, skip, nextEvent } = await watchedNode({ tls });
     await pollAfter(0);
     fake.seal('node1');
+    // The connection has never been idle for this long, so an idle timeout may be what closes it.
+    skip(30_000);
+    proxy.disconnect();
     expect(await nextEvent()).toMatch(replaced);
   });
 });

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
 import { Exchange } from '../../../../src/node/transport/http1/exchange.ts';
 import { Pool } from '../../../../src/node/transport/http1/pool.ts';
@@ -62,6 +62,8 @@ test.each(['abort', 'reset', 'end'])(
 );
 
 test('after a timeout at any byte of a response, the next request gets its own response', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
   const all = Array.from({ length }, async (_, at) => {
     const { send } = connect((name, socket) => {
       const bytes = responseTo(name);
@@ -78,7 +80,7 @@ test('after a timeout at any byte of a response, the next request gets its own r
     expect(await second).toBe('to B');
     expect(await send('B')).toBe('to B');
   });
-  await Promise.all(all);
+  await Promise.all([...all, vi.advanceTimersByTimeAsync(60)]);
 });
 
 test('a duplicated response, split at any byte, is never delivered to the next request', async () => {
