@@ -16,6 +16,7 @@ import {
   unsealNode,
 } from '../../src/lifecycle/index.ts';
 import { combine } from '../../src/shamir/index.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './errors.ts';
 import { type ReadySubject, startReady, unique } from './shared.ts';
@@ -262,16 +263,19 @@ describe('backups', () => {
     const deadRunner = { owner: 'gone', fence: 6, state: 'held', ttlMs: 1500, expiresAt: '' };
     await subject.root.kv('ops').write(lease.path, deadRunner, { cas: 0 });
     const plan = { store, everyMs: 3_600_000, keep: { last: 2 }, lease };
-    const one = backupSchedule(subject.root, plan, { onEvent: event => events.push(event) });
-    const two = backupSchedule(subject.root, plan, { onEvent: event => events.push(event) });
+    // On the fake, the runners' time stands still during a backup, so a slow machine cannot make its lease expire.
+    const clock = subject.fake && new VirtualClock(subject.fake.clock.now());
+    const vault = clock ? subject.connect({ token: subject.rootToken, clock }) : subject.root;
+    const one = backupSchedule(vault, plan, { onEvent: event => events.push(event) });
+    const two = backupSchedule(vault, plan, { onEvent: event => events.push(event) });
+    const count = (type: BackupEvent['type']): number => events.filter(event => event.type === type).length;
     await whileTimePasses(
       subject,
       (async () => {
-        while (!events.some(event => event.type === 'saved'))
-          await new Promise(resolve => setTimeout(resolve, 20));
         // The second runner finds that no backup is due.
-        while (events.filter(event => event.type === 'planned').length < 2) {
-          await new Promise(resolve => setTimeout(resolve, 20));
+        while (count('saved') === 0 || count('planned') < 2) {
+          await new Promise(resolve => setTimeout(resolve, 5));
+          if (count('started') <= count('saved') + count('failed')) await clock?.advance(100);
         }
       })(),
     );
@@ -279,6 +283,7 @@ describe('backups', () => {
     expect(events.filter(event => event.type === 'saved')).toHaveLength(1);
     expect(store.files.size).toBe(2);
     expect(one.newest ?? two.newest).toMatchObject({ format: 1, fence: 7 });
+    await clock?.advance(1);
     const age = Math.max(one.ageMs() ?? 0, two.ageMs() ?? 0);
     expect(age).toBeGreaterThan(0);
     await one.stop();

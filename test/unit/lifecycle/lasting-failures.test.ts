@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Transport, TransportTimeout } from '../../../src/http/transport.ts';
 import { appRole, openSession } from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
@@ -315,6 +315,9 @@ it.each([
 ])(
   'restoreDrill points to the audit devices if the restored server %s',
   async (_, step, code, path, status, body) => {
+    // The last poll has a limit of 2 s on the system's timers, while its retries wait on the virtual clock.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
     const site = await openSite();
     const { fake, shares, clock } = site;
     const restart = async (): Promise<void> => {

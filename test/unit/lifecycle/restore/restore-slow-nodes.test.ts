@@ -1,48 +1,60 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, it } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it, vi } from 'vitest';
 import { findLeader } from '../../../../src/cluster/find-leader.ts';
+import { systemClock } from '../../../../src/core/clock.ts';
+import { sleep } from '../../../../src/core/wait.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
+import { stopTime } from '../../node/loopback.ts';
 import { archive, ScriptedCluster } from '../scripted-cluster.ts';
 
 const three = () => new ScriptedCluster('leader', 'standby', 'standby');
 
-/** The per-node timeouts run on real time. */
+/**
+ * Advances the fake timers until `work` settles. They stand still while none is set, as during the verification of the
+ * archive, which takes real time.
+ */
+async function whileTimersRun<T>(work: Promise<T>): Promise<T> {
+  let hasEnded = false;
+  void Promise.allSettled([work]).then(() => (hasEnded = true));
+  for (await setImmediate(); !hasEnded; await setImmediate())
+    if (vi.getTimerCount() > 0) vi.advanceTimersByTime(10);
+  return await work;
+}
+
 function delayed(cluster: ScriptedCluster, delayMs: (request: TransportRequest) => number) {
   const transport: Transport = async request => {
-    await sleep(delayMs(request), undefined, { signal: request.signal });
+    const ms = delayMs(request);
+    if (ms > 0) await sleep(systemClock, ms, { signal: request.signal });
     return await cluster.transport(request);
   };
   return cluster.client({ transport });
 }
 
-describe.concurrent('restoreSnapshot with slow nodes', () => {
-  it('finds a leader that responds more slowly than its standbys, as findLeader does', {
-    tags: 'heavy',
-  }, async ({ expect }) => {
+describe('restoreSnapshot with slow nodes', () => {
+  // The per-node timeouts use the system's timers, whatever the client's clock is.
+  stopTime();
+
+  it('finds a leader that responds more slowly than its standbys, as findLeader does', async () => {
     const cluster = three();
     const { address } = cluster.node(0);
     const vault = delayed(cluster, ({ origin, path }) =>
       origin === address && path.endsWith('/leader') && cluster.uploads.length === 0 ? 1800 : 0,
     );
-    expect((await findLeader(vault)).nodes).toEqual([address]);
-    expect((await restoreSnapshot(vault, archive)).state).toBe('applied');
+    expect((await whileTimersRun(findLeader(vault))).nodes).toEqual([address]);
+    expect((await whileTimersRun(restoreSnapshot(vault, archive))).state).toBe('applied');
   });
 
-  it('succeeds, and reports the follower as "away", if a slow follower hangs after the upload', {
-    tags: 'heavy',
-  }, async ({ expect }) => {
+  it('succeeds, and reports the follower as "away", if a slow follower hangs after the upload', async () => {
     const cluster = three();
     const vault = delayed(cluster, ({ origin }) =>
       origin !== cluster.node(2).address ? 0 : cluster.uploads.length === 0 ? 1400 : 60_000,
     );
-    const { nodes } = await restoreSnapshot(vault, archive, { timeoutMs: 4000 });
+    const { nodes } = await whileTimersRun(restoreSnapshot(vault, archive, { timeoutMs: 4000 }));
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'applied', 'away']);
   });
 
-  it("does not count a follower as restored if it has only the leader's raft index from before the restore", async ({
-    expect,
-  }) => {
+  it("does not count a follower as restored if it has only the leader's raft index from before the restore", async () => {
     const cluster = three();
     cluster.node(0).restore = () => ({ status: 204 });
     const vault = delayed(cluster, ({ method, path }) => {
@@ -52,13 +64,11 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
       }
       return 0;
     });
-    const { nodes } = await restoreSnapshot(vault, archive, { timeoutMs: 3000 });
+    const { nodes } = await whileTimersRun(restoreSnapshot(vault, archive, { timeoutMs: 3000 }));
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
   });
 
-  it('needs the "probe" callback to confirm the restore if neither a cubbyhole marker nor leader downtime reveals it', async ({
-    expect,
-  }) => {
+  it('needs the "probe" callback to confirm the restore if neither a cubbyhole marker nor leader downtime reveals it', async () => {
     const cluster = three();
     const transport: Transport = async request => {
       const response = await cluster.transport(request);
@@ -66,10 +76,12 @@ describe.concurrent('restoreSnapshot with slow nodes', () => {
       return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
     };
     const vault = cluster.client({ transport });
-    await expect(restoreSnapshot(vault, archive, { timeoutMs: 1000 })).rejects.toThrow(
+    await expect(whileTimersRun(restoreSnapshot(vault, archive, { timeoutMs: 1000 }))).rejects.toThrow(
       'it is unknown whether the snapshot was applied',
     );
-    const report = await restoreSnapshot(vault, archive, { timeoutMs: 1000, probe: async () => true });
+    const report = await whileTimersRun(
+      restoreSnapshot(vault, archive, { timeoutMs: 1000, probe: async () => true }),
+    );
     expect(report.state).toBe('applied');
   });
 });
