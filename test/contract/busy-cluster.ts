@@ -53,11 +53,13 @@ export async function besideOthers(
   const issuedAtMs = new Map<string, number>();
 
   async function logInAndWrap(): Promise<void> {
+    // Only this time is certain to precede every list that has the tokens. A response can arrive long after one.
+    const startedMs = subject.clock.monotonicMs();
     const [login, wrapped] = await Promise.all([
       roles.login(credentials),
       root.sys.wrapping.wrap({ a: 'b' }, { ttl: '1h' }),
     ]);
-    for (const { accessor } of [login, wrapped]) issuedAtMs.set(accessor, subject.clock.monotonicMs());
+    for (const { accessor } of [login, wrapped]) issuedAtMs.set(accessor, startedMs);
     checks.push(
       () => root.withToken(login.client_token).auth.token.revokeSelf(),
       () => root.sys.wrapping.unwrap(wrapped.token),
