@@ -114,7 +114,9 @@ describe.each(releases)('the examples of release %s', release => {
 
   test('the tests for vitest pass', async () => {
     const files = ['03-test-with-the-fake.test.ts', 'vitest/api-keys.test.ts'].filter(has);
-    const output = await node(['../node_modules/vitest/vitest.mjs', 'run', ...files]);
+    // On a busy machine, Vitest's defaults of 5 s and 10 s would end a test long before the limit of the program.
+    const limits = ['--testTimeout=100000', '--hookTimeout=100000'];
+    const output = await node(['../node_modules/vitest/vitest.mjs', 'run', ...limits, ...files]);
     expect(output).toContain(`Test Files  ${files.length} passed`);
   });
 
