@@ -1,5 +1,4 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { systemClock } from '../../../../src/core/clock.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import { type Transport, type TransportRequest, TransportTimeout } from '../../../../src/http/transport.ts';
@@ -134,14 +133,13 @@ describe('restoreSnapshot does not report the snapshot as applied', () => {
 describe('restoreSnapshot, if it cannot write the cubbyhole marker that detects a restore,', () => {
   /** Makes the leader take this long for each request before the upload, and for `sys/leader` after it. */
   function restoreWithLatency(beforeMs: number, afterMs: number): Promise<RestoreReport> {
-    let nowMs = 1e6;
-    const spy = vi.spyOn(systemClock, 'monotonicMs').mockImplementation(() => nowMs);
-    onTestFinished(() => spy.mockRestore());
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
     return restore({
       before: ['leader'],
       intercept(request, { uploads }) {
-        if (uploads.length === 0) nowMs += beforeMs;
-        else if (request.path.endsWith('/leader')) nowMs += afterMs;
+        if (uploads.length === 0) vi.advanceTimersByTime(beforeMs);
+        else if (request.path.endsWith('/leader')) vi.advanceTimersByTime(afterMs);
         return denyMarker(request);
       },
     });
