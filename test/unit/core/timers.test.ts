@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { refTimer, startTimer, stopTimer, unrefTimer } from '../../../src/core/timers.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 
 test("a timer of Node keeps the process alive unless it is unref'd", () => {
   const timer = startTimer(() => {}, 1000) as NodeJS.Timeout;

@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openSession, Secret, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { cliToken, fromEnv, tokenFile } from '../../../src/node/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { needsPosix } from '../../support/needs-program.ts';
 import { patiently } from './loopback.ts';
 

@@ -3,7 +3,7 @@ import { VaultClient } from '../../../src/client.ts';
 import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { withReusableShares } from '../../../src/seal/shares/reusable-shares.ts';
 import type { KeyShare, ShareSource } from '../../../src/seal/shares/share-source.ts';
-import { createFakeCluster } from '../../../src/testing/index.ts';
+import { createFakeCluster } from '../../support/fakes.ts';
 
 /** Counts the shares that are read from the source, and records whether it was closed. */
 function holders(shares: readonly KeyShare[]) {

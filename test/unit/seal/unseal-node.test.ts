@@ -4,7 +4,7 @@ import { TransportTimeout } from '../../../src/http/transport.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { formatShare } from '../../../src/shamir/share-text.ts';
 import { split } from '../../../src/shamir/split.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
 
 it('unsealNode zeroes the bytes of the shares, both on success and when it rejects them', async () => {

@@ -6,9 +6,9 @@ import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { demoteNode, promoteNode, removeNode } from '../../../../src/lifecycle/members/change-member.ts';
 import { joinNode } from '../../../../src/lifecycle/members/join-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 
 /** Behaves like a frozen node: it accepts the request and never responds. */
 function hang({ timeoutMs, signal }: TransportRequest): Promise<never> {

@@ -8,9 +8,9 @@ import { openSnapshot } from '../../../../src/lifecycle/snapshot-reader/open-sna
 import { unsealKeyOf } from '../../../../src/lifecycle/snapshots/unseal-key.ts';
 import { split } from '../../../../src/shamir/index.ts';
 import { kmsKey } from '../../../../src/testing/cluster/kms.ts';
-import { createFakeCluster } from '../../../../src/testing/index.ts';
 import { openBytes } from '../../../../src/testing/storage/seal-bytes.ts';
 import { failure } from '../../../support/failure.ts';
+import { createFakeCluster } from '../../../support/fakes.ts';
 import { patiently } from '../../node/loopback.ts';
 import { archiveOf, filesOf, fixtures, inPieces } from '../../raft/archive/archives.ts';
 import { editSnapshot, type SnapshotEditor } from './edit-snapshot.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { describe, expect, test } from 'vitest';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 
 interface Reply {
   readonly status: number | undefined;

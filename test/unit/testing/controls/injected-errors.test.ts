@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
-import { createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
 function setUp() {

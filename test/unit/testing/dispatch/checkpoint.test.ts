@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { createFakeCluster, createFakeVault } from '../../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { patiently } from '../../node/loopback.ts';
 import { send } from '../send.ts';
 
