@@ -61,15 +61,18 @@ function start(command: string, variables: Record<string, string> = {}) {
   };
 }
 
-test('the getting-started service logs in with the role that setup.mts creates, and serves the secret', async () => {
+test('the getting-started service logs in with the role that setup.mts creates, serves the secret, and keeps ~/.vault-token', async () => {
   const vaultFake = `node --import tsx "${join(root, 'src/testing/launcher/vault-fake.ts')}"`;
   const command = commandWith('npx').replace('npx @org/vault-lifecycle', vaultFake);
+  const tokenFile = join(folder, '.vault-token');
+  writeFileSync(tokenFile, 'the token of the reader');
   const server = start(`${command} -dev-listen-address=127.0.0.1:${await freePort()}`);
   const VAULT_ADDR = await server.printed(/_ADDR='(.+)'/);
 
   await start(commandWith('setup.mts'), { VAULT_ADDR }).succeeded();
   const url = await start(commandWith('main.mts'), { VAULT_ADDR, PORT: '0' }).printed(/Listening on (.+)\n/);
   expect(await (await fetch(url)).text()).toBe('Hello');
+  expect(readFileSync(tokenFile, 'utf8')).toBe('the token of the reader');
 });
 
 test('the example test of the getting-started page passes without a server', async () => {
