@@ -125,6 +125,35 @@ describe('a snapshot from one address', () => {
     expect(await snapshotsIn(folder)).toEqual([true]);
   });
 
+  it('fails on a standby that still names a leader that is down', async () => {
+    const [cluster, folder] = [await startReady({ nodes: 2 }), testFolder()];
+    onTestFinished(() => cluster.stop());
+    const [leader, standby] = [await cluster.active(), (await cluster.standbys())[0] as SubjectNode];
+    const vault = clientOf(cluster, standby, { token: cluster.rootToken, clock: cluster.clock });
+    await leader.kill();
+    expect((await vault.sys.leader()).leader_address).toBe(leader.address);
+
+    const job = run('is_self', vault, { given: { process }, edits: [filesIn(folder)] });
+    await expect(job).rejects.toMatchObject({ code: 'NO_ACTIVE_NODE' });
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('sends no token to the leader that a standby names, whose address may lack TLS', async () => {
+    const cluster = await sharedCluster();
+    const [leader, standby] = [await cluster.active(), (await cluster.standbys())[0] as SubjectNode];
+    const sent: string[] = [];
+    const vault = clientOf(cluster, standby, {
+      token: cluster.rootToken,
+      transport(request) {
+        if (request.origin === leader.address) sent.push(JSON.stringify(request.headers));
+        return cluster.transport(request);
+      },
+    });
+    await expect(run('is_self', vault, { given: { process } })).rejects.toBe(exited);
+    expect(sent).not.toEqual([]);
+    expect(sent.filter(headers => headers.includes(cluster.rootToken))).toEqual([]);
+  });
+
   it('is taken from the leader that a standby names, but not over plain HTTP', async () => {
     const [cluster, folder] = [await sharedCluster(), testFolder()];
     const standby = (await cluster.standbys())[0] as SubjectNode;
@@ -136,10 +165,10 @@ describe('a snapshot from one address', () => {
         return cluster.transport(request);
       },
     });
-    await expect(run('leader_address', vault, { edits: [filesIn(folder)] })).rejects.toThrow('no HTTPS');
+    await expect(run('no HTTPS', vault, { edits: [filesIn(folder)] })).rejects.toThrow('no HTTPS');
     expect([...origins]).toEqual([standby.address]);
 
-    await run('leader_address', vault, { edits: [filesIn(folder), [/'https:/, "'http:"]] });
+    await run('no HTTPS', vault, { edits: [filesIn(folder), [/'https:/, "'http:"]] });
     expect(await snapshotsIn(folder)).toEqual([true]);
   });
 });
