@@ -33,12 +33,15 @@ function testedTools(): string[] {
 describe('the manual', () => {
   it('lists each tested server version with how often it is tested', () => {
     const further = knownFlavorIds.filter(id => !flavorIds.includes(id));
-    const [newest, previous] = [testedServers('with every change'), testedServers('before a release')];
+    const [newest, previous] = [
+      testedServers('with every change'),
+      testedServers('nightly and before a release'),
+    ];
     expect(textOf('.ci/stages.sh')).toContain(
       `newest_servers=${newest}\nexport previous_servers=${previous}\n`,
     );
     expect(new Set([...newest, ...previous])).toEqual(new Set(flavorIds));
-    expect(testedServers('only on request')).toEqual(further);
+    expect(testedServers('weekly and before a release')).toEqual(further);
     expect(textOf('.github/workflows/servers.yml').match(/(?<=- )(?:openbao|vault)-.*/g)).toEqual(further);
   });
 

@@ -36,6 +36,7 @@ const onlyCommand = (difference: string, error: RegExp): Expected => ({
 });
 const rejected = (name: string): Expected =>
   onlyCommand(`\`VAULT_${name}\``, new RegExp(`INVALID_INPUT.*_${name}`));
+const optionWins = 'always wins over a variable';
 const ignored: Expected = { ...works, difference: "the command's output or a server are ignored" };
 const untrusted: Expected = fails(/certificate/);
 /** A login is the one operation that needs no token. */
@@ -263,7 +264,7 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       '-address=http://$dead': fails(/ECONNREFUSED/),
       'VAULT_AGENT_ADDR=http://$dead -address=$plain': {
         ...onlyPackage,
-        difference: 'connects to the agent',
+        difference: optionWins,
       },
       'VAULT_TOKEN=wrong VAULT_ADDR=http://$dead -address=$plain': denied,
       'VAULT_ADDR=https://ada:p%40ss@$dead -address=https://$needsBasic -ca-cert=root.pem': fails(/401/),
@@ -279,24 +280,21 @@ export function rowsOf({ product }: Flavor): Record<string, Record<string, Expec
       [`${tls} VAULT_CACERT=root.pem -ca-cert=sibling.pem`]: untrusted,
       [`${tls} VAULT_CACERT_BYTES=<root.pem -ca-cert=sibling.pem`]: untrusted,
       [`${tls} VAULT_CAPATH=folder -ca-cert=sibling.pem`]: isBao
-        ? onlyCommand('`BAO_CAPATH`', /certificate/)
+        ? onlyCommand(optionWins, /certificate/)
         : untrusted,
       [`${tls} VAULT_CACERT=missing.pem -ca-cert=root.pem`]: {
         ...onlyPackage,
-        difference: "a variable's file is missing",
+        difference: optionWins,
       },
       [`${tls} VAULT_SKIP_VERIFY=true -ca-cert=sibling.pem`]: works,
-      [`${tls} VAULT_SKIP_VERIFY=true -tls-skip-verify=false`]: onlyCommand(
-        'still skips verification',
-        /certificate/,
-      ),
+      [`${tls} VAULT_SKIP_VERIFY=true -tls-skip-verify=false`]: onlyCommand(optionWins, /certificate/),
       [`${client('client.pem', 'client.key')} VAULT_CACERT=unrelated.pem -ca-cert=root.pem`]: works,
       [`${client('stranger.pem', 'stranger.key')} -client-cert=client.pem -client-key=client.key`]: works,
       [`${client('client.pem', 'client.key')} -client-cert=stranger.pem -client-key=stranger.key`]:
         fails(/client certificate/),
       'VAULT_HEADERS={"X-Gate":"shut"} -address=$needsHeader -header=X-Gate=open': isBao
         ? works
-        : { ...onlyPackage, difference: "still sends the variable's value" },
+        : { ...onlyPackage, difference: optionWins },
       'VAULT_NAMESPACE=other -namespace=': works,
       ...(isBao && { 'VAULT_NAMESPACE=other -namespace=team': { ...works, command: noSnapshot } }),
     },
