@@ -1,18 +1,10 @@
 // @module-tag heavy
 
-import { readFileSync } from 'node:fs';
-import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
-import type { VaultClient } from '../../src/index.ts';
+import { readSecret } from '../../examples/recipes/read-typed-path.ts';
 import { sharedNode, unique } from './shared.ts';
 
-const page = readFileSync(new URL('../../docs/embedding.md', import.meta.url), 'utf8');
-const [program = ''] = /^async function readSecret.*?^}$/ms.exec(page) ?? [];
-const readSecret: (vault: VaultClient, input: string) => Promise<unknown> = new Function(
-  `${transformSync(program, { loader: 'ts' }).code}; return readSecret;`,
-)();
-
-it('the path recipe in docs/embedding.md reads KV in the spellings of the CLI and the API, and no other engine', async () => {
+it('the path recipe that docs/embedding.md links to reads KV in the spellings of the CLI and the API, and no other engine', async () => {
   const { root } = await sharedNode();
   const [kv2, kv1, transit] = [`${unique('team')}/kv`, unique('kv1'), unique('transit')];
   await root.sys.mounts.enable(kv2, { type: 'kv', options: { version: '2' } });

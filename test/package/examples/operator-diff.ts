@@ -33,7 +33,10 @@ export async function checkDrift(id: string, address: string, token: string): Pr
     nodes: { [id]: address },
     init: { secret_shares: n, secret_threshold: t },
   };
-  plan.policies.drift = shown('permissions.md', 'Drift checks');
+  plan.policies.drift = readFileSync(
+    new URL('../../../examples/recipes/drift-policy.hcl', import.meta.url),
+    'utf8',
+  );
   const apply = () =>
     bootstrapCluster([{ id, vault: root }], { ...plan, onKeys() {}, deliver() {} }, { token });
   await apply();

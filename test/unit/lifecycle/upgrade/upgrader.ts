@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { VaultClient } from '../../../../src/index.ts';
 
-const page = readFileSync(new URL('../../../../docs/reference/permissions.md', import.meta.url), 'utf8');
-const policy = /^## Upgrades$.*?```hcl\n(.*?)```/ms.exec(page)?.[1] ?? '';
+const policy = readFileSync(
+  new URL('../../../../examples/recipes/upgrade-policy.hcl', import.meta.url),
+  'utf8',
+);
 
 /** Returns a token with the manual's policy for upgrades, and the AppRole login of an administrator. */
 export async function prepareUpgrader(root: VaultClient): Promise<{
