@@ -10,7 +10,7 @@ interface Mount {
   options: { version?: string } | null;
 }
 
-export async function readSecret(vault: VaultClient, input: string) {
+export async function readSecret(vault: VaultClient, input: string): Promise<Record<string, unknown>> {
   const [name = '', version] = input.trim().split(/\?version=(\d+)$/);
   const path = name.split('/').filter(Boolean).join('/');
   if (path === '') throw new Error('the path is empty');
