@@ -1,6 +1,7 @@
 import ts from 'typescript';
 import { checker, isOurs, subpathExports } from '../../test/package/public-api.ts';
 import { type Call, calls, variables } from './find-calls.ts';
+import { productNotes } from './products.ts';
 import { renderSignature } from './render-signature.ts';
 
 const shortNames = Object.entries(variables)
@@ -21,6 +22,7 @@ grep -F '.undelete(' node_modules/@org/vault-lifecycle/docs/reference/functions.
 - Await a \`Promise\`. Read an \`AsyncIterable\` or \`AsyncGenerator\` with \`for await\`.
 - \`?\` marks an optional argument or field. The declarations in \`dist/\` have the types and defaults of optional fields.
 - \`CallOptions\` has \`signal\` and \`timeoutMs\`. In an object, \`…\` stands for these two.
+- A bold note marks a call that needs one product. The declarations mark such fields.
 - An object is named after its type, so \`keyStore\` is a \`KeyStore\`. These names are shorter:
   ${shortNames.join(', ')}.
 `;
@@ -87,7 +89,8 @@ const keyOf = ({ name }: Call): string => name.toLowerCase();
 function renderEntry([signature, call]: readonly [string, Call]): string {
   // A match of grep has no heading above it.
   const imported = call.name.includes('.') ? '' : ` From \`${call.from}\`.`;
-  return `- \`${signature}\` ${purposeOf(call)}${imported}`;
+  const [, note] = productNotes.find(([name]) => name.test(call.name)) ?? [];
+  return `- \`${signature}\` ${purposeOf(call)}${note ? ` **${note}**` : ''}${imported}`;
 }
 
 function purposeOf({ name, symbol, signature }: Call): string {

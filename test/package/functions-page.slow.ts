@@ -62,6 +62,36 @@ describe('docs/reference/functions.md', () => {
     expect(new Set(page.match(/(?<=^- `new )\w+/gm))).toEqual(called);
   });
 
+  it('leaves out what only the fake itself calls', () => {
+    expect(page).not.toMatch(/faults\.strike|requests\.add|takeStepBack|rateFault/);
+  });
+
+  it.each([
+    ['promoteNode', 'sys write storage/raft/promote'],
+    ['vault.raft.demote', 'sys write storage/raft/demote'],
+    ['sysKeys(vault).rotate.root.start', 'sys write rotate/root/init'],
+    ['sysKeys(vault).rotate.keyring', 'sys write rotate'],
+    ['sysKeys(vault).generateRootToken.start', 'sys write generate-root-token/attempt'],
+    ['userpass', 'auth/userpass write login/{username}'],
+    ['ldap', 'auth/ldap write login/{+username}'],
+    ['radius', 'auth/radius write login'],
+    ...['aws', 'azure', 'gcp', 'github'].map(name => [name, `auth/${name} write login`]),
+  ])('says which product %s needs, as the recorded OpenAPI documents do', (name, operation) => {
+    const servers = ['vault-2.0.1', 'openbao-2.6.2', 'openbao-2.7.2'].filter(
+      id => operation in JSON.parse(textOf(`scripts/api/recorded/${id}.json`)).operations,
+    );
+    const line = page.split('\n').find(text => text.startsWith(`- \`${name}(`));
+    const [, note = 'none'] = /\*\*(.+)\*\*/.exec(line ?? '**missing**') ?? [];
+    expect(servers.join()).toBe(
+      {
+        none: 'vault-2.0.1,openbao-2.6.2,openbao-2.7.2',
+        'OpenBao only.': 'openbao-2.6.2,openbao-2.7.2',
+        'OpenBao needs a plugin.': 'vault-2.0.1',
+        'OpenBao needs a plugin from 2.7.': 'vault-2.0.1,openbao-2.6.2',
+      }[note],
+    );
+  });
+
   it('begins with the client, and links each section to a guide', () => {
     const sections = page.split('\n## ').slice(1);
     expect(sections[0]).toContain('\n- `vault.kv(mount).get(');
