@@ -61,7 +61,11 @@ printRow(['', ...clients.map(({ name }) => name)]);
 printRow(['---', ...clients.map(() => '--:')]);
 for (const [name, row] of rows)
   printRow([name, ...byClient(row).map(costs => `${failedIn(costs)} (${pauseIn(costs)})`)]);
-printRow(['total', ...byClient([...rows.values()].flat()).map(costs => String(failedIn(costs)))]);
+const totals = byClient([...rows.values()].flat());
+printRow([
+  'total',
+  ...totals.map(costs => `${failedIn(costs)} of ${requestsIn(costs).toLocaleString('en')}`),
+]);
 console.log(`\nFailed reads and writes, summed over ${runs} run(s) on each of ${options.server.join(', ')}.`);
 console.log(
   "In parentheses, the median of each run's longest pause between successful reads or successful writes.",
@@ -113,6 +117,10 @@ function byClient(row: readonly Cost[][]): Cost[][] {
 
 function failedIn(costs: readonly Cost[]): number {
   return costs.reduce((sum, { failed }) => sum + failed, 0);
+}
+
+function requestsIn(costs: readonly Cost[]): number {
+  return costs.reduce((sum, { requests }) => sum + requests, 0);
 }
 
 function pauseIn(costs: readonly Cost[]): string {

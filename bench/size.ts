@@ -1,3 +1,4 @@
+import { execSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
@@ -22,10 +23,10 @@ interface Program {
   readonly boundBytes?: number;
 }
 
-const sources = fileURLToPath(new URL('../src/', import.meta.url));
+const dist = fileURLToPath(new URL('../dist/', import.meta.url));
 
 /** The limit for all files of the installed package. */
-export const installedBoundBytes = 9_950_000;
+export const installedBoundBytes = 9_900_000;
 
 /** The limits only catch a jump, such as an import that pulls in a whole module. Raise one when ordinary work reaches it. */
 const programs: readonly Program[] = [
@@ -38,10 +39,11 @@ const programs: readonly Program[] = [
     boundBytes: 77_000,
   },
   {
-    program: 'an AppRole session',
+    program: 'an AppRole login and read',
     entry: 'index',
     code: `import { appRole, openSession, VaultClient } from ENTRY;
-      export const open = options => openSession(new VaultClient(options), appRole(options));`,
+      export const read = async options =>
+        (await openSession(new VaultClient(options), appRole(options))).vault.kv('secret').get('app');`,
     condition: 'node',
     boundBytes: 92_000,
   },
@@ -64,11 +66,11 @@ const programs: readonly Program[] = [
   { program: './testing', entry: 'testing/index', condition: 'node' },
 ];
 
-/** The sizes of all programs; `folder` holds the files of the subpaths, the sources or the built package. */
-export async function measureSizes(folder: string = sources): Promise<readonly ProgramSize[]> {
+/** The sizes of all programs; `folder` is the `dist/` of a built package. */
+export async function measureSizes(folder: string = dist): Promise<readonly ProgramSize[]> {
   return await Promise.all(
     programs.map(async ({ program, entry, code = 'export * from ENTRY;', condition, boundBytes }) => {
-      const file = JSON.stringify(`${folder}${entry}.${folder === sources ? 'ts' : 'js'}`);
+      const file = JSON.stringify(`${folder}${entry}.js`);
       const { outputFiles } = await build({
         stdin: { contents: code.replace('ENTRY', () => file), resolveDir: folder },
         bundle: true,
@@ -99,4 +101,10 @@ export async function sizeRows(): Promise<readonly object[]> {
   }));
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) console.table(await sizeRows());
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  // Packing builds `dist/` first. The output of the build must stay out of the JSON.
+  const listing = execSync('npm pack --dry-run --json --foreground-scripts=false').toString();
+  const [{ unpackedSize }] = Object.values(JSON.parse(listing)) as [{ readonly unpackedSize: number }];
+  console.table(await sizeRows());
+  console.log(`installed: ${(unpackedSize / 1e6).toFixed(1)} MB`);
+}

@@ -7,6 +7,8 @@ import { type Client, operations, type Result, startClient } from './clients.ts'
 
 /** What one failure has cost one client. */
 export interface Cost {
+  /** The reads and writes that ended after the failure began, whatever their result. */
+  readonly requests: number;
   readonly failed: number;
   /** The longest time between two successes of the same operation. `Infinity` if one did not recover. */
   readonly pauseMs: number;
@@ -54,8 +56,10 @@ function costOf(results: readonly Result[], failureMs: number): Cost {
       endMs < failureMs ? 0 : endMs - (successesMs[index - 1] ?? failureMs),
     );
   });
+  const counted = results.filter(({ endMs }) => endMs >= failureMs);
   return {
-    failed: results.filter(({ ok, endMs }) => !ok && endMs >= failureMs).length,
+    requests: counted.length,
+    failed: counted.filter(({ ok }) => !ok).length,
     pauseMs: Math.max(...pausesMs),
   };
 }
