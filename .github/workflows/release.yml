@@ -58,6 +58,7 @@ jobs:
     uses: ./.github/workflows/servers.yml
 
   # Publishes the tarball that was tested. npm trusts this workflow, so there is no token; no dependency runs here.
+  # A prerelease goes under the dist-tag `next`, which the release check requires in its `publishConfig`.
   publish:
     needs: [test, nightly, install, more-servers]
     runs-on: ubuntu-24.04

@@ -1,13 +1,20 @@
+import { valid } from 'semver';
+import { distTagOf, pageForRelease } from './for-release.ts';
+
 export interface Release {
   /** The tag that was pushed. */
   readonly tag: string;
   /** Where the workflow runs, as `owner/name`. */
   readonly repository: string;
-  readonly manifest: { readonly version: string; readonly repository: { readonly url: string } };
+  readonly manifest: {
+    readonly version: string;
+    readonly repository: { readonly url: string };
+    readonly publishConfig?: { readonly tag?: string };
+  };
   readonly changelog: string;
   /** The names in `test/compat/`. */
   readonly promised: readonly string[];
-  /** The text of each file in the package, by its path. */
+  /** The text of each file in the package, and of `examples/README.md`, by its path. */
   readonly shipped: Readonly<Record<string, string>>;
 }
 
@@ -25,14 +32,17 @@ export function problemsOf({
     repository: { url },
   } = manifest;
   const problems: string[] = [];
+  const prepare = `run "npx tsx scripts/release/prepare.ts ${tag} ${repository}"`;
   if (url.includes('github.com/org/')) {
-    problems.push(`package.json: the repository ${url} is a placeholder; set "repository" to the real one`);
+    problems.push(`package.json: the repository ${url} is a placeholder; ${prepare}`);
   } else if (url !== `git+https://github.com/${repository}.git`) {
     problems.push(`package.json: the repository is ${url}, but this is ${repository}; correct "repository"`);
   }
-  if (!/^\d+\.\d+\.\d+$/.test(version)) {
-    problems.push(`package.json: ${version} is not three numbers; for a preview, use the branch dist`);
-  }
+  if (valid(version) !== version)
+    problems.push(`package.json: ${version} is no version such as 1.2.3 or 1.2.3-rc.1; correct "version"`);
+  const distTag = distTagOf(version);
+  if (manifest.publishConfig?.tag !== distTag)
+    problems.push(`package.json: ${version} belongs under the dist-tag ${distTag ?? 'latest'}; ${prepare}`);
   if (tag !== `v${version}`)
     problems.push(`package.json: version ${version} needs the tag v${version}, not ${tag}`);
   const [, newest, date] = /^## (\S+)( \(\d{4}-\d\d-\d\d\))?/m.exec(changelog) ?? [];
@@ -45,10 +55,10 @@ export function problemsOf({
     problems.push(`test/compat/${version}: is missing; see "What releases promise" in CONTRIBUTING.md`);
   }
   for (const [path, text] of Object.entries(shipped)) {
-    if (/\bnot\s+(?:yet\s+)?on\s+npm\b/i.test(text))
-      problems.push(
-        `${path}: says "not on npm"; remove that, and show "npm install" where it installs a clone`,
-      );
+    if (path.endsWith('.md') && pageForRelease(text, { version, repository }) !== text)
+      problems.push(`${path}: its install command or links are not those of this release; ${prepare}`);
+    else if (/\bnot\s+(?:yet\s+)?on\s+npm\b/i.test(text))
+      problems.push(`${path}: says "not on npm"; remove that`);
   }
   return problems;
 }

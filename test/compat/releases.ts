@@ -1,13 +1,16 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { compare, valid } from 'semver';
 
 export const root: string = join(import.meta.dirname, '../..');
 
+/** Returns the names that are versions, oldest first. A prerelease precedes its release. */
+export const versionsAmong = (names: readonly string[]): string[] =>
+  names.filter(name => valid(name) === name).sort(compare);
+
 /** The versions that have a folder here, oldest first. */
-export const releases: readonly string[] = readdirSync(import.meta.dirname)
-  .filter(name => /^\d+\.\d+\.\d+$/.test(name))
-  .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+export const releases: readonly string[] = versionsAmong(readdirSync(import.meta.dirname));
 
 export const lastRelease: string = releases.at(-1)!;
 

@@ -57,7 +57,7 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
 });
 
 test(`the changelog tells users of each correction since ${lastRelease}`, () => {
-  const [newer = ''] = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(`\n## ${lastRelease}`);
+  const [newer = ''] = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(`\n## ${lastRelease} `);
   const unlisted = [...corrections, ...replacements].filter(
     ({ changelog }) => changelog !== false && !newer.replaceAll(/\s+/g, ' ').includes(changelog),
   );

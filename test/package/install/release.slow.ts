@@ -1,8 +1,18 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { pageForRelease } from '../../../scripts/release/for-release.ts';
 import { problemsOf, type Release } from '../../../scripts/release/problems.ts';
+import { versionsAmong } from '../../compat/releases.ts';
 import { flavorIds, knownFlavorIds } from '../../servers/flavors.ts';
 import { needsProgram } from '../../support/needs-program.ts';
 import { shell, userEnv } from './command.ts';
@@ -87,9 +97,21 @@ describe('the release check', () => {
     shipped: { 'README.md': 'It is on npm. The name vault-fake on npm is not ours.' },
   };
 
-  it('accepts a release whose tag, manifest, changelog and compatibility files agree', () => {
-    expect(problemsOf(ready)).toEqual([]);
-  });
+  const prerelease: Release = {
+    ...ready,
+    tag: 'v1.2.3-rc.1',
+    manifest: { ...ready.manifest, version: '1.2.3-rc.1', publishConfig: { tag: 'next' } },
+    changelog: '## 1.2.3-rc.1 (2030-01-01)\n',
+    promised: ['1.2.3-rc.1'],
+    shipped: { 'README.md': 'npm install @org/vault-lifecycle@next\n' },
+  };
+
+  it.each([ready, prerelease])(
+    'accepts $tag if its tag, manifest, changelog and compatibility files agree',
+    release => {
+      expect(problemsOf(release)).toEqual([]);
+    },
+  );
 
   it.each<[string, Partial<Release>, string]>([
     [
@@ -110,10 +132,62 @@ describe('the release check', () => {
     ['with unreleased changes', { changelog: '## Unreleased\n\n## 1.2.3\n' }, 'first section is not 1.2.3'],
     ['without a date', { changelog: '## 1.2.3\n\n## 1.2.2 (2030-01-01)\n' }, '1.2.3 has no date'],
     ['without its compatibility files', { promised: ['1.2.2'] }, 'test/compat/1.2.3: is missing'],
-    ['as a prerelease', { manifest: { ...ready.manifest, version: '1.2.3-rc.1' } }, 'is not three numbers'],
+    ['with an invalid version', { manifest: { ...ready.manifest, version: '1.2' } }, '1.2 is no version'],
+    [
+      'as a prerelease that would replace the stable release',
+      { ...prerelease, manifest: { ...prerelease.manifest, publishConfig: {} } },
+      'belongs under the dist-tag next',
+    ],
+    [
+      'that has kept the dist-tag of its prerelease',
+      { manifest: { ...ready.manifest, publishConfig: { tag: 'next' } } },
+      'belongs under the dist-tag latest',
+    ],
+    [
+      'as a prerelease whose README installs another version',
+      { ...prerelease, shipped: { 'README.md': 'npm install @org/vault-lifecycle\n' } },
+      'README.md: its install command',
+    ],
+    [
+      'whose README installs its prerelease',
+      { shipped: prerelease.shipped },
+      'README.md: its install command',
+    ],
+    [
+      'that names a file of the repository without a link',
+      { shipped: { 'docs/a.md': "See the repository's\n`bench/`." } },
+      'prepare.ts v1.2.3 acme/vault',
+    ],
   ])('rejects a release %s', (_, change, words) => {
     expect(problemsOf({ ...ready, ...change })[0]).toContain(words);
   });
+
+  it.each([
+    ['a release', ready, '\nnpm install @org/vault-lifecycle\n'],
+    ['a prerelease', prerelease, '\nnpm install @org/vault-lifecycle@next\n'],
+  ])("accepts today's pages once they are prepared for %s", (_, release, command) => {
+    const publication = { version: release.manifest.version, repository: release.repository };
+    const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+      .filter(name => name.endsWith('.md'))
+      .map(name => `docs/${name}`);
+    const shipped = Object.fromEntries(
+      ['README.md', 'CHANGELOG.md', 'SECURITY.md', 'examples/README.md', ...pages].map(path => [
+        path,
+        pageForRelease(textOf(path), publication),
+      ]),
+    );
+    expect(problemsOf({ ...release, shipped })).toEqual([]);
+    for (const path of ['README.md', 'docs/install.md', 'examples/README.md'])
+      expect(shipped[path], path).toContain(command);
+    const linked = Object.values(shipped).flatMap(text => text.match(/(?<=\/blob\/main\/)[^)]+/g) ?? []);
+    expect(linked).toEqual(expect.arrayContaining(['docs/package-upgrades.md', 'docs/changelog-0.md']));
+    expect(linked.filter(path => !existsSync(join(root, path)))).toEqual([]);
+  });
+});
+
+it('the kept releases are sorted with each prerelease before its release', () => {
+  const sorted = ['0.9.0', '0.12.0', '1.0.0-rc.2', '1.0.0-rc.10', '1.0.0', '1.1.0-rc.1'];
+  expect(versionsAmong(['stored', ...sorted.toReversed(), 'releases.ts'])).toEqual(sorted);
 });
 
 it('dist-branch.sh commits a build only if it changed, keeps earlier commits, and strips scripts from package.json', async context => {
