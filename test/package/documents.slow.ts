@@ -134,6 +134,7 @@ function stringsOf(node: ts.Node): string[] {
 
 const { files } = JSON.parse(textOf('package.json')) as { files: readonly string[] };
 const isPacked = (file: string): boolean =>
+  !files.includes(`!${file}`) &&
   files.some(entry => new RegExp(`^${entry.replaceAll('.', '\\.').replace('*', '[^/]*')}(?:/|$)`).test(file));
 
 describe('the documents', () => {
@@ -170,7 +171,9 @@ describe('the documents', () => {
 
   it('are all linked from the README', () => {
     const linked = linksOf('README.md').map(({ file }) => file);
-    expect(pages.filter(page => page.startsWith('docs') && !linked.includes(page))).toEqual([]);
+    expect(pages.filter(page => page.startsWith('docs') && isPacked(page) && !linked.includes(page))).toEqual(
+      [],
+    );
   });
 
   it('have every page and heading that the sources name', () => {

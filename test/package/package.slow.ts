@@ -217,9 +217,10 @@ describe('the packed package, installed into an empty project', () => {
     const expected =
       /^(dist\/.+\.(c?js|d\.c?ts)|docs\/(reference\/)?[\w-]+\.md|examples\/(0[\w.-]+|ci-job)(\/[\w-]+)?\.ts|examples\/recipes\/.+|package\.json|(README|CHANGELOG|SECURITY)\.md|LICENSE)$/;
     expect(files.filter(file => !expected.test(file.replaceAll('\\', '/')))).toEqual([]);
+    expect(files.filter(file => /changelog-0|package-upgrades/.test(file))).toEqual([]);
     const guides = files.filter(name => name.startsWith('docs'));
     expect(guides.length).toBeGreaterThan(3);
-    for (const guide of ['README.md', ...guides]) {
+    for (const guide of ['README.md', 'CHANGELOG.md', ...guides]) {
       const links = readFileSync(join(installed, guide), 'utf8').matchAll(/\]\(([^):#]+\.(?:md|ts))/g);
       const missing = [...links].filter(({ 1: to = '' }) => !existsSync(join(installed, dirname(guide), to)));
       // These pages are only for contributors.
