@@ -7,7 +7,7 @@ import type { SubjectNode } from './target.ts';
 export function connector(
   nodes: readonly SubjectNode[],
   transport: Transport,
-  random?: VaultClientOptions['random'],
+  defaults?: Pick<VaultClientOptions, 'clock' | 'random'>,
 ): (options?: Partial<VaultClientOptions>) => VaultClient {
   return (options = {}) => {
     const [first, ...others] = nodes.map(node => node.address);
@@ -15,7 +15,7 @@ export function connector(
       address: first ?? '',
       nodes: others,
       retry: { baseDelayMs: 50 },
-      random,
+      ...defaults,
       ...options,
       transport: watchTransport(options.transport ?? transport),
       onEvent(event) {

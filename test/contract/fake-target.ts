@@ -1,3 +1,4 @@
+import { systemClock } from '../../src/core/clock.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
 import { clientRandom, createFakeCluster, createFakeVault } from '../support/fakes.ts';
@@ -46,7 +47,10 @@ function subjectOf(
   nodes: readonly SubjectNode[],
   fetch: typeof globalThis.fetch,
 ): Subject {
-  const connect = connector(nodes, fake.transport, clientRandom());
+  let nowMs = fake.clock.now();
+  // Clients wait in real time, as on a real server, but begin with the fake's date, which never repeats.
+  const clock = { ...systemClock, nowMs: () => nowMs++ };
+  const connect = connector(nodes, fake.transport, { clock, random: clientRandom() });
   let turn = 0;
   const balanced: Transport = request => {
     const origin = nodes[turn++ % nodes.length]?.address ?? '';

@@ -108,6 +108,7 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     expect(await poll()).toEqual([[2, 3], 3]);
     const predecessor = await copy();
     await root.kv(mount).deleteMetadata('a');
+    await (await sharedCluster()).passTime(1);
     await write(7, 8);
     expect(await poll()).toEqual([[7, 8], 8]);
     expect(await poll(predecessor)).toEqual([[], 8]);

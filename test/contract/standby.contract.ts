@@ -121,9 +121,12 @@ describe('a standby', () => {
       const known = throughStandby.auth.approle(path).readRole(role);
       return await known.then(found => found !== undefined).catch(() => false);
     });
+    const waiting = subject
+      .connect({ token: subject.rootToken, clock: subject.clock })
+      .withNode(standby.address);
     for (const secret_id_num_uses of [0, 1]) {
       await subject.root.auth.approle(path).writeRole(role, { secret_id_num_uses });
-      await rotateSecretId(throughStandby, { role, mount: path, store: () => {} });
+      await rotateSecretId(waiting, { role, mount: path, store: () => {} });
     }
   });
 

@@ -90,6 +90,7 @@ describe('watchSecret', () => {
     await root.kv(mount).undelete('a', [3]);
     expect(await changes()).toEqual([3]);
     await root.kv(mount).deleteMetadata('a');
+    await (await sharedNode()).passTime(1);
     await write(7, 8, 9);
     expect(await changes()).toEqual([7, 8, 9]);
   });
