@@ -70,4 +70,7 @@ jobs:
         with: { node-version: 24 }
       - uses: actions/download-artifact@v5
         with: { name: package }
-      - run: npm publish ./*.tgz --provenance --dry-run=${{ github.event_name != 'push' }}
+      # npm applies that dist-tag by itself, but its log would name `latest`.
+      - run: |
+          tag=$(tar -xzOf ./*.tgz package/package.json | jq -r '.publishConfig.tag // "latest"')
+          npm publish ./*.tgz --tag "$tag" --provenance --dry-run=${{ github.event_name != 'push' }}
