@@ -114,6 +114,7 @@ describe('restoreSnapshot without a cubbyhole marker', () => {
   describe.each([
     ['late response', () => {}],
     ['timeout', () => Promise.reject(new TransportTimeout(1000))],
+    ['reset connection', () => Promise.reject(Object.assign(new Error('read'), { code: 'ECONNRESET' }))],
   ])('takes a %s for the downtime of a restore', (_, end) => {
     it('if the leader has caused it', async () => {
       const report = await restore(() => sleep(systemClock, 1100).then(end));
