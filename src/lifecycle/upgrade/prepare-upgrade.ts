@@ -82,9 +82,7 @@ async function checkCluster(
   // An earlier run may have stopped at a node that has the new version, but cannot become active.
   for (const node of nodes)
     if (isUpgraded(run, node) && isUnsealed(node) && !unfit.has(node.address)) run.finished.add(node.address);
-  const awaitsLeader = !isSealKnown(nodes) && nodes.every(isUnsealed);
-  const isShamir = !checked.oldest.recovery_seal && !awaitsLeader;
-  if (run.finished.size < nodes.length && isShamir && run.plan.shares === undefined)
+  if (run.finished.size < nodes.length && !checked.oldest.recovery_seal && run.plan.shares === undefined)
     throw new InvalidInputError(
       'shares',
       'are required: a node with a Shamir seal is sealed after its restart',
