@@ -104,7 +104,12 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
   async function bootstrapped() {
     const subject = await startWithTeam();
     const warnings = captureWarnings();
-    const vault = subject.connect({ clock: subject.clock });
+    // Node prints a warning on its next tick, so only one from before a request precedes a synchronous `deliver`.
+    let printed = 0;
+    const onEvent = () => {
+      printed = warnings.length;
+    };
+    const vault = subject.connect({ clock: subject.clock, onEvent });
     const stored = new Map<string, { role_id: string; secret_id: string }>();
     const warnedBefore: number[] = [];
     const credentials = (role: string) => stored.get(role) ?? { role_id: '', secret_id: '' };
@@ -114,7 +119,7 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
       policies: { admin: allow('*') },
       appRoles: { approle: { admin: { token_policies: ['admin'] }, app: {} } },
       deliver({ role, role_id, secret_id }) {
-        warnedBefore.push(warnings.length);
+        warnedBefore.push(printed);
         stored.set(role, { role_id, secret_id });
       },
     };

@@ -39,10 +39,11 @@ export async function deliverCredentials(
       if (exists && (await approle.listSecretIdAccessors(role, run.call)).length > 0) continue;
       await ledger.apply({ action: 'create', kind: 'secret-id', name, fields: {} }, () =>
         withSpareToken(run, root, async spare => {
+          // Node prints this on its next tick, so a request has to follow before `deliver`.
+          warnOfNamespacedCredentials(root);
           // This read stops a run that has no spare token because its root token is already revoked.
           const role_id = await approle.readRoleId(role, run.call);
           const secret_id = crypto.randomUUID();
-          warnOfNamespacedCredentials(root);
           await deliver({ mount, role, role_id, secret_id });
           const created = await register(run, approle, role, secret_id).catch(async (error: unknown) => {
             if (spare === undefined || !isVaultError(error, 'PERMISSION_DENIED')) throw error;
