@@ -1,13 +1,20 @@
 /** A server replaces its keys in several writes. If it fails between them, it goes on serving, but may accept no set of shares. */
 import { hasTag, tagError } from '../../core/error-tag.ts';
 import { VaultError } from '../../core/errors.ts';
-import { finishAdvice, type RekeyCall } from './rekey-attempt.ts';
+import { finishAdvice, type RekeyCall, type Scheme } from './rekey-attempt.ts';
 import type { Verification } from './verify-new-shares.ts';
 
 export const noRestartAdvice: string =
-  'Until rehearseShares lists a set as "proven", restart no node, do not seal or step down one, and keep all older backups. If no set works, or nodes seal themselves, the server has stored only part of the new keys: then unseal no node either, and see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
+  'Until rehearseShares lists a set as "proven", restart no node, do not seal or step down one, and keep all older backups. If no set works, or nodes seal themselves, the server has stored only part of the new keys: then unseal no node, whatever an error advises, and see docs/reference/recovery-steps.md#a-rekey-stopped-halfway';
 
 export const partialRekeyAdvice: string = `Keep both sets of shares. ${noRestartAdvice}`;
+
+/** Qualifies a rejection of the new shares: with the new key and the old, higher threshold, enough of them still work. */
+export function describeKeptThreshold(plan: Scheme, threshold: number): string | undefined {
+  return plan.secret_threshold < threshold && plan.secret_shares >= threshold
+    ? ` with the planned threshold. The server may have kept the threshold of ${threshold}, so rehearse all new shares`
+    : undefined;
+}
 
 export function noProvenShares({ where }: RekeyCall, problem: string, cause?: unknown): VaultError {
   const error = new VaultError('NOT_CONVERGED', `${where}: ${problem}. ${partialRekeyAdvice}`, { cause });

@@ -18,7 +18,12 @@ import { checkStoreScheme } from '../stores/store-scheme.ts';
 import { collectAndVerify } from './collect-new-shares.ts';
 import { expectNoMigration } from './expect-no-migration.ts';
 import { oldSharesStillValid, readBack, storeNewShares } from './new-shares.ts';
-import { describeFailedVerification, keepingPending, noProvenShares } from './partial-rekey.ts';
+import {
+  describeFailedVerification,
+  describeKeptThreshold,
+  keepingPending,
+  noProvenShares,
+} from './partial-rekey.ts';
 import { expectNoOtherRekey, RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
@@ -221,7 +226,7 @@ function newSharesRejected({ vault, call }: RekeyRun): SharesRejectedError {
 
 /** Returns the set that the server accepts after a verification without a clear response, and throws if there is none. */
 async function findValidSet(
-  { vault, call }: RekeyRun,
+  { vault, plan, call }: RekeyRun,
   sets: Readonly<Record<RekeyOutcome['valid'], readonly TakenShare[]>>,
   verification: Verification,
 ): Promise<RekeyOutcome['valid']> {
@@ -234,7 +239,7 @@ async function findValidSet(
     if (!areOld && (await areSharesValid(vault, sets.new, { ...testCall, isAddedCheck: wasRejected })))
       return 'new';
     if (await areSharesValid(vault, sets.old, { ...testCall, isAddedCheck: true })) return 'old';
-    const problem = `${describeFailedVerification(failure)}, and the server accepts neither the old nor the new shares`;
+    const problem = `${describeFailedVerification(failure)}, and the server accepts neither the old nor the new shares${describeKeptThreshold(plan, sets.old.length) ?? ''}`;
     throw noProvenShares(call, problem, failure);
   });
 }

@@ -9,7 +9,7 @@ import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { nameOfCopies } from '../stores/store-copies.ts';
 import { hasCurrentShares } from './check-stored-shares.ts';
 import { withoutCheckCode } from './collect-new-shares.ts';
-import { noProvenShares, partialRekeyAdvice } from './partial-rekey.ts';
+import { describeKeptThreshold, noProvenShares, partialRekeyAdvice } from './partial-rekey.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
 import type { RekeyPlan } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
@@ -56,7 +56,11 @@ export async function testOldShares(
         return await judgeStore(vault, plan, store, found.good, call);
       }
     }
-    throw neitherSetIsProven(vault, plan, store, call, { isStoreInvalid, given: old.taken.length });
+    throw neitherSetIsProven(vault, plan, store, call, {
+      isStoreInvalid,
+      given: old.taken.length,
+      threshold,
+    });
   } finally {
     await old.close();
     await attempt.tryToCancel();
@@ -65,12 +69,16 @@ export async function testOldShares(
 
 function neitherSetIsProven(
   vault: VaultClient,
-  { keyStore }: RekeyPlan,
+  plan: RekeyPlan,
   store: StoreEvidence,
   call: RekeyCall,
-  { isStoreInvalid, given }: { readonly isStoreInvalid: boolean; readonly given: number },
+  {
+    isStoreInvalid,
+    given,
+    threshold,
+  }: { readonly isStoreInvalid: boolean; readonly given: number; readonly threshold: number },
 ): VaultError {
-  const storeName = nameOfCopies(keyStore);
+  const storeName = nameOfCopies(plan.keyStore);
   if (!isStoreInvalid) {
     const advice = canRecognizeShares(store) ? 'pass them as "newShares"' : rehearsalAdvice(store);
     return noProvenShares(
@@ -83,14 +91,15 @@ function neitherSetIsProven(
       call,
       `the server rejected the shares in ${storeName}, and "shares" is empty, as after an earlier run has read that source. Run this again with the old shares`,
     );
-  const problem = `neither "shares" nor those in ${storeName} are valid for the cluster. Find the shares of the last rekey or restore`;
+  const problem = `neither "shares" nor those in ${storeName} are valid for the cluster`;
+  const search = '. Find the shares of the last rekey or restore';
   // A mark that shows how the store's rekey ended makes wrong shares the likely cause.
   const { mark } = store;
   if (mark === undefined || (mark.pendingRekey !== undefined && !mark.cancelled))
-    return noProvenShares(call, problem);
+    return noProvenShares(call, `${problem}${describeKeptThreshold(plan, threshold) ?? search}`);
   return new SharesRejectedError(
     vault.nodes[0] as string,
-    `${call.where}: ${problem}. ${partialRekeyAdvice}`,
+    `${call.where}: ${problem}${search}. ${partialRekeyAdvice}`,
   );
 }
 

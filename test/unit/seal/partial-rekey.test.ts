@@ -231,6 +231,21 @@ it('rekeyCluster does not advise takeOver if its token expires after a write has
   expect(message).not.toContain('takeOver');
 });
 
+it.each([
+  ['lowers the threshold', { secret_shares: 3, secret_threshold: 2 }, true],
+  ['keeps the threshold', scheme, false],
+  ['has too few shares for the old threshold', { secret_shares: 2, secret_threshold: 2 }, false],
+])('says whether more of the new shares may work after a failed rekey that %s', async (_, plan, mayWork) => {
+  const { rekey, intercept, loseBothSets } = site();
+  const cut: Handler = (send, request) => loseBothSets().then(() => failWith(500)(send, request));
+  intercept(verify, cut, nth(plan.secret_threshold));
+  for (const run of ['first', 'resumed']) {
+    const { code, message } = await failure(rekey(plan));
+    expect([code, message.includes('kept the threshold of 3')], run).toEqual(['NOT_CONVERGED', mayWork]);
+    expect(message).toContain('unseal no node, whatever an error advises');
+  }
+});
+
 describe('a resumed rekey', () => {
   it.each([
     ['can be read', memoryStore],
