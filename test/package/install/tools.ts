@@ -19,6 +19,7 @@ export type Tool =
   | 'yarn-1'
   | 'yarn'
   | 'typescript'
+  | 'typescript-oldest'
   | 'esbuild'
   | 'vite'
   | 'webpack'
@@ -49,6 +50,7 @@ export const packages: Readonly<Record<Tool, readonly string[]>> = {
   'yarn-1': ['yarn@1.22.22'],
   yarn: ['@yarnpkg/cli-dist@4.18.1'],
   typescript: ['typescript@5.9.3', '@types/node@20.19.43'],
+  'typescript-oldest': ['typescript@5.4.2', '@types/node@20.19.43'],
   esbuild: ['esbuild@0.28.2'],
   vite: ['vite@8.4.2'],
   webpack: ['webpack@5.113.0', 'webpack-cli@7.3.1'],

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../pack.ts';
 import type { Cases } from '../project.ts';
+import type { Tool } from '../tools.ts';
 
 const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   readonly exports: object;
@@ -9,9 +10,14 @@ const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const subpaths = Object.keys(exports).filter(subpath => subpath !== './package.json');
 
 /** Compiles and runs a program that imports these subpaths. Our declarations are checked too: no `skipLibCheck`. */
-function compiled(imported: readonly string[], type: string, options: object): Cases[string] {
+function compiled(
+  imported: readonly string[],
+  type: string,
+  options: object,
+  compiler: Tool = 'typescript',
+): Cases[string] {
   return async project => {
-    await project.install('typescript');
+    await project.install(compiler);
     if ('types' in options) await project.run('rm -r node_modules/@types');
     project.write({
       'package.json': { private: true, type },
@@ -34,6 +40,7 @@ export const types: Cases = {
   'types-commonjs': compiled(subpaths, 'commonjs', { module: 'commonjs' }),
   'types-node16': compiled(subpaths, 'commonjs', { module: 'node16', lib: ['es2022'] }),
   'types-nodenext': compiled(subpaths, 'commonjs', { module: 'nodenext', lib: ['es2022'] }),
+  'types-oldest': compiled(subpaths, 'module', { module: 'nodenext', lib: ['es2022'] }, 'typescript-oldest'),
   'types-browser': compiled(
     subpaths.filter(subpath => !/^\.\/(?:node|testing)\b/.test(subpath)),
     'module',
