@@ -1,6 +1,6 @@
 /**
  * Tests `03-secret-reader.ts` with the fake and vitest: first with the fake's `fetch`, then with MSW for code
- * that takes no `fetch`. `03-test-with-the-fake.node-test.ts` does it with node:test.
+ * that takes no `fetch`. `03-test-with-the-fake.node-test.ts` does it with node:test. In a clone:
  *
  *   npx vitest run --config examples/vitest.config.ts
  */
