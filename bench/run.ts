@@ -1,6 +1,6 @@
 // npm run bench: everything that takes seconds. `npm run bench -- http fake` picks; those in `slow` take minutes
 // and have to be named.
-import { spawnSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
@@ -29,6 +29,8 @@ if (unknown.length > 0) {
   console.error(`no such bench: ${unknown.join(', ')}; there are ${[...quick, ...slow].join(', ')}`);
   process.exit(1);
 }
+// Most benchmarks load `dist/`, which may be missing or outdated.
+execSync('npm run build', { stdio: ['ignore', 'ignore', 'inherit'] });
 let broken = 0;
 for (const name of requested.length > 0 ? requested : quick) {
   console.log(`\n== ${name} (Node ${process.version}, load ${loadavg()[0]?.toFixed(1)})`);
