@@ -69,7 +69,7 @@ export default defineConfig({
             prefix: (term, index, terms) => term.length > 2 || index === terms.length - 1,
             // Guides come first, then functions and examples, then types and the changelog.
             boostDocument: id => {
-              if (/\/reference\/[^/]+\/#|\/changelog#/.test(id)) return 0.3;
+              if (/\/reference\/[^/]+\/#|\/changelog(-0)?#/.test(id)) return 0.3;
               return /\/(reference\/|example)/.test(id) ? 0.6 : 1;
             },
           },
