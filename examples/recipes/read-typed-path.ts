@@ -1,6 +1,6 @@
 /**
- * Reads a KV secret from a path that a user has typed, such as `team/kv//app?version=2` or `secret/data/app`. Call it as
- * `await readSecret(vault, input)`.
+ * Reads a KV secret from a path that a user has typed, such as `team/kv//app?version=2` or
+ * `secret/data/app`. Call it as `await readSecret(vault, input)`.
  */
 import type { VaultClient } from '@org/vault-lifecycle';
 

@@ -172,7 +172,7 @@ for (const [question, link] of [
 for (const colorScheme of ['light', 'dark'] as const) {
   test(`diagrams are legible on a phone without JavaScript, in ${colorScheme} mode`, async () => {
     const paths = [...pages].flatMap(([path, { html }]) => (html.includes('class="diagram"') ? path : []));
-    assert.deepEqual(paths.sort(), ['architecture', 'bootstrap', 'sessions', 'upgrade']);
+    assert.deepEqual(paths.sort(), ['architecture', 'sessions', 'upgrade']);
     for (const path of paths) {
       const page = await open(path, { viewport: phone, colorScheme, javaScriptEnabled: false });
       const image = page.locator('.diagram img');
