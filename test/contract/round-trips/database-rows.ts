@@ -111,7 +111,12 @@ export const databaseRows: readonly RoundTrip[] = [
     needsPostgres: true,
     async create(subject, name) {
       const db = await connect(subject, name);
-      await db.writeStaticRole(name, { db_name: name, username: 'legacy', rotation_period: '1h' });
+      await db
+        .writeStaticRole(name, { db_name: name, username: 'legacy', rotation_period: '1h' })
+        .catch((error: Error) => {
+          // A new mount fills its rotation queue in the background. If that finds the role first, Vault stores it and fails.
+          if (!error.message.endsWith('500 duplicate item')) throw error;
+        });
       await db.writeRole('app', { db_name: name, creation_statements: [createUserSql] });
       const { username } = (await db.credentials('app')).data;
       // A copy needs a user of its own, because it replaces the password.
