@@ -58,6 +58,12 @@ describeOnServers('a restore that no leader can store', flavor => {
     }
 
     const active = await leaderWith('newer');
+    // The leader backs off from a sealed node, so it takes seconds until that node counts towards the quorum again.
+    const appliedOn = async ({ address }: ServerNode) =>
+      Number((await vault.withNode(address).sys.leader()).raft_applied_index);
+    const written = await appliedOn(active);
+    for (const node of servers.nodes)
+      await expect.poll(() => appliedOn(node), polling).toBeGreaterThanOrEqual(written);
     await servers.nodes.find(node => node !== active)!.kill();
     const last = await leaderWith('newer');
     const [first = ''] = (await restoreSnapshot(vault, snapshot)).nextSteps;
