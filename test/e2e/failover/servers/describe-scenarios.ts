@@ -31,7 +31,8 @@ export function describeScenarios(
         // A failed test may leave the cluster in any state.
         context.onTestFailed(dispose);
         if (testbed === undefined) {
-          testbed = await startServerTestbed(flavor, { withLinks });
+          // The links carry raft's heartbeats too. With `quick`, half a second of delay in this process deposes the leader.
+          testbed = await startServerTestbed(flavor, { withLinks, timing: withLinks ? 'product' : 'quick' });
           credentials = await provision(testbed, schedule.ttlMs);
         }
         showLogsIfThisTestFails(testbed.cluster, 20);
