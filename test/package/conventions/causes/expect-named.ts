@@ -1,5 +1,6 @@
 import { assert, expect } from 'vitest';
 import { isVaultError } from '../../../../src/index.ts';
+import { failedMoveAdvice } from '../../../../src/seal/migration/next-steps.ts';
 import type { Cause } from './causes.ts';
 
 /** Thrown by a row whose procedure returns its failures in a report. */
@@ -11,7 +12,9 @@ const wrongAdvice =
 
 export function expectText(text: string, { named }: Cause, what: string): void {
   expect.soft(named.test(text), `${what} must name the cause: ${text}`).toBe(true);
-  expect.soft(wrongAdvice.exec(text)?.[0], `${what} must not blame something else: ${text}`).toBeUndefined();
+  // Whatever stopped a migration, only the servers' logs show whether the keys have moved. That advice blames nothing.
+  const blamed = wrongAdvice.exec(text.replace(failedMoveAdvice, ''))?.[0];
+  expect.soft(blamed, `${what} must not blame something else: ${text}`).toBeUndefined();
 }
 
 /** The message must name the cause, and the failed request must be the error itself or among its causes. */
