@@ -60,6 +60,7 @@ async function play(
   { keys, rootToken: token }: InitializedCluster,
   steps: Step[],
   addresses: readonly string[] = cluster.nodes.map(node => node.address),
+  pauseMs = 0,
 ): Promise<string> {
   const random = seededRandom(`${seed} ${cluster.caPem === undefined}`);
   const events: string[] = [];
@@ -74,6 +75,10 @@ async function play(
   let seals = 0;
   // A node must be seen unsealed, and its connection must have outlasted one interval.
   await delay(2.5 * intervalMs);
+  if (pauseMs > 0) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+    await delay(intervalMs);
+  }
   while (steps.length > 0) {
     const [{ action, role }] = steps.splice(random.int(steps.length), 1) as [Step];
     const [waitMs, which] = [random.int(intervalMs), random.int(2)];
@@ -154,7 +159,10 @@ describeOnServers('keepUnsealed', flavor => {
         'tcp',
         config => config.replaceAll(/^ *(?:option|default-server|server node[23]) .*\n/gm, ''),
       );
-      await play(cluster, await initAndUnseal(cluster), stepsOf(4, 1, alone), [proxy.address]);
+      // Here only the close shows a restart, and one just as a poll is due could be an idle timeout. A pause of this
+      // process shows that connections survive longer.
+      const pauseMs = 2 * intervalMs;
+      await play(cluster, await initAndUnseal(cluster), stepsOf(4, 1, alone), [proxy.address], pauseMs);
     },
   );
 });
