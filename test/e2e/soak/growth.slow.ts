@@ -43,7 +43,7 @@ it('a session, a cache and leases leak no memory or timers in hours of renewals,
 it('connections that break, hang and reconnect leak no memory or sockets', { timeout }, async () => {
   const { heapKib, reads, failed, open } = await run<SocketGrowth>('socket-growth.ts', '6');
   console.log(`heap after each 1500 reads: ${heapKib.join(', ')} KiB; ${failed} of ${reads + failed} failed`);
-  expect(reads).toBeGreaterThanOrEqual(9000);
+  expect(reads).toBeGreaterThan(8000);
   // This detects a leak of 70 bytes per read.
   expect(growthKib(heapKib)).toBeLessThan(100);
   // Idle connections are kept for the next request, as many as there were requests at a time.

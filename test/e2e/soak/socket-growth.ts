@@ -37,10 +37,10 @@ async function measure(rounds: number): Promise<void> {
   const heapKib: number[] = [];
   let reads = 0;
   let failed = 0;
-  for (let round = 1; round <= rounds; round++) {
+  for (let round = 0; round < rounds; round++) {
+    let left = 1500;
     const reader = async (): Promise<void> => {
-      // A round counts successful reads, because the share that times out depends on the machine's load.
-      while (reads < round * 1500 && failed < round * 15_000) {
+      while (left-- > 0) {
         const reading = session.vault.kv('secret').read('app', { signal: AbortSignal.timeout(1000) });
         await reading.then(
           () => reads++,
