@@ -8,6 +8,7 @@ import { findLeader, restoreSnapshot } from '../../../src/lifecycle/index.ts';
 import { initAndUnseal, type ServerNode, startCluster, unsealWith } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
+import { untilCaughtUp } from './cut-requests/plain-node.ts';
 
 const polling = { timeout: 60_000, interval: 250 };
 
@@ -59,11 +60,7 @@ describeOnServers('a restore that no leader can store', flavor => {
 
     const active = await leaderWith('newer');
     // The leader backs off from a sealed node, so it takes seconds until that node counts towards the quorum again.
-    const appliedOn = async ({ address }: ServerNode) =>
-      Number((await vault.withNode(address).sys.leader()).raft_applied_index);
-    const written = await appliedOn(active);
-    for (const node of servers.nodes)
-      await expect.poll(() => appliedOn(node), polling).toBeGreaterThanOrEqual(written);
+    for (const node of servers.nodes) await untilCaughtUp(node, active);
     await servers.nodes.find(node => node !== active)!.kill();
     const last = await leaderWith('newer');
     const [first = ''] = (await restoreSnapshot(vault, snapshot)).nextSteps;
