@@ -46,7 +46,7 @@ export async function expectHealthy(
     .withToken(token);
   const untilFollowing = async (): Promise<ServerNode> => {
     await waitUntil(
-      'the members are healthy voters',
+      'the members are healthy voters, and commit a write',
       async () => {
         const state = await vault.raft.autopilot.state();
         expect(state?.voters.toSorted()).toEqual(nodes.map(node => node.id));
@@ -54,11 +54,12 @@ export async function expectHealthy(
           200,
           ...nodes.slice(1).map(() => 429),
         ]);
+        // A leader that is about to lose its lease still looks healthy, as after a restart of the only other voter.
+        await vault.write('cubbyhole/healthy', { isHealthy: true });
         return state?.healthy;
       },
       { everyMs: 250, timeoutMs: 45_000 },
     );
-    await vault.write('cubbyhole/healthy', { isHealthy: true });
     const leader = await cluster.leader();
     for (const node of nodes) {
       await untilCaughtUp(node, leader);
