@@ -35,10 +35,7 @@ type OrSecret<Value, Name, Path> =
         : Value
     : Value;
 
-/**
- * The fields of a request in which each credential may be a `Secret`, or `never` if it has none. The table of
- * operations keeps `string`, because programs read its types.
- */
+/** The fields of a request in which each credential may be a `Secret`, or `never` if it has none. */
 export type WithSecrets<Fields, Path> = [keyof Fields & CredentialName<Path>] extends [never]
   ? never
   : { [Name in keyof Fields]: OrSecret<Fields[Name], Name, Path> };

@@ -1,3 +1,4 @@
+import { rejectExtra } from '../core/options/read-options.ts';
 import { type Caller, callerOf, redactedPathOf } from './caller.ts';
 import { type AuditLogEntry, checkEntries, checkEntry, type Entries } from './entry.ts';
 import {
@@ -45,6 +46,7 @@ export interface PathReader {
  * ```
  */
 export async function whoRead(entries: Entries, path: string): Promise<readonly PathReader[]> {
+  rejectExtra('whoRead', arguments[2]);
   checkEntries(entries);
   const covers = pathFilter('path', path);
   const rows = new Map<string, PathReader>();

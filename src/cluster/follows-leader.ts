@@ -35,7 +35,7 @@ export async function findStalledStandbys(
   const read = (addresses: readonly string[]): Promise<readonly NodeResult<Leader>[]> =>
     queryNodes(
       addresses.map(address => waits.vault.withNode(address).withToken(undefined)),
-      (node, call) => node.sys.leader(addedCheck(call, 'follows')),
+      (node, call) => node.sys.leader(addedCheck(call)),
       { signal: waits.call.signal, nodeTimeoutMs: 5000 },
     );
   const moved = new Set<string>();

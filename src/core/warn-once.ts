@@ -13,7 +13,7 @@ const maxInGroup = 20;
 /**
  * Emits a process warning, unless this process has emitted one with the same key.
  *
- * @param kind - Each kind has its own limit, so that a shared options object cannot crowd out a server's warnings.
+ * @param kind - Each kind has its own limit, so that a program's mistakes cannot crowd out a server's warnings.
  * @param group - What the warnings have in common that differ only in a name. The key must begin with it.
  */
 export function warnOnce(

@@ -1,4 +1,4 @@
-/** Prints a warning that has no report or listener to go to. Programs capture it by replacing `console.warn`. */
+/** Prints a warning that has no report or listener to go to. */
 export function printWarning(message: string): void {
   console.warn(message);
 }

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '../core/clock.ts';
 import { notify } from '../core/notify.ts';
+import type { Untimed } from '../core/untimed.ts';
 import type { Call, HttpEvent } from './request/call.ts';
 import type { HeadersFunction } from './request/dynamic-headers.ts';
 import type { RetryOptions } from './retry/backoff.ts';
@@ -31,6 +32,6 @@ export interface Context {
 }
 
 /** Reports an event to the client's listener, if it has one. */
-export function emit({ onEvent, clock }: PipelineOptions, event: HttpEvent): void {
+export function emit({ onEvent, clock }: PipelineOptions, event: Untimed<HttpEvent>): void {
   if (onEvent !== undefined) notify(onEvent, { ...event, at: new Date(clock.nowMs()) });
 }

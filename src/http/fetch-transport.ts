@@ -1,5 +1,6 @@
 import { toNodeStream } from '#platform';
 import { InvalidInputError } from '../core/errors.ts';
+import { rejectExtra } from '../core/options/read-options.ts';
 import { pulledStream, streamWithTimeout } from './pulled-stream.ts';
 import { RequestTimer } from './request-timer.ts';
 import { RedirectRefusedError } from './routing/redirects.ts';
@@ -15,6 +16,7 @@ import { type Transport, type TransportResponse, TransportTooLarge } from './tra
  * ```
  */
 export function fetchTransport(fetch: typeof globalThis.fetch = globalThis.fetch): Transport {
+  rejectExtra('fetchTransport', arguments[1]);
   return async request => {
     const { method, origin, path, headers, body, signal } = request;
     if (origin.startsWith('unix:')) {

@@ -33,10 +33,15 @@ export async function nodesFromSrv(
   } = {},
 ): Promise<readonly string[]> {
   rejectKeyMaterial('name', name, 'pass the name of an SRV record');
-  const { scheme = 'https', resolve = resolveSrv } = readOptions('nodesFromSrv', options, {
-    scheme: 'value',
-    resolve: 'callback',
-  });
+  const { scheme = 'https', resolve = resolveSrv } = readOptions(
+    'nodesFromSrv',
+    options,
+    {
+      scheme: 'value',
+      resolve: 'callback',
+    },
+    arguments[2],
+  );
   let records: readonly SrvRecord[];
   try {
     records = await resolve(name);

@@ -62,7 +62,7 @@ export function leastPolicy(
   const choosesCallers = (options?.role ?? options?.policy) !== undefined;
   if (!Array.isArray(input) || !(isEntry(input[0]) || choosesCallers)) {
     // Needs have no callers to choose from.
-    readOptions<object>('leastPolicy', options, {});
+    readOptions<object>('leastPolicy', options, {}, arguments[2]);
     return writePolicy(input as Needs);
   }
   const used = new UsedAccess(options);

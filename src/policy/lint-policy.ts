@@ -62,7 +62,7 @@ const rules: readonly LintRule[] = [
 export function lintPolicy(text: string, options: LintOptions = {}): readonly PolicyFinding[] {
   const policy = parsePolicy(text);
   const { blocks } = policy;
-  const { product, mounts } = readOptions('lintPolicy', options, lintOptions);
+  const { product, mounts } = readOptions('lintPolicy', options, lintOptions, arguments[2]);
   if (product !== undefined && product !== 'openbao' && product !== 'vault')
     throw new InvalidInputError('product', 'must be "openbao" or "vault"');
   const context: LintContext = { product, grants: new Grants(blocks), mounts: readMounts(mounts) };

@@ -1,5 +1,6 @@
 import type { Duration } from '../core/duration.ts';
 import type { Envelope } from '../core/envelope.ts';
+import type { Secret } from '../core/secret.ts';
 
 export interface RaftJoinRequest {
   /** Base URL of any unsealed member, for example `https://node1:8200`. */
@@ -7,7 +8,7 @@ export interface RaftJoinRequest {
   /** PEM strings. */
   readonly leader_ca_cert?: string | undefined;
   readonly leader_client_cert?: string | undefined;
-  readonly leader_client_key?: string | undefined;
+  readonly leader_client_key?: string | Secret | undefined;
   readonly leader_tls_servername?: string | undefined;
   /**
    * Retries in the background; the response is then `joined: false`. Send it only once: each request starts

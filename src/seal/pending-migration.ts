@@ -47,7 +47,7 @@ export async function confirmSeal(
 ): Promise<NodeSeal | undefined> {
   if (seal?.storedType === undefined) return seal;
   const isPending = (_: VaultClient, call: CallOptions): Promise<boolean> =>
-    hasPendingMigration(node, addedCheck(call, 'migration'));
+    hasPendingMigration(node, addedCheck(call));
   return { ...seal, migration: (await optionalRequest(node, isPending, signal)) !== false };
 }
 
@@ -58,8 +58,7 @@ export async function checkSeal(
 ): Promise<NodeSeal | undefined> {
   const { response, error } = await queryCheck(
     node,
-    (_, call) =>
-      node.sys.sealStatus(addedCheck({ ...call, timeoutMs }, 'migration')).catch(undefinedIf(isUnreachable)),
+    (_, call) => node.sys.sealStatus(addedCheck({ ...call, timeoutMs })).catch(undefinedIf(isUnreachable)),
     signal,
   );
   return response ?? sealFromError(error);

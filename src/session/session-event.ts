@@ -1,4 +1,5 @@
 import type { VaultErrorCode } from '../core/errors.ts';
+import type { Untimed } from '../core/untimed.ts';
 import type { PendingApproval } from '../http/errors/approval-pending.ts';
 import type { LoginReason } from '../renewal/state.ts';
 
@@ -72,8 +73,6 @@ export type SessionEvent =
   /** The wall clock jumped ahead: the machine was suspended, or its time was set. */
   | { readonly type: 'clock-jumped'; readonly at: Date; readonly byMs: number }
   | { readonly type: 'closed'; readonly at: Date };
-
-type Untimed<Event> = Event extends unknown ? Omit<Event, 'at'> : never;
 
 /** An event without the time, which `SessionReport` adds. */
 export type UntimedSessionEvent = Untimed<SessionEvent>;

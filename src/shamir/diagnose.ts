@@ -1,3 +1,4 @@
+import { rejectExtra } from '../core/options/read-options.ts';
 import { examineShares } from './examine-shares.ts';
 import type { Diagnosis } from './verdict.ts';
 
@@ -25,5 +26,6 @@ import type { Diagnosis } from './verdict.ts';
  * ```
  */
 export function diagnose(shares: readonly Uint8Array[], scheme: { readonly threshold: number }): Diagnosis {
+  rejectExtra('diagnose', arguments[2]);
   return examineShares('diagnose', shares, scheme).verdict;
 }

@@ -1,3 +1,4 @@
+import { rejectExtra } from '../core/options/read-options.ts';
 import { coordinateOf, examineShares } from './examine-shares.ts';
 import { interpolate } from './interpolate.ts';
 import type { Recovery } from './verdict.ts';
@@ -20,6 +21,7 @@ import type { Recovery } from './verdict.ts';
  * ```
  */
 export function recover(shares: readonly Uint8Array[], scheme: { readonly threshold: number }): Recovery {
+  rejectExtra('recover', arguments[2]);
   const { rows, threshold, verdict } = examineShares('recover', shares, scheme);
   if (verdict.status === 'undecided') return verdict;
   const known = verdict.good.slice(0, threshold).map(index => rows[index]!);

@@ -31,7 +31,7 @@ export function reissue(
 ): Uint8Array {
   const threshold = checkInteger('threshold', scheme?.threshold, { min: 2, max: 255 });
   const x = checkInteger('x', scheme.x, { min: 1, max: 255 });
-  readOptions('reissue', scheme, reissueOptions);
+  readOptions('reissue', scheme, reissueOptions, arguments[2]);
   const rows = checkShares(shares, threshold);
   const xs = distinctCoordinates(rows);
   requireConsistent(rows, xs, threshold);

@@ -1,5 +1,6 @@
 import type { Duration } from '../core/duration.ts';
 import type { Envelope } from '../core/envelope.ts';
+import type { Secret } from '../core/secret.ts';
 
 /** How many new key shares to create, and how many of them are needed to unseal. */
 export interface RekeyRequest {
@@ -41,7 +42,7 @@ export interface RekeyStatus {
 
 export interface KeyPartRequest {
   /** A key share, hex or base64. */
-  readonly key: string;
+  readonly key: string | Secret;
   /** The nonce of the attempt. */
   readonly nonce: string;
 }
@@ -97,7 +98,7 @@ export interface GenerateRootRequest {
    * A one-time password with the length in `otp_length`. If you pass neither it nor `pgp_key`, the server
    * generates one.
    */
-  readonly otp?: string | undefined;
+  readonly otp?: string | Secret | undefined;
   /** A binary public key in base64. */
   readonly pgp_key?: string | undefined;
 }

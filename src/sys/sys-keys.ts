@@ -1,4 +1,5 @@
 import { type ClientOrSession, clientOf } from '../core/client-of.ts';
+import { rejectExtra } from '../core/options/read-options.ts';
 import type { Requester } from '../routes.ts';
 import { GenerateRootApi } from './generate-root.ts';
 import { RekeyApi } from './rekey.ts';
@@ -30,6 +31,7 @@ export interface SysKeys {
  * ```
  */
 export function sysKeys(source: ClientOrSession<Requester>): SysKeys {
+  rejectExtra('sysKeys', arguments[1]);
   const vault = clientOf(source);
   return {
     rekey: new RekeyApi(vault, '/sys/rekey'),

@@ -1,4 +1,5 @@
 import type { Duration } from '../../core/duration.ts';
+import type { Secret } from '../../core/secret.ts';
 
 /**
  * The settings with which the server connects to a database. Fields that are not listed here go to the
@@ -12,10 +13,10 @@ export interface DatabaseConnectionInput {
    * The connection URL. Use the templates `{{username}}` and `{{password}}`, or the password cannot be
    * rotated.
    */
-  readonly connection_url?: string;
-  readonly username?: string;
+  readonly connection_url?: string | Secret;
+  readonly username?: string | Secret;
   /** The password of the connection's user. Keep it secret. */
-  readonly password?: string;
+  readonly password?: string | Secret;
   /** The roles that may use this connection; `*` is a wildcard. Default: none. */
   readonly allowed_roles?: readonly string[];
   /** Whether the server connects before it stores the settings. Default true. */

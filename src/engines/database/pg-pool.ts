@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from '../../core/clock.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { type Callback, clientWithLogin, type PgClient, type PgClientClass } from './pg-client.ts';
 import { type CheckoutPool, PoolCheckout } from './pool-checkout.ts';
 import { PoolLogins } from './pool-logins.ts';
@@ -52,6 +53,7 @@ export function pgPool<Config extends object | undefined, Pool extends object>(
   credentials: PoolInput,
   config?: NoInfer<Config>,
 ): Pool {
+  rejectExtra('pgPool', arguments[3]);
   return createPgPool(systemClock, Pool, credentials, config);
 }
 

@@ -21,7 +21,7 @@ export interface GroupAliasRequest extends AliasName {
 }
 
 export interface EntityAliasRequest extends GroupAliasRequest {
-  readonly custom_metadata?: Labels | undefined;
+  readonly custom_metadata?: Labels | null | undefined;
   /** Vault 2 only: the id of the account at its `issuer`. Neither can be changed later. */
   readonly external_id?: string | undefined;
   /** Vault 2 only. */
@@ -49,8 +49,8 @@ export interface IdentityAlias extends IdentityRecord, GroupAliasRequest {
 
 export interface IdentityRequest {
   /** Policies that are added to those of its tokens, including existing tokens. */
-  readonly policies?: readonly string[] | undefined;
-  readonly metadata?: Labels | undefined;
+  readonly policies?: readonly string[] | null | undefined;
+  readonly metadata?: Labels | null | undefined;
 }
 
 export interface EntityRequest extends IdentityRequest {
@@ -72,8 +72,8 @@ export interface Entity extends IdentityRecord {
 export interface GroupRequest extends IdentityRequest {
   /** An `external` group gets its members from an auth method, through its alias. Default `internal`. */
   readonly type?: 'internal' | 'external' | undefined;
-  readonly member_entity_ids?: readonly string[] | undefined;
-  readonly member_group_ids?: readonly string[] | undefined;
+  readonly member_entity_ids?: readonly string[] | null | undefined;
+  readonly member_group_ids?: readonly string[] | null | undefined;
 }
 
 export interface Group extends IdentityRecord {

@@ -1,11 +1,9 @@
 import { amendError } from '../../core/amend-error.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { isVaultError, type VaultError } from '../../core/errors.ts';
-import { propertiesOf } from '../../core/properties-of.ts';
 import type { ResponseError } from '../errors/error-from-response.ts';
 import { isGatewayFailure, isUnmocked } from '../errors/intermediary.ts';
 import { isBlocked } from '../ignore-failure.ts';
-import { transportErrorCode } from '../transport.ts';
 
 export type ListResponse = Envelope<{ readonly keys?: readonly string[]; readonly key_info?: object } | null>;
 
@@ -67,21 +65,15 @@ export async function paginate(
   try {
     if (!support.isLimited) return withoutOurWarning(await read({ ...start, limit: limit ?? -1 }));
   } catch (error) {
-    if (!mayRejectPaging(error) && !isDeclinedByTransport(error)) throw error;
+    if (!mayRejectPaging(error)) throw error;
     rejection = error;
   }
-  const first = await read(start).catch((error: unknown) => {
-    // The client has added this request, so if the transport declines it, the rejection of the first is the result.
-    throw rejection !== undefined && isDeclinedByTransport(error) ? rejection : error;
-  });
+  const first = await read(start);
   if (rejection !== undefined && isUnmocked(rejection)) return first;
   if (sorted && rejection?.code === 'PERMISSION_DENIED') support.isLimited = true;
-  // A transport that has let a paging parameter through does not block it, so its later failure is an outage.
-  const isBlockedByTransport = isDeclinedByTransport(rejection);
   const readIfAllowed: ReadIfAllowed = query =>
     read(query).catch((error: unknown): undefined => {
-      const isRejected = mayRejectPaging(error) || (isBlockedByTransport && isDeclinedByTransport(error));
-      if (!isRejected && !isEmptyList(error)) throw error;
+      if (!mayRejectPaging(error) && !isEmptyList(error)) throw error;
     });
   const completeList = first?.wrap_info
     ? undefined
@@ -153,17 +145,6 @@ function mayRejectPaging(error: unknown): error is VaultError {
   if (error.code === 'INVALID_REQUEST' && errors.length === 0) return true;
   // A server's own rejection is final, and a second request would take another use of the token.
   return hasServerEncoding === false && warnings.length === 0;
-}
-
-/**
- * Returns whether the transport itself has thrown, which is a reason to try the list without its added parameters. A
- * failure of the network has a code, or is the `TypeError` of `fetch`, and has used up the caller's retries.
- */
-function isDeclinedByTransport(error: unknown): error is VaultError {
-  if (!isVaultError(error)) return false;
-  const isPlainError =
-    transportErrorCode(error.cause) === undefined && propertiesOf(error.cause).name === 'Error';
-  return isUnmocked(error) || (error.code === 'NETWORK' && isPlainError);
 }
 
 /** Servers report an empty list as a 404 without a message. Every other 404 gives a reason. */

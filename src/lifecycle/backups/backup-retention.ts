@@ -1,5 +1,6 @@
 import { checkInteger } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { type BackupManifest, newestFirst } from './backup-manifest.ts';
 import { type BackupSeries, groupBySeries } from './backup-sources.ts';
@@ -59,6 +60,7 @@ export function chooseBackups(
   manifests: readonly BackupManifest[],
   retention: BackupRetention,
 ): RetentionChoice {
+  rejectExtra('chooseBackups', arguments[2]);
   checkRetention(retention);
   if (typeof manifests?.[Symbol.iterator] !== 'function')
     throw new InvalidInputError('manifests', 'must be an array, such as (await listBackups(store)).backups');

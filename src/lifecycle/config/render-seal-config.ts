@@ -45,7 +45,7 @@ const pairs = [
  * ```
  */
 export function renderSealConfig(seal: SealConfig, options: SealConfigOptions = {}): string {
-  const { disabled } = readOptions('renderSealConfig', options, sealConfigOptions);
+  const { disabled } = readOptions('renderSealConfig', options, sealConfigOptions, arguments[2]);
   return sealBlock('seal', seal, disabled === true);
 }
 

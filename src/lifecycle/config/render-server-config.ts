@@ -1,5 +1,6 @@
 import { type Duration, durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import {
   checkChoice,
   checkKeys,
@@ -59,6 +60,7 @@ const settings: readonly (keyof ServerConfig)[] = [
  * ```
  */
 export function renderServerConfig(config: ServerConfig): string {
+  rejectExtra('renderServerConfig', arguments[1]);
   checkKeys('config', config, settings);
   checkKeys('tls', config.tls, ['certFile', 'keyFile', 'caFile', 'minVersion']);
   const product = checkChoice('product', config.product, ['openbao', 'vault']);

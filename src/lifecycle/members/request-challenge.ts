@@ -1,7 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { isLeaderUnavailable } from '../../cluster/find-leader.ts';
 import { isVaultError } from '../../core/errors.ts';
-import type { WithSecrets } from '../../core/secret.ts';
 import { sleep } from '../../core/wait.ts';
 import { isBlocked } from '../../http/ignore-failure.ts';
 import type { RaftJoinRequest } from '../../raft/routes.ts';
@@ -17,7 +16,7 @@ const retryJoinMs = 3000;
  */
 export async function requestChallenge(
   { vault }: ClusterNode,
-  request: WithSecrets<RaftJoinRequest, 'leader_client_key'>,
+  request: RaftJoinRequest,
   onFailure: (error: unknown) => void,
   signal: AbortSignal | undefined,
 ): Promise<void> {

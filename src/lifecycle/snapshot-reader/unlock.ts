@@ -2,7 +2,7 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { problem } from '../../raft/archive/problem.ts';
 import { sameChecksums } from '../../raft/archive/sha256sums.ts';
 import { SnapshotInvalidError } from '../../raft/archive/verdict.ts';
-import type { CeremonyListener } from '../../seal/ceremony-event.ts';
+import type { CeremonyReporter } from '../../seal/ceremony-event.ts';
 import { describeSeal, type KeyMark } from '../../seal/key-generation/key-mark.ts';
 import { keyGenerationOfRecords } from '../../seal/key-generation/key-records.ts';
 import { hasRootKeyShares } from '../../seal/key-generation/root-key-shares.ts';
@@ -28,7 +28,7 @@ export interface UnlockInput {
    */
   readonly isSealAFunction?: boolean;
   readonly signal: AbortSignal | undefined;
-  readonly onEvent: CeremonyListener;
+  readonly onEvent: CeremonyReporter;
 }
 
 export interface Unlocked {

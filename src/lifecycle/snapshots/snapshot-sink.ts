@@ -2,6 +2,7 @@ import { checkMethods } from '../../core/check-methods.ts';
 import { InvalidInputError, VaultError } from '../../core/errors.ts';
 import { isError } from '../../core/is-error.ts';
 import { formOf } from '../../core/options/form.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
 
 /** The properties of a snapshot that was fully verified. */
@@ -68,6 +69,7 @@ export interface SnapshotWriting {
 export function streamSink(
   open: WritableStream<Uint8Array> | (() => WritableStream<Uint8Array>),
 ): SnapshotSink {
+  rejectExtra('streamSink', arguments[1]);
   if (typeof open !== 'function') checkStream(open);
   let used = false;
   return {

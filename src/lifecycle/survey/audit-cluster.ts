@@ -42,7 +42,7 @@ import { printableLines, severities, Verdict } from './verdict.ts';
  */
 export function auditCluster(survey: ClusterSurvey, options: AuditOptions = {}): readonly Finding[] {
   checkSurvey('survey', survey);
-  const own = readOptions('auditCluster', options, auditOptions);
+  const own = readOptions('auditCluster', options, auditOptions, arguments[2]);
   const checks = allChecks();
   const limits = checkAuditOptions(
     own,

@@ -55,7 +55,7 @@ export function formatPrometheus(
   status: WatchStatus | AuditAlertStatus,
   options: PrometheusOptions = {},
 ): string {
-  const { labels = {} } = readOptions('formatPrometheus', options, prometheusOptions);
+  const { labels = {} } = readOptions('formatPrometheus', options, prometheusOptions, arguments[2]);
   for (const [name, value] of Object.entries(labels)) {
     const where = `labels[${JSON.stringify(name)}]`;
     if (!/^[a-z]\w*$/i.test(name))

@@ -1,5 +1,6 @@
 import { checkNumber } from '../../core/check-number.ts';
 import { VaultError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { type BackupStore, checkStoredName, isStoredName } from '../../lifecycle/backups/backup-store.ts';
 import { expectRequestError } from '../../lifecycle/backups/store-errors.ts';
 import { heartbeatTimeoutMs } from '../files/partial-file.ts';
@@ -33,6 +34,7 @@ import { sweepUploads } from './sweep-uploads.ts';
  * ```
  */
 export function backupBucket(options: BackupBucketOptions): BackupStore {
+  rejectExtra('backupBucket', arguments[1]);
   checkBucketOptions(options);
   const client = new BucketClient(options);
   const objects = new BucketObjects(client, options.lock !== undefined);

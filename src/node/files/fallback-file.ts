@@ -1,5 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { redactPath } from './redact-path.ts';
 import { readSettledFile } from './settled-file.ts';
 
@@ -24,6 +25,7 @@ const maxBytes = 1_048_576;
 export function fallbackFile<Data extends object = Readonly<Record<string, unknown>>>(
   path: string,
 ): () => Promise<Data> {
+  rejectExtra('fallbackFile', arguments[1]);
   if (typeof path !== 'string' || path === '') {
     throw new InvalidInputError('path', 'must name the file of the fallback');
   }

@@ -51,7 +51,7 @@ export async function spool(
   source: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
   options: SpoolOptions = {},
 ): Promise<Spooled> {
-  const { folder = tmpdir(), signal } = readOptions('spool', options, spoolOptions);
+  const { folder = tmpdir(), signal } = readOptions('spool', options, spoolOptions, arguments[2]);
   if (typeof source !== 'object' || source === null || !(Symbol.asyncIterator in source)) {
     throw new InvalidInputError('source', 'must be a stream of bytes');
   }

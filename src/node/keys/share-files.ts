@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../../lifecycle/index.ts';
 import { decodeText } from '../files/decode-text.ts';
@@ -26,6 +27,7 @@ const maxBytes = 1 << 14;
  * ```
  */
 export async function* shareFiles(paths: Iterable<string>): AsyncGenerator<HeldShare, void, undefined> {
+  rejectExtra('shareFiles', arguments[1]);
   if (typeof paths === 'string') throw new InvalidInputError('paths', 'must be an array of file names');
   for (const path of paths) {
     const bytes = await readSmallFile(path, redactPath(path), maxBytes);

@@ -1,5 +1,6 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { appRole } from '../../session/methods/approle-method.ts';
 import type { AuthMethod } from '../../session/methods/auth-method.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
@@ -23,6 +24,7 @@ import { envCredential } from './env-credential.ts';
  * @throws {@link InvalidInputError} if both a value and its file are set.
  */
 export function appRoleFromEnv(environment: Environment = process.env): AuthMethod {
+  rejectExtra('appRoleFromEnv', arguments[1]);
   const sourceOf = (
     name: string,
     fromFile: (path: string) => CredentialSource,

@@ -21,7 +21,11 @@ export type { CredentialFileOptions };
  * ```
  */
 export function secretIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('secret_id', path, readOptions('secretIdFile', options, credentialFileOptions));
+  return watchedCredential(
+    'secret_id',
+    path,
+    readOptions('secretIdFile', options, credentialFileOptions, arguments[2]),
+  );
 }
 
 /**
@@ -40,7 +44,7 @@ export function tokenFile(
   path: string | undefined = readSetting(process.env, 'TOKEN_PATH')?.value,
   options: CredentialFileOptions = {},
 ): CredentialSource {
-  const own = readOptions('tokenFile', options, credentialFileOptions);
+  const own = readOptions('tokenFile', options, credentialFileOptions, arguments[2]);
   return path === undefined ? homeTokenFile(own) : watchedCredential('token', path, own);
 }
 
@@ -54,7 +58,7 @@ export function tokenFile(
  * ```
  */
 export function jwtFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('jwt', path, readOptions('jwtFile', options, credentialFileOptions));
+  return watchedCredential('jwt', path, readOptions('jwtFile', options, credentialFileOptions, arguments[2]));
 }
 
 /**
@@ -74,7 +78,7 @@ export function serviceAccountToken(
   return watchedCredential(
     'service account token',
     path,
-    readOptions('serviceAccountToken', options, credentialFileOptions),
+    readOptions('serviceAccountToken', options, credentialFileOptions, arguments[2]),
   );
 }
 
@@ -89,7 +93,11 @@ export function serviceAccountToken(
  * ```
  */
 export function passwordFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('password', path, readOptions('passwordFile', options, credentialFileOptions));
+  return watchedCredential(
+    'password',
+    path,
+    readOptions('passwordFile', options, credentialFileOptions, arguments[2]),
+  );
 }
 
 /**
@@ -101,5 +109,9 @@ export function passwordFile(path: string, options: CredentialFileOptions = {}):
  * ```
  */
 export function roleIdFile(path: string, options: CredentialFileOptions = {}): CredentialSource {
-  return watchedCredential('role_id', path, readOptions('roleIdFile', options, credentialFileOptions));
+  return watchedCredential(
+    'role_id',
+    path,
+    readOptions('roleIdFile', options, credentialFileOptions, arguments[2]),
+  );
 }

@@ -1,5 +1,6 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import type { CredentialSource } from '../../session/methods/credential-source.ts';
 import type { Environment } from '../environment/environment.ts';
 
@@ -14,6 +15,7 @@ import type { Environment } from '../environment/environment.ts';
  * ```
  */
 export function envCredential(name: string, environment: Environment = process.env): CredentialSource {
+  rejectExtra('envCredential', arguments[2]);
   if (typeof name !== 'string' || !/^[A-Za-z_]\w*$/.test(name)) {
     throw new InvalidInputError('name', 'must be the name of an environment variable, not its value');
   }

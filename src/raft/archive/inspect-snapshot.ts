@@ -98,7 +98,7 @@ export async function inspectSnapshot(
   source: ByteSource,
   options: InspectSnapshotOptions = {},
 ): Promise<SnapshotInspection> {
-  const own = readOptions('inspectSnapshot', options, inspectOptions);
+  const own = readOptions('inspectSnapshot', options, inspectOptions, arguments[2]);
   const { depth = 2, filter = '', maxPrefixes = 10_000 } = own;
   checkInteger('depth', depth, { min: 0 });
   const counts = new Map<string, Counter>();

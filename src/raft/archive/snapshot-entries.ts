@@ -43,7 +43,7 @@ export async function* snapshotEntries(
   source: ByteSource,
   options: SnapshotEntriesOptions = {},
 ): AsyncGenerator<SnapshotEntry, GoodSnapshot, undefined> {
-  const own = readOptions('snapshotEntries', options, entriesOptions);
+  const own = readOptions('snapshotEntries', options, entriesOptions, arguments[2]);
   const { signal, onProgress, prefix = '', maxValueBytes = 64 << 20 } = own;
   let ready: SnapshotEntry[] = [];
   const state = stateReader({

@@ -30,7 +30,7 @@ export interface VerifyingTransform {
  * ```
  */
 export function verifyThrough(options: SnapshotReadOptions = {}): VerifyingTransform {
-  const verifier = archiveReader(readOptions('verifyThrough', options, verifierOptions));
+  const verifier = archiveReader(readOptions('verifyThrough', options, verifierOptions, arguments[1]));
   let settle: { resolve(good: GoodSnapshot): void; reject(error: unknown): void };
   const verified = new Promise<GoodSnapshot>((resolve, reject) => {
     settle = { resolve, reject };

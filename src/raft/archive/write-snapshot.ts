@@ -1,7 +1,7 @@
 import { toHex } from '../../core/bytes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { readOptions } from '../../core/options/read-options.ts';
+import { readOptions, rejectExtra } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import { type GzipCompression, gzipChunks } from './gzip-writer.ts';
 import { checkSeal, encryptChecksums } from './sealed-checksums.ts';
@@ -69,6 +69,7 @@ const compressionOf: Readonly<Record<SnapshotFlavor, GzipCompression>> = {
  * ```
  */
 export function writeSnapshot(options: WriteSnapshotOptions): ReadableStream<Uint8Array> {
+  rejectExtra('writeSnapshot', arguments[1]);
   return writeArchive(options);
 }
 

@@ -13,7 +13,7 @@ const nodeTimeoutMs = 3000;
 
 /** Returns whether the client has a token without a login, and several nodes of a raft cluster. */
 export function canCheckMembers(vault: VaultClient, nodes: readonly NodeState[]): boolean {
-  const hasToken = sessionOf<Session>(vault)?.health().ready ?? vault.usesToken('') !== undefined;
+  const hasToken = sessionOf<Session>(vault)?.health().ready ?? vault.hasFixedToken;
   return hasToken && nodes.length > 1 && nodes.find(({ active }) => active)?.status?.storage_type === 'raft';
 }
 

@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { queryNodes } from '../../cluster/query-nodes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { notify } from '../../core/notify.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
 import { ceremonyCall, explainExpiredToken } from '../ceremony.ts';
@@ -53,6 +54,7 @@ export async function generateRootToken(
   shares: ShareSource,
   options: GenerateRootOptions = {},
 ): Promise<Secret> {
+  rejectExtra('generateRootToken', arguments[3]);
   const vault = clientOf(source);
   const call = ceremonyCall(vault, where, options, generateRootOptions);
   const { signal, onEvent } = call;

@@ -1,5 +1,6 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import type { RekeyStatus } from '../../sys/key-routes.ts';
 import { ceremonyCall, ceremonyOptions } from '../ceremony.ts';
 import type { CeremonyListener } from '../ceremony-event.ts';
@@ -76,6 +77,7 @@ export async function rehearseShares(
   shares: ShareSource,
   options: RehearseOptions = {},
 ): Promise<Rehearsal> {
+  rejectExtra('rehearseShares', arguments[3]);
   const vault = clientOf(source);
   const call = ceremonyCall(vault, 'rehearseShares', options, ceremonyOptions);
   const state = (): string =>

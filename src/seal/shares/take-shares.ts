@@ -1,5 +1,5 @@
 import { notify } from '../../core/notify.ts';
-import type { CeremonyListener } from '../ceremony-event.ts';
+import type { CeremonyReporter } from '../ceremony-event.ts';
 import type { SharesWanted } from './prompter.ts';
 import { ShareIntake } from './share-intake.ts';
 import type { ShareSource } from './share-source.ts';
@@ -11,7 +11,7 @@ export function openIntake(
   call: {
     readonly where: string;
     readonly signal?: AbortSignal | undefined;
-    readonly onEvent?: CeremonyListener | undefined;
+    readonly onEvent?: CeremonyReporter | undefined;
   },
   set: SharesWanted['set'] = 'current',
 ): ShareIntake {
@@ -35,7 +35,7 @@ export function openIntake(
 export async function takeShares(
   intake: ShareIntake,
   needed: number,
-  onEvent: CeremonyListener | undefined,
+  onEvent: CeremonyReporter | undefined,
   required: number = needed,
 ): Promise<void> {
   while (intake.taken.length < needed) {

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { combine } from '../../shamir/combine.ts';
-import type { CeremonyListener } from '../ceremony-event.ts';
+import type { CeremonyReporter } from '../ceremony-event.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { describeKeyGeneration, type KeyMark } from '../key-generation/key-mark.ts';
 import type { TakenShare } from './check-share.ts';
@@ -15,7 +15,7 @@ interface GivenShares {
   readonly option: string;
   readonly where: string;
   readonly signal: AbortSignal | undefined;
-  readonly onEvent?: CeremonyListener;
+  readonly onEvent?: CeremonyReporter;
 }
 
 /** Tries combinations of shares until `attempt` returns a result for the combined key. */

@@ -63,7 +63,7 @@ export function keyStores(
 ): KeyStore {
   if (!Array.isArray(given as unknown))
     throw new InvalidInputError('stores', 'must be an array of key stores');
-  const own = readOptions('keyStores', options, keyStoresOptions);
+  const own = readOptions('keyStores', options, keyStoresOptions, arguments[2]);
   const { atLeast = given.length, timeoutMs = 30_000, onProblem, clock = systemClock } = own;
   // `instanceof Promise` would fail under Jest, where the promises of Node's modules come from another realm.
   const stores = given.map((store, at) =>

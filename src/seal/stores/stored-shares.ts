@@ -1,5 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../shares/share-source.ts';
 import { checkKeyStore, type KeyStore } from './key-store.ts';
@@ -18,6 +19,7 @@ import { nameOfCopies } from './store-copies.ts';
  * ```
  */
 export async function* storedShares(store: KeyStore): AsyncGenerator<HeldShare, void, undefined> {
+  rejectExtra('storedShares', arguments[1]);
   checkKeyStore('store', store);
   const stored = await store.load();
   const shares = stored?.keys?.length ? stored.keys : (stored?.recovery_keys ?? []);

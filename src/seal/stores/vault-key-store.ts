@@ -1,6 +1,7 @@
 import type { VaultClient } from '../../client.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import { InvalidInputError, isVaultError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { pollUntil } from '../../core/poll.ts';
 import { isBlocked } from '../../http/ignore-failure.ts';
 import { parseMark } from '../key-generation/key-mark.ts';
@@ -43,6 +44,7 @@ interface Content {
  * ```
  */
 export function vaultKeyStore(source: ClientOrSession<VaultClient>, mount: string, path: string): KeyStore {
+  rejectExtra('vaultKeyStore', arguments[3]);
   const vault = clientOf(source);
   const kv = vault.kv(mount);
   if (typeof mount !== 'string' || typeof path !== 'string')

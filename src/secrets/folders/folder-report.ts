@@ -10,7 +10,7 @@ export interface FolderReport {
    * What to check, if anything: copies that expire at another time or lack metadata, or a source without
    * secrets.
    */
-  readonly nextSteps?: readonly string[] | undefined;
+  readonly nextSteps: readonly string[];
 }
 
 export interface LeftSecret {
@@ -36,7 +36,7 @@ export class FolderIncompleteError extends VaultError implements FolderReport {
   override readonly name: string = 'FolderIncompleteError';
   readonly done: readonly string[];
   readonly skipped: readonly string[];
-  readonly nextSteps?: readonly string[] | undefined;
+  readonly nextSteps: readonly string[];
   readonly left: readonly LeftSecret[];
 
   constructor(where: string, { done, skipped, nextSteps }: FolderReport, left: readonly LeftSecret[]) {

@@ -1,6 +1,7 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import type { TokenInfo } from '../../auth/routes.ts';
 import { isVaultError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import type { Secret } from '../../core/secret.ts';
 import { isInvalidTokenError } from '../../renewal/classify-failure.ts';
 import { type AuthMethod, alreadyRejectedError } from './auth-method.ts';
@@ -23,6 +24,7 @@ import { type Credential, normalizeCredential } from './credential-source.ts';
  * ```
  */
 export function tokenMethod(token: Credential): AuthMethod {
+  rejectExtra('tokenMethod', arguments[1]);
   const source = normalizeCredential('token', token);
   let rejected: Secret | undefined;
   let last: Secret | undefined;

@@ -11,7 +11,7 @@ import { mountConfig } from './mount-config.ts';
 import { pathsOf } from './mount-paths.ts';
 import { revokeIssued } from './revoke-issued.ts';
 
-interface MountInput {
+interface MountRequest {
   readonly type?: string;
   readonly plugin_name?: string;
   readonly description?: string;
@@ -26,7 +26,7 @@ export function enableMount(
   call: Pick<Call, 'core'>,
   kind: Mount['class'],
   path: string,
-  input: MountInput,
+  input: MountRequest,
 ): LogicalResponse | undefined {
   const core = coreOf(call);
   const { facts, mounts } = core;
@@ -90,7 +90,7 @@ export function enableMount(
 }
 
 /** The old way to name a type: `type: "plugin"`, and the name beside it. */
-function pluginName({ plugin_name, config }: MountInput): string {
+function pluginName({ plugin_name, config }: MountRequest): string {
   const name = config?.['plugin_name'] || plugin_name;
   if (!name) throw errorResponse('plugin_name must be provided for plugin backend');
   return String(name);
