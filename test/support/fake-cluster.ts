@@ -1,13 +1,13 @@
 import { VaultClient, type VaultClientOptions } from '../../src/client.ts';
 import type { Clock } from '../../src/core/clock.ts';
 import type { ClusterNode } from '../../src/lifecycle/index.ts';
-import type { FakeCluster, FakeClusterOptions, FakeFlavor, Flavor } from '../../src/testing/index.ts';
+import type { FakeCluster, FakeClusterOptions } from '../../src/testing/index.ts';
 import { clientRandom, createFakeCluster } from './fakes.ts';
 import { movingClock } from './moving-clock.ts';
 
 /** A fake cluster and its clients, which use the fake's transport and `clock` unless `options` has others. */
-export interface EmptyCluster<F extends FakeFlavor = Flavor> {
-  readonly fake: FakeCluster<Flavor | F>;
+export interface EmptyCluster {
+  readonly fake: FakeCluster;
   /** Waiting on this clock advances the fake's time, and takes no real time. */
   readonly clock: Clock;
   /** Returns a node with a client that knows only its address, and has no token. */
@@ -16,7 +16,7 @@ export interface EmptyCluster<F extends FakeFlavor = Flavor> {
   allNodes(options?: Partial<VaultClientOptions>): ClusterNode[];
 }
 
-export interface UnsealedCluster<F extends FakeFlavor = Flavor> extends EmptyCluster<F> {
+export interface UnsealedCluster extends EmptyCluster {
   /** The root token. */
   readonly token: string;
   readonly shares: readonly string[];
@@ -27,9 +27,7 @@ export interface UnsealedCluster<F extends FakeFlavor = Flavor> extends EmptyClu
 }
 
 /** Creates uninitialized nodes, by default three of OpenBao. */
-export function emptyCluster<F extends FakeFlavor = Flavor>(
-  fakeOptions: FakeClusterOptions<F> = {},
-): EmptyCluster<F> {
+export function emptyCluster(fakeOptions: FakeClusterOptions = {}): EmptyCluster {
   const fake = createFakeCluster(fakeOptions);
   const clock = movingClock(fake);
   const random = clientRandom();
@@ -47,10 +45,10 @@ export function emptyCluster<F extends FakeFlavor = Flavor>(
 }
 
 /** Creates a running cluster that node1 leads, by default with a threshold of 3 of 5 shares. */
-export function unsealedCluster<F extends FakeFlavor = Flavor>(
-  fakeOptions?: FakeClusterOptions<F>,
+export function unsealedCluster(
+  fakeOptions?: FakeClusterOptions,
   scheme?: { readonly shares?: number; readonly threshold?: number },
-): UnsealedCluster<F> {
+): UnsealedCluster {
   const cluster = emptyCluster(fakeOptions);
   const { rootToken: token, keys: shares } = cluster.fake.initAndUnseal(scheme);
   const nodes = cluster.fake.nodes.slice(1).map(({ url }) => url);

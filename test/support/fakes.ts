@@ -11,15 +11,17 @@ const startMs = Date.UTC(2026, 0, 1);
 
 export const realTime = (): number => Date.now();
 
-function withDefaults<Options extends testing.FakeOptions<testing.FakeFlavor>>(options?: Options): Options {
+function withDefaults<Options extends testing.FakeOptions>(options?: Options): Options {
   return { ...options, seed: options?.seed ?? nextSeed(), now: options?.now ?? (() => startMs) } as Options;
 }
 
-export const createFakeVault = ((options?: testing.FakeVaultOptions) =>
-  testing.createFakeVault(withDefaults(options))) as typeof testing.createFakeVault;
+export function createFakeVault(options?: testing.FakeVaultOptions): testing.FakeVault {
+  return testing.createFakeVault(withDefaults(options));
+}
 
-export const createFakeCluster = ((options?: testing.FakeClusterOptions) =>
-  testing.createFakeCluster(withDefaults(options))) as typeof testing.createFakeCluster;
+export function createFakeCluster(options?: testing.FakeClusterOptions): testing.FakeCluster {
+  return testing.createFakeCluster(withDefaults(options));
+}
 
 /** A seeded source for the `random` option of a client. */
 export function clientRandom(): Random {

@@ -1,12 +1,7 @@
 import type { Duration } from '../../src/core/duration.ts';
 import type { TransportRequest } from '../../src/http/transport.ts';
-import { appRole, type OpenedSession, openSession, VaultClient } from '../../src/index.ts';
-import {
-  type IssuedLease,
-  type LeaseEvent,
-  LeaseSet,
-  type LeaseSetOptions,
-} from '../../src/secrets/index.ts';
+import { appRole, openSession, type Session, VaultClient } from '../../src/index.ts';
+import { type Lease, type LeaseEvent, LeaseSet, type LeaseSetOptions } from '../../src/secrets/index.ts';
 import type { FakeVault } from '../../src/testing/index.ts';
 import { PausingClock } from '../model/credentials/pausing-clock.ts';
 import { createFakeVault } from './fakes.ts';
@@ -22,9 +17,9 @@ export interface LeasedUser {
   readonly clock: PausingClock;
   readonly server: { issued: number; latencyMs: number; isDown: boolean; denies: boolean };
   readonly users: Set<string>;
-  readonly session: OpenedSession;
+  readonly session: Session;
   readonly leases: LeaseSet;
-  readonly user: IssuedLease<{ username: string; password: string }>;
+  readonly user: Lease<{ username: string; password: string }>;
   readonly events: LeaseEvent[];
   rotate(): Promise<void>;
   timed<Value>(work: Promise<Value>): Promise<[Value | string, number]>;

@@ -1,8 +1,8 @@
 import type { Clock } from '../../src/core/clock.ts';
-import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
+import type { Fake } from '../../src/testing/index.ts';
 
 /** A clock whose timers advance the fake's time. Use it only for delays, because a timeout on it fires at once. */
-export function movingClock(fake: Fake<FakeFlavor>): Clock {
+export function movingClock(fake: Fake): Clock {
   return {
     monotonicMs: () => fake.clock.now(),
     nowMs: () => fake.clock.now(),
