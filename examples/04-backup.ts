@@ -61,7 +61,7 @@ try {
     console.log(`saved and verified: ${snapshot}, ${bytes} bytes, raft index ${index}, from ${leader}`);
     break;
   }
-  await backups.stop();
+  await backups.close();
   console.log(`in the folder: ${readdirSync(folder).join(', ')}`);
 
   const { manifest, nextSteps } = await findGoodBackup(store);

@@ -178,7 +178,7 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
   );
   log(`   valid: the ${report.valid} shares; ${report.detail}`);
   if (report.valid === 'new') printSheets(join(folder, 'second'));
-  for (const step of report.nextSteps ?? []) log(`   next: ${step}`);
+  for (const step of report.nextSteps) log(`   next: ${step}`);
 
   log('4. A root token for one job');
   await withRootToken(
