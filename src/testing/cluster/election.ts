@@ -16,7 +16,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     return;
   }
   const standing = candidates.filter(node => node.state.sitsOutUntilMs <= atMs);
-  const chosen = standing[world.random.int(standing.length)];
+  const chosen = standing[world.sideRandom.elections.int(standing.length)];
   // A server that lost leadership because of a read-only disk crashes when it stands for election.
   const ends = standing.find(
     ({ id, state }) => state.knows === undefined && world.faults.brokenDisk(id) === 'read-only',
@@ -42,7 +42,7 @@ export function elect(world: World, group: RaftGroup, atMs: number, forced?: str
     return;
   }
   if (forced === undefined && candidates.length > 1 && world.buggifies('split-vote')) {
-    state.electionAtMs = atMs + 1 + world.random.int(Math.max(world.timing.electionMs, 1));
+    state.electionAtMs = atMs + 1 + world.sideRandom.elections.int(Math.max(world.timing.electionMs, 1));
     return;
   }
   state.activeId = winner.id;
@@ -84,8 +84,8 @@ export function loseLog(world: World, active: FakeNode): void {
 }
 
 /** The time at which a follower that has lost its leader stands for election. */
-function electionTimeMs({ timing, random }: World, atMs: number): number {
-  return atMs + timing.heartbeatMs + random.int(Math.max(timing.electionMs, 1));
+function electionTimeMs({ timing, sideRandom }: World, atMs: number): number {
+  return atMs + timing.heartbeatMs + sideRandom.elections.int(Math.max(timing.electionMs, 1));
 }
 
 /**
@@ -102,7 +102,7 @@ export function startActive(world: World, group: RaftGroup, activeId: string, at
     if (peer.downSinceMs !== undefined) peer.downSinceMs = atMs;
     if (peer.id === activeId) peer.reportsMs = atMs;
     else if (peer.downSinceMs !== undefined) peer.reportsMs = Number.POSITIVE_INFINITY;
-    else peer.reportsMs = atMs + reportMs + world.random.int(Math.max(reportSpreadMs, 1));
+    else peer.reportsMs = atMs + reportMs + world.sideRandom.elections.int(Math.max(reportSpreadMs, 1));
   }
 }
 

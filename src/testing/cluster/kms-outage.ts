@@ -7,7 +7,7 @@ export const kmsError = 'the KMS is unavailable';
 
 /** Sends a request to the KMS of a node's data, if it has one, and returns whether that fails. */
 export function kmsFails(node: FakeNode): boolean {
-  return kmsKeyOfData(node) !== undefined && node.world.faults.kmsFails?.() === true;
+  return kmsKeyOfData(node) !== undefined && node.world.faults.kmsFails();
 }
 
 /** Throws if the node cannot decrypt the stored recovery key, with which it compares recovery shares. */

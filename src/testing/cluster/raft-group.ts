@@ -65,10 +65,7 @@ export interface GroupState {
   leaseEndsMs: number | undefined;
   /** Servers that joined as non-voters. The cluster remembers them after they are removed. */
   permanentNonVoters: string[];
-  /**
-   * It appears in snapshots, but is kept out of the store, because seeded IDs depend on the store's number of
-   * records and writes.
-   */
+  /** Snapshots have it as a record, but the store does not hold it. */
   raftTlsKey: StoredRaftTlsKey | undefined;
   /** A restore that was accepted and not applied yet. */
   restore:

@@ -8,7 +8,7 @@ export const raftTlsRecord = 'core/raft/tls';
 
 export const raftTlsPeriodSeconds = 86_400;
 
-/** The ID is derived, because drawing one would shift the seeded IDs. */
+/** The ID is derived, because the daily rotation depends on timing and must not draw from the main random stream. */
 export function newRaftTlsKey(group: RaftGroup, key: Omit<StoredRaftTlsKey, 'id'>): StoredRaftTlsKey {
   return { ...key, id: `raft-${group.cluster().id}-${group.index()}-${key.createdSeconds}` };
 }

@@ -67,7 +67,8 @@ function reconsider(world: World, group: RaftGroup, atMs: number): void {
 
 function electionDelay(world: World, group: RaftGroup): number {
   const { activationMs, heartbeatMs, electionMs } = world.timing;
-  return group.voters().length === 1 ? activationMs : heartbeatMs + world.random.int(Math.max(electionMs, 1));
+  if (group.voters().length === 1) return activationMs;
+  return heartbeatMs + world.sideRandom.elections.int(Math.max(electionMs, 1));
 }
 
 /** Records which peers the active node can reach. */

@@ -5,10 +5,7 @@ import type { JsonObject } from '../wire/json.ts';
 /** A version that has been active. */
 export type Installed = { readonly version: string; readonly date: string; readonly atMs: number };
 
-/**
- * The history is stored inside the cluster's record, because seeded IDs after a snapshot depend on the number of
- * records.
- */
+/** The history is a field of the cluster's record. */
 const key = 'core/cluster/local/info';
 
 /** The versions that have been active on this data, oldest first. */

@@ -4,8 +4,8 @@ interface Lease {
 }
 
 /**
- * Finds the leases of a token's batch children. It is kept in memory, because seeded IDs after a snapshot depend on the
- * number of stored entries. The storage decides whether a lease still exists.
+ * Finds the leases of a token's batch children. It is built from the stored leases, so snapshots need not hold it. The
+ * storage decides whether a lease still exists.
  */
 export class BatchLeaseIndex {
   readonly #stored: () => readonly Lease[];

@@ -30,10 +30,7 @@ type Entry = readonly [name: string, value: Uint8Array];
 /** Stored values never change, so the next snapshot can use their records again. */
 const written = new WeakMap<Metadata, { readonly place: string; readonly entry: Entry }>();
 
-/**
- * A KV v2 engine as servers store it. Its salt and key are derived from `uuid`, so that the seeded IDs do not
- * shift.
- */
+/** A KV v2 engine as servers store it. Its salt and key are derived from `uuid`, so that they need not be stored. */
 export function* kv2Records(storage: Storage, uuid: string): Generator<Entry> {
   const key = createHash('sha256').update(uuid).digest();
   yield ['salt', Buffer.from(uuid)];

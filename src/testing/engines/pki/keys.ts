@@ -4,7 +4,7 @@ import type { Storage } from '../../storage/storage.ts';
 import { listPageWithInfo } from '../list-page.ts';
 import { findIssuer } from './issuers.ts';
 
-/** PEM parsers skip this line. A record of its own would shift the seeded IDs, which depend on the number of records. */
+/** Marks the default key, also in stored snapshots. PEM parsers skip this line. */
 const defaultLabel = 'default\n';
 
 /** The first key of a mount becomes its default. */

@@ -5,14 +5,13 @@ import { Scheduler } from '../../../../src/testing/cluster/scheduler.ts';
 import type { FakeNode } from '../../../../src/testing/cluster/world.ts';
 import { defaultTiming, type World } from '../../../../src/testing/cluster/world.ts';
 import { Life } from '../../../../src/testing/controls/disposal.ts';
-import { EarlyDraws } from '../../../../src/testing/controls/early-draws.ts';
 import { FakeClock } from '../../../../src/testing/controls/fake-clock.ts';
 import { Faults } from '../../../../src/testing/controls/faults.ts';
-import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
+import { seededRandom, sideStreams } from '../../../../src/testing/controls/seeded-random.ts';
 import { engineCatalog } from '../../../../src/testing/dispatch/engine-catalog.ts';
 import { serveLogical } from '../../../../src/testing/dispatch/serve-request.ts';
 import { lazyParts } from '../../../../src/testing/endpoint/lazy-module.ts';
-import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
+import { type FakeFlavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 import type { WireResponse } from '../../../../src/testing/wire/message.ts';
 
 // The engines are loaded up front, so that `TestServer` can serve synchronously.
@@ -25,7 +24,7 @@ export class TestServer {
   readonly node: FakeNode;
   readonly rootToken: string;
 
-  constructor(flavor: Flavor) {
+  constructor(flavor: FakeFlavor) {
     const nodes: FakeNode[] = [];
     const groups: RaftGroup[] = [];
     const random = seededRandom(flavor);
@@ -33,7 +32,7 @@ export class TestServer {
       facts: factsOf(flavor),
       clock: this.clock,
       random,
-      earlyDraws: new EarlyDraws(random, seededRandom('spare')),
+      sideRandom: sideStreams(flavor),
       scheduler: new Scheduler(this.clock, { run() {}, nextMs: () => 0, isObserved: () => false }),
       timing: defaultTiming,
       storageType: 'inmem',
