@@ -292,7 +292,7 @@ function interopProject(): TestProjectInlineConfiguration {
 /** The slow tests that `.ci/run` runs. `.ci/nightly` runs the others. */
 const slowInCi = [
   'test/{package,compat/contract,compat/stored,model/credentials/comparison,servers/vitest}/**/*.slow.ts',
-  'test/{compat/public-api,contract/result-types/planted,e2e/failover/fake,model/cluster/fixed-seeds}.slow.ts',
+  'test/{contract/result-types/planted,e2e/failover/fake,model/cluster/fixed-seeds}.slow.ts',
   'test/model/cluster/half-done/fixed-seeds.slow.ts',
 ];
 

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { keptPath, root } from './releases.ts';
+import { keptPath, lastRelease, root } from './releases.ts';
 
 export const commitOf = (release: string): string => readFileSync(keptPath(release, 'commit'), 'utf8').trim();
 
@@ -12,7 +12,7 @@ export function extract(commit: string, pathspecs: readonly string[], folder: st
   execFileSync('tar', ['-xf', '-'], { cwd: folder, input });
 }
 
-/** Writes `examples/` of a release into a folder, without the configuration that only works inside this repository. */
-export function extractExamples(release: string, folder: string): void {
-  extract(commitOf(release), ['examples', ':!*vitest.config.ts'], folder);
+/** Writes `examples/` of the last release into a folder, without the configuration that only works in this repository. */
+export function extractReleasedExamples(folder: string): void {
+  extract(commitOf(lastRelease), ['examples', ':!*vitest.config.ts'], folder);
 }

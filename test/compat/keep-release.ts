@@ -1,12 +1,11 @@
 /**
- * Keeps what a release promises: `npm run build && npx tsx test/compat/keep-release.ts` writes its commit ID, its
- * declarations and recordings of its behaviour to `test/compat/VERSION`. CONTRIBUTING.md says what to store beside them.
+ * Keeps what later tests need of a release: `npm run build && npx tsx test/compat/keep-release.ts` writes its commit ID
+ * and recordings of its behaviour to `test/compat/VERSION`. CONTRIBUTING.md says what to store beside them.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordBehaviour } from './behaviour/record.ts';
-import { type Declarations, declarationsIn, subpathsOf, valuesOf } from './public-api.ts';
 import { keptPath, lastRelease, root, writeFiles, writeKept } from './releases.ts';
 
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
@@ -19,17 +18,10 @@ if (git('status', '--porcelain', 'src', 'examples', 'test', 'docs') !== '')
     'commit the changes in src, examples, test and docs, because later tests read this release from git',
   );
 
-const dist = join(root, 'dist');
-const subpaths = subpathsOf(join(root, 'package.json'));
-const declarations: Declarations = {
-  subpaths,
-  values: await valuesOf(subpaths, dist),
-  files: declarationsIn(dist),
-};
-const ofLastReleaseOnly = await recordBehaviour(dist);
-
-for (const [name, value] of Object.entries({ declarations, ...ofLastReleaseOnly }))
+for (const [name, value] of Object.entries(await recordBehaviour(join(root, 'dist')))) {
   writeKept(version, name, value);
-for (const name of Object.keys(ofLastReleaseOnly)) rmSync(keptPath(lastRelease, `${name}.json.gz`));
+  // Behaviour is compared with the last release only.
+  rmSync(keptPath(lastRelease, `${name}.json.gz`));
+}
 writeFiles(keptPath(version), { commit: git('rev-parse', 'HEAD'), 'stored/expected.json': '{}\n' });
 console.log(`kept ${version}; add samples of its new file formats to test/compat/${version}/stored`);

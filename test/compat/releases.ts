@@ -35,3 +35,15 @@ export function writeFiles(folder: string, files: Files): void {
     writeFileSync(join(folder, path), text);
   }
 }
+
+/** Returns the declaration file of each subpath of a package, relative to its `dist/`. */
+export function subpathsOf(packageJson: string): Readonly<Record<string, string>> {
+  const { exports } = JSON.parse(readFileSync(packageJson, 'utf8')) as {
+    exports: Record<string, { types?: string }>;
+  };
+  return Object.fromEntries(
+    Object.entries(exports).flatMap(([subpath, { types }]) =>
+      types === undefined ? [] : [[subpath, types.replace('./dist/', '')]],
+    ),
+  );
+}

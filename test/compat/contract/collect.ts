@@ -5,8 +5,7 @@ import { join, posix } from 'node:path';
 import { buildSync } from 'esbuild';
 import ts from 'typescript';
 import { commitOf, extract } from '../git-history.ts';
-import { subpathsOf } from '../public-api.ts';
-import type { Files } from '../releases.ts';
+import { type Files, subpathsOf } from '../releases.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 

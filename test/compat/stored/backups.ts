@@ -125,7 +125,7 @@ testSamples('leases', 'the lease for backups passes on with the next fence', asy
       if (event.type === 'saved') saved = { fence: event.manifest.fence, afterMs: clock.now() - startedMs };
   })();
   for (let second = 0; second < 200 && saved === undefined; second++) await passSecond();
-  const stopping = schedule.stop();
+  const stopping = schedule.close();
   for (let second = 0; second < 50; second++) await passSecond();
   await stopping;
 

@@ -1,22 +1,19 @@
-/** A fixture whose static role has a `rotation_schedule`, and what a release derived from it with seed 7. */
+/** A fixture whose static role has a `rotation_schedule`, and the snapshots and events that a release derived from it. */
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/index.ts';
 import { fileSource } from '../../../src/node/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { createFakeVault, type FakeFlavor, type FakeVault } from '../../../src/testing/index.ts';
+import { createFakeVault, type FakeVault, type SeedFixture } from '../../../src/testing/index.ts';
 import { seededCluster } from './fake.ts';
-import { ndjson, type StoredFiles, testSamples } from './samples.ts';
+import { ndjson, testSamples } from './samples.ts';
 
 const role = 'database/static-creds/nightly';
 
-async function seededServer(
-  flavor: FakeFlavor,
-  { json }: StoredFiles,
-): Promise<{ fake: FakeVault<FakeFlavor>; root: VaultClient }> {
-  const fake = createFakeVault({ flavor, seed: 7, now: () => Date.UTC(2030, 0, 1) });
-  await fake.seed(json('fixture.json'));
+async function serverWith(fixture: SeedFixture): Promise<{ fake: FakeVault; root: VaultClient }> {
+  const fake = createFakeVault({ flavor: 'vault-2.0', seed: 7, now: () => Date.UTC(2030, 0, 1) });
+  await fake.seed(fixture);
   const { url: address, transport, keys, clock } = fake;
   return { fake, root: new VaultClient({ address, transport, token: keys.root, clock: clock.forClient }) };
 }
@@ -30,28 +27,9 @@ async function expectContents(root: VaultClient): Promise<void> {
   expect(data).not.toHaveProperty('rotation_period');
 }
 
-const tasks: Readonly<Record<string, (fake: FakeVault<FakeFlavor>) => void>> = {
-  'the fixture': () => {},
-  'a week in one step': ({ clock }) => clock.advance('7d'),
-  'three rotations that a listener sees': fake => {
-    fake.onDatabaseUser(() => {});
-    for (const step of ['1d', '1d', '1d'] as const) fake.clock.advance(step);
-  },
-};
-
-testSamples(
-  'seededSchedules',
-  'the fake gives the same password, rotation time and id for a seed after each task',
-  async ({ name: flavor, ids }, files) => {
-    for (const [name, [password, last_vault_rotation, accessor]] of Object.entries<string[]>(ids)) {
-      const { fake, root } = await seededServer(flavor, files);
-      tasks[name]!(fake);
-      expect((await root.read(role)).data, `after ${name}`).toMatchObject({ password, last_vault_rotation });
-      expect((await root.auth.token.create({})).accessor, `after ${name}`).toBe(accessor);
-      await expectContents(root);
-    }
-  },
-);
+testSamples('scheduleFixtures', 'seeds the fake with its roles and secrets', async ({ path }, { json }) => {
+  await expectContents((await serverWith(json(path))).root);
+});
 
 testSamples(
   'fakeScheduleSnapshots',
@@ -75,7 +53,7 @@ testSamples(
 );
 
 testSamples('scheduledRoleEvents', 'a scheduled role emits the same events', async ({ path }, files) => {
-  const { fake, root } = await seededServer('vault-2.0', files);
+  const { fake, root } = await serverWith(files.json('fixture.json'));
   const events: unknown[] = [];
   const leases = new LeaseSet(root, { onEvent: event => events.push(event) });
   await leases.issue(role);

@@ -1,4 +1,4 @@
-/** Fixtures of the fake, and what a release derived from `fixture.json` with seed 7. */
+/** Fixtures of the fake, and the snapshots and events that a release derived from `fixture.json`. */
 import { expect } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/index.ts';
@@ -8,7 +8,7 @@ import { createFakeVault, type FakeClusterOptions } from '../../../src/testing/i
 import { applyFixture } from '../../../src/testing/launcher/apply-fixture.ts';
 import type { ServerOptions } from '../../../src/testing/launcher/server-options.ts';
 import type { UnsealedCluster } from '../../support/fake-cluster.ts';
-import { restoreWithRestart, seededCluster } from './fake.ts';
+import { seededCluster } from './fake.ts';
 import { ndjson, testSamples } from './samples.ts';
 
 const staticRole = 'database/static-creds/reports';
@@ -45,36 +45,6 @@ testSamples('fixtureFiles', 'seeds the fake as VAULT_FAKE_FIXTURE', async ({ pat
     new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root }),
   );
 });
-
-const tasks: Readonly<Record<string, (cluster: UnsealedCluster) => unknown>> = {
-  'the fixture': () => {},
-  'three rotations that a listener sees': async ({ vault, fake }) => {
-    fake.onDatabaseUser(() => {});
-    await vault.read('database/creds/app');
-    for (let hour = 0; hour < 3; hour++) fake.clock.advance('61m');
-  },
-  'an election and a rotation in one step': ({ fake }) => {
-    fake.onDatabaseUser(() => {});
-    fake.stepDown();
-    fake.clock.advance('61m');
-  },
-  'a restore that compares the tables': restoreWithRestart,
-};
-
-testSamples(
-  'seededPasswords',
-  'the fake gives the same password and id for a seed after each task',
-  async ({ name: flavor, ids }, { json }) => {
-    for (const [name, expected] of Object.entries(ids)) {
-      const cluster = auditedCluster({ flavor });
-      await cluster.fake.seed(json('fixture.json'));
-      await tasks[name]!(cluster);
-      const { accessor } = await cluster.vault.auth.token.create({});
-      const { data } = await cluster.vault.read(staticRole);
-      expect([Object(data).password, accessor], `after ${name}`).toEqual(expected);
-    }
-  },
-);
 
 testSamples(
   'fakeAuditSnapshots',

@@ -47,16 +47,13 @@ export async function startService(
   const cached = secretCache(session).kv('secret');
   const changes: (number | undefined)[] = [];
   const watchErrors: unknown[] = [];
-  const watch = await watchSecret<Counter>(
-    session,
-    'secret',
+  const watch = await watchSecret<Counter>(session, {
+    mount: 'secret',
     path,
-    secret => changes.push(secret?.data.count),
-    {
-      intervalMs,
-      onError: error => watchErrors.push(error),
-    },
-  );
+    onChange: secret => changes.push(secret?.data.count),
+    intervalMs,
+    onError: error => watchErrors.push(error),
+  });
   const close = async (): Promise<void> => {
     watch.close();
     await session.close();

@@ -7,14 +7,14 @@
  *     --otelcol FILE       also send the OpenTelemetry example's data to this collector binary
  *     --kubeconform FILE   also check the manifests with this binary
  *     --schemas PATTERN    its -schema-location, for machines without internet
- *     --release VERSION    run the projects of that release
+ *     --released           run the projects of the last release
  *     --keep               keep the copies
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { extractExamples } from '../../compat/git-history.ts';
+import { extractReleasedExamples } from '../../compat/git-history.ts';
 import { run } from '../../servers/run-command.ts';
 import { pack } from '../install/pack.ts';
 import { examples as today } from './starter-folders.ts';
@@ -23,7 +23,7 @@ const text = { type: 'string' } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    release: text,
+    released: { type: 'boolean' },
     tarball: text,
     otelcol: text,
     kubeconform: text,
@@ -35,8 +35,8 @@ const scratch = mkdtempSync(join(tmpdir(), 'starters-'));
 process.once('exit', () => values.keep || rmSync(scratch, { recursive: true }));
 if (values.keep) console.log(`the copies are in ${scratch}`);
 
-const examples = values.release ? join(scratch, 'examples') : today;
-if (values.release) extractExamples(values.release, scratch);
+const examples = values.released ? join(scratch, 'examples') : today;
+if (values.released) extractReleasedExamples(scratch);
 const starters = readdirSync(examples).filter(name => existsSync(join(examples, name, 'package.json')));
 const unknown = positionals.filter(name => !starters.includes(name));
 if (unknown.length > 0) throw new Error(`no example ${unknown.join(', ')}; there are ${starters.join(', ')}`);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { subpathsOf } from '../../compat/public-api.ts';
+import { subpathsOf } from '../../compat/releases.ts';
 import { root } from '../snippets.ts';
 import { librarySource } from './library-source.ts';
 
@@ -50,31 +50,26 @@ function compile(path: string, text: string): { program: ts.Program; file: ts.So
   return { program, file: program.getSourceFile(path)! };
 }
 
-const exactTypes = `
-import type {} from '${name}/api';
-declare module '${name}/api' { interface TypeOptions { exact: true } }`;
-
 /**
- * A library needs an annotation to export these methods themselves: `request`, some of the fake and of snapshots, and
- * with exact types `read` and its siblings.
+ * A library needs an annotation to export these methods themselves: `request`, `read` and its siblings, and some of the
+ * fake and of snapshots.
  */
 const unnamedParameter =
   /\]!; .* reference to '(?:\w+OutsideContract|FakeSeal|JsonObject|ListenerOptions|Operation|PathOptions|PathResponse|ProveOptions|ReadOptions|ResetPhase|VersionChoice)'/;
 
 const libraries = specifiers.flatMap(specifier => [
-  ['an ES module', specifier, 'mts', ''] as const,
-  ['a CommonJS module', specifier, 'cts', ''] as const,
-  ['a module with exact types', specifier, 'mts', exactTypes] as const,
+  ['an ES module', specifier, 'mts'] as const,
+  ['a CommonJS module', specifier, 'cts'] as const,
 ]);
 
-test.each(libraries)('%s can export every result of %s', (_, specifier, extension, settings) => {
+test.each(libraries)('%s can export every result of %s', (_, specifier, extension) => {
   const path = join(project, `library.${extension}`);
   const imported = compile(path, `export * from '${specifier}';`);
   const checker = imported.program.getTypeChecker();
   const source = librarySource(checker, checker.getSymbolAtLocation(imported.file)!, specifier);
   expect(source).toContain('= results(');
 
-  const { program, file } = compile(path, source + settings);
+  const { program, file } = compile(path, source);
   let declarations = '';
   const { diagnostics } = program.emit(file, (_, text) => {
     declarations = text;

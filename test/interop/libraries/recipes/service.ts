@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { appRole, openSession, type Session, VaultClient } from '../../../../src/index.ts';
 import { secretIdFile } from '../../../../src/node/index.ts';
-import type { RenewingLease } from '../../../../src/secrets/index.ts';
+import type { Lease } from '../../../../src/secrets/index.ts';
 import { wrappedSecretId } from '../../../../src/session/methods/index.ts';
 
 export interface Report {
@@ -16,7 +16,7 @@ export interface Report {
 }
 
 interface Workload {
-  readonly user: RenewingLease<unknown>;
+  readonly user: Lease<unknown>;
   /** Runs a transaction, and returns the name of the database user. */
   transaction(): Promise<string>;
   end(): Promise<unknown>;
