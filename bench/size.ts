@@ -42,8 +42,8 @@ const programs: readonly Program[] = [
     program: 'an AppRole login and read',
     entry: 'index',
     code: `import { appRole, openSession, VaultClient } from ENTRY;
-      export const read = async options =>
-        (await openSession(new VaultClient(options), appRole(options))).vault.kv('secret').get('app');`,
+      export const read = async (options, login) =>
+        (await openSession(new VaultClient(options), appRole(login))).vault.kv('secret').get('app');`,
     condition: 'node',
     boundBytes: 92_000,
   },

@@ -97,8 +97,6 @@ function purposeOf({ name, symbol, signature }: Call): string {
   // An overload has its own comment. A constructor has that of its class, and a borrowed type that of its field.
   const isOverload = !/^(?:new |api\()/.test(name) && isOurs(signature.getDeclaration());
   const sources = isOverload ? [signature, symbol] : [symbol];
-  const deprecated = sources[0]?.getJsDocTags().find(tag => tag.name === 'deprecated');
-  if (deprecated) return `**Deprecated.** ${firstSentence(deprecated.text)}`;
   const purpose = sources.map(source => firstSentence(source.getDocumentationComment(checker))).find(Boolean);
   if (purpose === undefined) throw new Error(`${name} needs a doc comment that says what it does`);
   return purpose;

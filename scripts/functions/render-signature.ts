@@ -9,6 +9,8 @@ const results = new Set(
 );
 results.delete('__type');
 results.delete(undefined);
+// `fromEnv` returns these options, but callers also write them.
+results.delete('VaultClientOptions');
 
 /** Nearly every call takes these, so the page explains them once. */
 const callOptions = new Set(

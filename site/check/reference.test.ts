@@ -59,14 +59,8 @@ test('a function page begins with its main overload, not with its dry run', () =
   );
 });
 
-test('an overload that exists only for `Parameters` is not shown, but a dry run is', () => {
-  const count = (name: string) =>
-    pageOf(name).match(new RegExp(`^> \\*\\*(?:new )?${name}\\*\\*`, 'gm'))?.length ?? 0;
-  assert.deepEqual(
-    ['VaultClient', 'clientCertificateFiles', 'migrateSeal', 'nodeTransport'].map(count),
-    [1, 1, 1, 1],
-  );
-  assert.ok(count('addNode') > 1);
+test('a function page also shows its dry run', () => {
+  assert.ok((pageOf('addNode').match(/^> \*\*addNode\*\*/gm)?.length ?? 0) > 1);
 });
 
 /** What follows the import and the first signature of a page, up to its first heading or its next overload. */

@@ -14,7 +14,7 @@ import { readTable } from '../unit/api/read-table.ts';
 const schemas = responseSchemas();
 
 test.for(['openbao-2.7', 'vault-2.0'] as const)(
-  'the exact types of api() match every response of the fake %s',
+  'the types of api() match every response of the fake %s',
   async flavor => {
     await using fake = createFakeVault({ flavor, storage: 'raft' });
     const { operations = {} } = readServers().find(({ id }) => id.startsWith(flavor)) ?? {};

@@ -115,7 +115,7 @@ describe('docs/reference/functions.md', () => {
       ),
       'declare const vault: VaultClient, mount: string, role: string;',
       // These are type parameters.
-      'type Data = any; type Info = any; type Item = any; type Route = any;',
+      'type Data = any; type Given = any; type Info = any; type Item = any; type Route = any;',
     ].join('\n');
     expect(errorsOf([{ place: 'functions.md', code: lines.join('\n'), given }])).toEqual([]);
   });

@@ -14,7 +14,6 @@ export function tidy(project: ProjectReflection, imports: ImportPaths): void {
   removeInheritedMembers(project);
   summarizeEngines(project);
   removeInternalConstructors(project, imports);
-  removeCompatibilityOverloads(project);
   linkAcrossSubpaths(project, imports);
   for (const reflection of Object.values(project.reflections)) {
     if (reflection.isDeclaration()) reflection.signatures?.sort(mainOverloadFirst);
@@ -77,15 +76,6 @@ function removeInternalConstructors(project: ProjectReflection, imports: ImportP
   for (const found of project.getReflectionsByKind(ReflectionKind.Constructor))
     if (found.isDeclaration() && found.signatures?.every(({ parameters }) => parameters?.some(isInternal)))
       remove(found);
-}
-
-/** The last overload of these only keeps the type that `Parameters` had. The first accepts every call. */
-function removeCompatibilityOverloads(project: ProjectReflection): void {
-  const names = ['VaultClient', 'clientCertificateFiles', 'migrateSeal', 'nodeTransport'];
-  for (const found of project.getReflectionsByKind(ReflectionKind.Function | ReflectionKind.Constructor)) {
-    const overload = found.isDeclaration() ? found.signatures?.[1] : undefined;
-    if (overload !== undefined && names.includes(overload.name)) project.removeReflection(overload);
-  }
 }
 
 /** The types below `Engines` are generated in a packed form, which only the compiler can read. */

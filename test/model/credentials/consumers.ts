@@ -1,10 +1,10 @@
 import pg from 'pg';
 import { createPgPool } from '../../../src/engines/database/pg-pool.ts';
-import type { IssuedLease } from '../../../src/secrets/index.ts';
+import type { Lease } from '../../../src/secrets/index.ts';
 import { MemoryPostgres } from '../../support/memory-postgres.ts';
 import type { World } from './world.ts';
 
-export type User = IssuedLease<{ username: string; password: string }>;
+export type User = Lease<{ username: string; password: string }>;
 
 /** Something that uses a database user every two seconds. */
 export interface Consumer {

@@ -73,7 +73,7 @@ test.for([
   ['database.md', 'writeStaticRole', databaseSetUp, '(await user.ready()).username', /^reports$/],
   ['engines.md', 'encryptMany', transitSetUp, '', /\n7 vault:v1:\S+$/],
   ['engines.md', 'generateRoot', '', "(await vault.read('pki/cert/' + issued.serial_number)).data.revocation_time", /^[1-9]\d+$/],
-  ['api.md', 'TypeOptions', teamPki, 'new X509Certificate(data.certificate).subject', /^CN=app\.example$/],
+  ['api.md', 'team/pki', teamPki, 'new X509Certificate(data.certificate).subject', /^CN=app\.example$/],
   ['api.md', 'vault.list', databaseSetUp + userAda, 'data.username, auth.metadata.username, keys', /^v-approle-app-\S+ ada \[ 'db' \]$/],
   ['errors.md', 'error.unsent', 'console.error = console.log;', '', /^\w+ 400 POST .*\nread the secret before you retry$/],
 ] as const)('the program of %s with "%s" has its effect', async ([page, words, setUp, result, expected]) => {

@@ -1,9 +1,6 @@
 import ts from 'typescript';
 import { namedProperties } from '../../support/schemas/derive.ts';
 
-/** The fake uses these members itself, so the types in their signatures are not exported. */
-const internalMembers = ['brokenDisk', 'buggifies', 'rateLimits', 'storageFails', 'strike'];
-
 /**
  * These infer a type without valid arguments. `results` has one for each of the last four overloads, and `Function` lets
  * it accept parameters of the type `never`.
@@ -81,7 +78,6 @@ function isForUsers(member: ts.Symbol): boolean {
   const [declaration] = member.declarations ?? [];
   return (
     declaration?.getSourceFile().fileName.includes('/vault-lifecycle/dist/') === true &&
-    !(ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) &&
-    !internalMembers.includes(member.name)
+    !(ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier)
   );
 }

@@ -33,23 +33,23 @@ const editor = ts.createLanguageService({
 });
 
 test.each([
-  ['VaultClient(', 'new VaultClient(options: VaultClientInput): VaultClient'],
-  ['address', '(property) BaseClientOptions.address: string'],
-  ['fromEnv(', '): VaultClientOptions<ClientHeaders>'],
-  ['writeMetadata', ': WithNulls<Kv2MetadataRequest, "custom_metadata">, options?: CallOptions)'],
+  ['VaultClient(', 'new VaultClient(options: VaultClientOptions): VaultClient'],
+  ['address', '(property) VaultClientOptions.address: string'],
+  ['fromEnv(', '): VaultClientOptions'],
+  ['writeMetadata', ': Kv2MetadataRequest, options?: CallOptions)'],
 ])('the hover at %s shows %s', (text, expected) => {
   const hover = editor.getQuickInfoAtPosition(path, source.indexOf(text));
   expect(ts.displayPartsToString(hover?.displayParts)).toContain(expected);
 });
 
 test.each([
-  ['namspace', 'VaultClientInput'],
-  ['descripton', 'MountInput'],
-  ['max_lease_tll', 'MountConfigInput'],
-  ['default_lease_tll', 'TuneInput'],
-  ['max_version', 'WithNulls<Kv2MetadataRequest, "custom_metadata">'],
-  ['polices', 'WithSecrets<TokenCreateRequest, "id">'],
-  ['comand', 'WithNulls<PluginRequest, "args">'],
+  ['namspace', 'VaultClientOptions'],
+  ['descripton', 'MountRequest'],
+  ['max_lease_tll', 'MountConfigRequest'],
+  ['default_lease_tll', 'MountTune'],
+  ['max_version', 'Kv2MetadataRequest'],
+  ['polices', 'TokenCreateRequest'],
+  ['comand', 'PluginRequest'],
 ])('the error for the typo %s names the type %s', (typo, type) => {
   const error = editor.getSemanticDiagnostics(path).find(({ start }) => start === source.indexOf(typo));
   expect(ts.flattenDiagnosticMessageText(error?.messageText, '\n')).toContain(`in type '${type}'.`);

@@ -1,5 +1,5 @@
 import type { TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
-import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
+import type { FakeVault } from '../../../../src/testing/index.ts';
 import { type Costs, noCosts } from './costs.ts';
 import { Gateway } from './gateway.ts';
 import type { History } from './history.ts';
@@ -14,13 +14,13 @@ export class Meter {
   readonly gateway: Gateway;
   /** The number of outages of Vault that are under way. */
   outages = 0;
-  readonly #fake: FakeVault<FakeFlavor>;
+  readonly #fake: FakeVault;
   readonly #history: History;
   readonly #startMs: number;
   readonly #expiries = new Map<Margin, number>();
   readonly #entries: { readonly text: string; readonly atMs: number; untilMs: number; count: number }[] = [];
 
-  constructor(fake: FakeVault<FakeFlavor>, history: History) {
+  constructor(fake: FakeVault, history: History) {
     this.costs = noCosts(history);
     this.gateway = new Gateway(history);
     this.#fake = fake;

@@ -1,12 +1,12 @@
 import { VaultClient } from '../../../../src/index.ts';
-import { createFakeVault, type FakeFlavor, type FakeVault } from '../../../../src/testing/index.ts';
+import { createFakeVault, type FakeVault } from '../../../../src/testing/index.ts';
 import type { History } from './history.ts';
 
 export type Login = { username: string; password: string };
 
 /** Today's fake with the roles of one history, the systems behind it, and its administrator. */
 export class Server {
-  readonly fake: FakeVault<FakeFlavor>;
+  readonly fake: FakeVault;
   readonly root: VaultClient;
   /** The passwords that work, by user. */
   readonly #passwords = new Map<string, string>();

@@ -86,17 +86,15 @@ async function openHandle(
     case 'none':
       return { use: async () => server.accepts((await vault.kv('secret').get<Login>('app')).data) };
     case 'cache': {
-      const cache = new secrets.SecretCache(vault, { ttlMs: intervalMs });
+      const cache = secrets.secretCache(vault, { ttlMs: intervalMs });
       return {
         use: async () => server.accepts((await cache.kv('secret').get<Login>('app')).data),
         close: () => cache.close(),
       };
     }
     case 'watch': {
-      const watch = await secrets.watchSecret<Login>(vault, 'secret', 'app', () => {}, {
-        intervalMs,
-        onError() {},
-      });
+      const secret = { mount: 'secret', path: 'app', onChange() {} };
+      const watch = await secrets.watchSecret<Login>(vault, secret, { intervalMs, onError() {} });
       const isAlive = () => server.accepts(watch.current?.data);
       return { use: async () => isAlive(), report: () => watch.check(), isAlive, close: () => watch.close() };
     }

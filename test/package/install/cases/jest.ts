@@ -7,21 +7,6 @@ import type { Cases, Project } from '../project.ts';
 const command = 'jest --runInBand --testTimeout 300000 --cacheDirectory .cache';
 const babel = { presets: [['@babel/preset-env', { targets: { node: 'current' } }]] };
 
-/** What releases up to 0.6.0 needed, and projects therefore still have. */
-const earlierConfigs = {
-  babel: {
-    transform: { 'node_modules/.+\\.m?js$': ['babel-jest', babel], '\\.[jt]sx?$': 'babel-jest' },
-    transformIgnorePatterns: ['/node_modules/(?!.*(vault-lifecycle|rettime|until-async|deferred-promise))'],
-  },
-  tsJest: {
-    transform: {
-      'vault-lifecycle/dist/.+\\.js$': ['ts-jest', { tsconfig: { allowJs: true, target: 'es2022' } }],
-      '\\.tsx?$': 'ts-jest',
-    },
-    transformIgnorePatterns: ['/node_modules/(?!.*vault-lifecycle)'],
-  },
-};
-
 const test = `import { useEverything } from './everything.js';
   it('works', async () => console.log(await useEverything()));`;
 
@@ -125,21 +110,12 @@ export const jest: Cases = {
   async 'jest-babelrc'(project) {
     await project.install('jest');
     project.write({ '.babelrc': babel, 'app.test.js': test, 'mock.test.js': mockTest });
-    await runJest(project, earlierConfigs.babel);
+    await runJest(project);
   },
 
   /** jsdom does not set the condition `node-addons`, so Jest gets the ES modules without the manual's recipes. */
   async 'jest-jsdom'(project) {
     await project.install('jest-29');
-    project.write({
-      'app.test.js': `const { VaultClient } = require('@org/vault-lifecycle');
-        it('works', async () => {
-          const vault = new VaultClient({ address: JSON.parse(process.env.SERVER).address });
-          expect(await vault.sys.sealStatus()).toMatchObject({ sealed: false });
-          console.log('it works');
-        });`,
-    });
-    await runJest(project, { ...earlierConfigs.babel, testEnvironment: 'jest-fixed-jsdom' });
     project.write({ '.babelrc': babel });
     await followJsdomAdvice(project);
   },
@@ -163,7 +139,6 @@ export const jest: Cases = {
     await project.add('jest');
     project.write({ 'babel.config.json': babel, 'app.test.js': test });
     await runJest(project);
-    await runJest(project, earlierConfigs.babel);
   },
 
   async 'ts-jest'(project) {
@@ -181,6 +156,5 @@ export const jest: Cases = {
         ${test.replace('.js', '')}`,
     });
     await runJest(project, { preset: 'ts-jest' });
-    await runJest(project, earlierConfigs.tsJest);
   },
 };
