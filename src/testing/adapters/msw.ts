@@ -1,3 +1,5 @@
+import { rejectExtra } from '../../core/options/read-options.ts';
+
 /** The part of MSW's `http` object that `mswHandlers` uses. */
 export interface MswHttp<Handler> {
   /** Creates a handler for requests to `path` with any HTTP method. */
@@ -35,6 +37,7 @@ export function mswHandlers<Handler>(
   http: MswHttp<Handler>,
   origin?: string,
 ): Handler[] {
+  rejectExtra('mswHandlers', arguments[3]);
   const nodes = 'nodes' in fake ? fake.nodes : [fake];
   const places = nodes.map(node => [new URL(node.url).origin, node] as const);
   const [first] = nodes;

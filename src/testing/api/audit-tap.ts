@@ -1,7 +1,7 @@
-import { readOptions } from '../../core/options/read-options.ts';
-import type { OptionTable } from '../../core/options/table.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import { warn } from '../../core/warn.ts';
 import type { AuditedLine } from '../cluster/world.ts';
+import { aFunction, aString, checkArgument, checkMembers, type Rules } from '../controls/check-argument.ts';
 import type { Harness } from '../dispatch/harness.ts';
 
 /**
@@ -28,12 +28,13 @@ export interface AuditWhich {
   readonly node?: string;
 }
 
-const whichOptions: OptionTable<AuditWhich> = { device: 'value', node: 'value' };
+const rules: Rules<AuditWhich> = { device: aString, node: aString };
 
 export function auditTap(harness: Harness): AuditTap {
   let hasWarned = false;
-  const lines = (where: string, which: AuditWhich | undefined): readonly string[] => {
-    const { device, node } = readOptions(where, which, whichOptions);
+  const lines = (where: string, which: AuditWhich, extra: unknown): readonly string[] => {
+    const { device, node } = checkMembers(where, which, rules);
+    rejectExtra(where, extra);
     const isWanted = (path: string): boolean =>
       device === undefined || path === device || path === `${device}/`;
     const found = harness.auditLines.entries.filter(line => isWanted(line.device));
@@ -44,12 +45,18 @@ export function auditTap(harness: Harness): AuditTap {
     return found.filter(line => node === undefined || line.node === node).map(line => line.line);
   };
   return {
-    lines: which => lines('audit.lines', which),
-    entries: which =>
-      lines('audit.entries', which).map(
+    lines(which = {}) {
+      return lines('audit.lines', which, arguments[1]);
+    },
+    entries(which = {}) {
+      return lines('audit.entries', which, arguments[1]).map(
         line => JSON.parse(line.slice(line.indexOf('{'))) as Record<string, unknown>,
-      ),
-    on: listener => harness.auditLines.listen(listener),
+      );
+    },
+    on(listener) {
+      checkArgument('audit.on', listener, aFunction);
+      return harness.auditLines.listen(listener);
+    },
     clear() {
       harness.auditLines.entries.length = 0;
     },

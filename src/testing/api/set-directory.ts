@@ -1,5 +1,6 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { settle } from '../cluster/settle.ts';
+import { checkKeys } from '../controls/check-argument.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import { putAccounts } from '../engines/directory/accounts.ts';
 
@@ -19,12 +20,11 @@ export function setDirectory(harness: Harness, path: string, users: DirectoryUse
   }
   const accounts = Object.entries(users).map(([name, user]) => {
     const { password, groups = [] } = user ?? {};
-    if (typeof password === 'string' && Array.isArray(groups))
-      return { name, password, groups: groups.map(String) };
-    throw new InvalidInputError(
-      `setDirectory users.${name}`,
-      'must have a string "password", and may have a list "groups"',
-    );
+    const where = `setDirectory users.${name}`;
+    if (typeof password !== 'string' || !Array.isArray(groups))
+      throw new InvalidInputError(where, 'must have a string "password", and may have a list "groups"');
+    checkKeys('setDirectory', where, user, ['password', 'groups']);
+    return { name, password, groups: groups.map(String) };
   });
   settle(harness);
   const node = harness.nodes.find(one => one.isActive);

@@ -1,7 +1,7 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { formOf } from '../../core/options/form.ts';
-import { readOptions } from '../../core/options/read-options.ts';
+import { readArgument } from '../../core/options/read-options.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 
 /** A constraint on an argument: the end of the error message, and the check. */
 export interface Rule {
@@ -18,25 +18,39 @@ export type Rules<T> = { readonly [N in keyof Required<T>]: Rule };
 
 /** Throws if an argument breaks its rule. The error does not show strings: they may be secrets. */
 export function checkArgument(where: string, value: unknown, rule: Rule): void {
-  if (!rule.accepts(value)) throw new InvalidInputError(where, `must be ${rule.must}, not ${shown(value)}`);
-  if (rule.members !== undefined) checkMembers(where, value as Record<string, unknown>, rule.members);
-  const { items } = rule;
-  if (items === undefined) return;
-  for (const [index, item] of (value as readonly unknown[]).entries())
-    checkArgument(`${where}[${index}]`, item, items);
+  read(where, where, value, rule);
 }
 
-/** Throws for unknown options and for wrong values. An option that is `undefined` counts as left out. */
-export function checkMembers<T extends object>(where: string, given: T, rules: Rules<T>): void {
-  checkArgument(where, given, anObject);
-  // A promise or a stream has no keys that the loop could reject.
-  if (formOf(given) !== undefined) readOptions<object>(where, given, {});
-  const known = Object.keys(rules);
-  for (const [name, value] of Object.entries(given)) {
-    if (!known.includes(name))
-      throw new InvalidInputError(where, `unknown option "${name}"; options are: ${known.join(', ')}`);
-    if (value !== undefined) checkArgument(`${where}.${name}`, value, rules[name as keyof T]);
-  }
+/**
+ * Throws for unknown options and for wrong values.
+ *
+ * @returns A copy without the options that are `undefined`, so that it can be spread over defaults.
+ */
+export function checkMembers<T extends object>(where: string, given: T, rules: Rules<T>): T {
+  return read(where, where, given, objectOf(rules)) as T;
+}
+
+/**
+ * Throws for a key that is not among `names`, as the client does. The fake's calls do not accept the client's shared
+ * options, because an `onEvent` or `signal` would have no effect.
+ */
+export function checkKeys(call: string, where: string, given: object, names: readonly string[]): object {
+  const table: OptionTable<object> = Object.fromEntries(names.map(name => [name, 'value']));
+  return readArgument(call, where, given, table);
+}
+
+/** @param where - The place of the value in the arguments of `call`, such as `seed.writes[1]`. */
+function read(call: string, where: string, value: unknown, rule: Rule): unknown {
+  if (!rule.accepts(value)) throw new InvalidInputError(where, `must be ${rule.must}, not ${shown(value)}`);
+  const { members, items } = rule;
+  if (items !== undefined)
+    return Array.from(value as unknown[], (item, index) => read(call, `${where}[${index}]`, item, items));
+  if (members === undefined) return value;
+  return Object.fromEntries(
+    Object.entries(checkKeys(call, where, value as object, Object.keys(members)))
+      .filter(([, member]) => member !== undefined)
+      .map(([name, member]) => [name, read(call, `${where}.${name}`, member, members[name] as Rule)]),
+  );
 }
 
 function shown(value: unknown): string {

@@ -1,6 +1,15 @@
 import { stringifyJson } from '../../core/json.ts';
 import type { WireResponse } from '../wire/message.ts';
-import { aFunction, aStep, checkArgument, either, oneOf, type Rule, wholeNumber } from './check-argument.ts';
+import {
+  aFunction,
+  aStep,
+  checkArgument,
+  checkKeys,
+  either,
+  oneOf,
+  type Rule,
+  wholeNumber,
+} from './check-argument.ts';
 import { type ClockStep, stepMs } from './fake-clock.ts';
 import type { Fault } from './fault.ts';
 import type { Effect, ResetPhase } from './fault-effect.ts';
@@ -47,6 +56,7 @@ export function faultKinds(set: (effect: Effect) => Fault): FaultKinds {
     },
     reset(phase) {
       checkArgument('faults.reset', phase, aResetPhase);
+      if (typeof phase === 'object') checkKeys('faults.reset', 'faults.reset', phase, ['midBody']);
       return set({ kind: 'reset', phase });
     },
     hang: () => set({ kind: 'hang' }),
@@ -62,11 +72,7 @@ const finalStatus = wholeNumber(200, 599);
 
 const aResetPhase: Rule = either(oneOf('before', 'after-commit'), {
   must: '{ midBody: a number of bytes }',
-  accepts: value =>
-    typeof value === 'object' &&
-    value !== null &&
-    Object.keys(value).join() === 'midBody' &&
-    wholeNumber(0).accepts((value as { readonly midBody: unknown }).midBody),
+  accepts: value => wholeNumber(0).accepts(Object(value).midBody),
 });
 
 const writable: Rule = {

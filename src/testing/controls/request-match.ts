@@ -21,6 +21,7 @@ export interface MatchedRequest {
   readonly method: string;
   readonly path: string;
   readonly query?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly node: string;
 }
 
