@@ -56,11 +56,7 @@ export function realIdOf(flavor: FakeFlavor): FlavorId {
 }
 
 /** The fake connects to no database or provider, so it is given the users that the stand-ins have. */
-function surroundings(
-  fake: Fake<FakeFlavor>,
-  kind: ServerKind,
-  send: Running['send'],
-): Pick<Running, 'names' | 'send'> {
+function surroundings(fake: Fake, kind: ServerKind, send: Running['send']): Pick<Running, 'names' | 'send'> {
   if (kind !== 'dev-full') return { names: new Map([['postgres', '127.0.0.1:0']]), send };
   return {
     names: proofsAt(fake.clock.now()),
@@ -119,7 +115,7 @@ function createFake(
   flavor: FakeFlavor,
   kind: ServerKind,
   startMs: number = Date.now(),
-): { fake: Fake<FakeFlavor>; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
+): { fake: Fake; urls: readonly string[]; rootToken: string; fetch: typeof globalThis.fetch } {
   if (kind.startsWith('dev')) {
     const fake = createFakeVault({ flavor, rootToken: 'root', seed: 'fidelity', now: frozenClock(startMs) });
     return { fake, urls: [fake.url], rootToken: 'root', fetch: fake.fetch };
@@ -146,7 +142,7 @@ function frozenClock(startMs: number): () => number {
   return () => ms;
 }
 
-function timeOf(fake: Fake<FakeFlavor>): Pick<Running, 'passTime' | 'nowMs'> {
+function timeOf(fake: Fake): Pick<Running, 'passTime' | 'nowMs'> {
   return {
     passTime: async ms => fake.clock.advance(ms),
     nowMs: () => fake.clock.now(),

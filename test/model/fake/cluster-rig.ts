@@ -1,11 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { WorldEvent } from '../../../src/testing/cluster/world.ts';
-import {
-  createFakeCluster,
-  type FakeCluster,
-  type FakeFlavor,
-  type Flavor,
-} from '../../../src/testing/index.ts';
+import { createFakeCluster, type FakeCluster, type FakeFlavor } from '../../../src/testing/index.ts';
 import { Chance } from './chance.ts';
 import { invariant } from './invariant-error.ts';
 import { SecretModel } from './secret-model.ts';
@@ -28,14 +23,14 @@ export interface Saved {
   readonly held: ReturnType<SecretModel['copy']>;
 }
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00Z');
 const longestWaitMs = 20_000;
 
 /** A seeded cluster, its externally known state, and a transcript of the run. */
 export class ClusterRig {
   readonly chance: Chance;
-  readonly cluster: FakeCluster<FakeFlavor>;
+  readonly cluster: FakeCluster;
   readonly rootToken: string;
   readonly keys: readonly string[];
   readonly threshold: number;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../src/testing/index.ts';
 import type { Step } from '../../fidelity/scenario.ts';
 import { anyStep } from '../fuzz/operations.ts';
 import { flavors, ServerUnderTest } from './server-under-test.ts';
@@ -168,7 +168,7 @@ interface AuditEntry {
   readonly response?: { readonly auth?: { readonly client_token?: string } };
 }
 
-async function transcript(flavor: Flavor, seed: number, drawn: readonly Step[]): Promise<string[]> {
+async function transcript(flavor: FakeFlavor, seed: number, drawn: readonly Step[]): Promise<string[]> {
   const server = new ServerUnderTest(flavor, { seed });
   await server.enableAudit();
   await server.prepare();

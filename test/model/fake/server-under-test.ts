@@ -1,11 +1,16 @@
-import { createFakeCluster, createFakeVault, type Fake, type Flavor } from '../../../src/testing/index.ts';
+import {
+  createFakeCluster,
+  createFakeVault,
+  type Fake,
+  type FakeFlavor,
+} from '../../../src/testing/index.ts';
 import { runStep } from '../../fidelity/play.ts';
 import { type RawResponse, rawFetch } from '../../fidelity/raw-request.ts';
 import type { Step } from '../../fidelity/scenario.ts';
 import type { Running } from '../../fidelity/targets.ts';
 import { preamble } from '../fuzz/operations.ts';
 
-export const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+export const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const startMs = Date.parse('2026-01-01T00:00:00.100Z');
 
 /** The parts of a response that the invariants check. */
@@ -32,7 +37,7 @@ export class ServerUnderTest {
   readonly #running: Running;
   readonly #saved = new Map<string, string>();
 
-  constructor(flavor: Flavor, { seed = 1, raft = false }: { seed?: number; raft?: boolean } = {}) {
+  constructor(flavor: FakeFlavor, { seed = 1, raft = false }: { seed?: number; raft?: boolean } = {}) {
     const audit = [{ type: 'file', path: 'file', options: { file_path: 'audit.log' } }];
     const options = { flavor, seed, now: () => startMs, ...(flavor !== 'vault-1.21' && { audit }) };
     let fetch: typeof globalThis.fetch;

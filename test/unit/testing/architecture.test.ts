@@ -31,7 +31,7 @@ const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'password-policy': ['wire', 'controls'],
   'sys/plugins': ['wire', 'endpoint', 'server'],
   'sys/mounts': ['wire', 'records', 'endpoint', 'server', 'cluster'],
-  'sys/raft': ['wire', 'controls', 'storage', 'endpoint', 'server', 'cluster', 'engine-parts'],
+  'sys/raft': ['wire', 'controls', 'storage', 'endpoint', 'cluster', 'engine-parts'],
   'sys/status': ['wire', 'storage', 'records', 'endpoint', 'audit', 'server', 'cluster'],
   'sys/keys': ['wire', 'storage', 'endpoint', 'server', 'cluster', 'pgp', 'sys/status'],
   'sys/namespaces': ['wire', 'storage', 'endpoint', 'server', 'cluster', 'sys/keys'],

@@ -1,5 +1,4 @@
 import type { Fake } from '../../../src/testing/index.ts';
-import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 
 export interface Reply {
   readonly status: number;
@@ -21,7 +20,7 @@ export interface Reply {
 
 /** Sends one request to a fake with the root token, or with the token in `options`. */
 export async function send(
-  fake: Fake<FakeFlavor> & { readonly fetch: typeof globalThis.fetch },
+  fake: Fake & { readonly fetch: typeof globalThis.fetch },
   what: string,
   body?: unknown,
   options: { readonly token?: string; readonly headers?: Readonly<Record<string, string>> } = {},

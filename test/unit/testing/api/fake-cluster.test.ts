@@ -2,9 +2,9 @@
 
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { createFakeCluster, type FakeCluster, type Flavor } from '../../../../src/testing/index.ts';
+import { createFakeCluster, type FakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'vault-1.21'];
 
 interface Reply {
   readonly status: number;
@@ -21,7 +21,7 @@ class Rig {
   readonly root: string;
   readonly keys: readonly string[];
 
-  constructor(flavor: Flavor, nodes = 3) {
+  constructor(flavor: FakeFlavor, nodes = 3) {
     this.cluster = createFakeCluster({ flavor, nodes, seed: 1 });
     this.cluster.clock.freeze();
     const init = this.cluster.initAndUnseal({ shares: 3, threshold: 2 });
@@ -90,6 +90,19 @@ describe.each(flavors)('a fake cluster of %s', flavor => {
     expect(cluster.node('node2').voter).toBe(false);
     cluster.clock.advance('15s');
     expect(cluster.node('node2').voter).toBe(true);
+  });
+
+  it('fails a join request without a leader until the data of a joined node has arrived', async () => {
+    const rig = new Rig(flavor, 1);
+    const { id } = rig.cluster.add();
+    const join = (body: object) => rig.send(id, 'POST', 'sys/storage/raft/join', body);
+    const leader = { leader_api_addr: rig.cluster.node('node1').url };
+    await join(leader);
+    await rig.unseal(id);
+    expect((await join({})).body.errors).toEqual([expect.stringContaining('failed to get raft challenge')]);
+    expect((await join(leader)).body).toEqual({ joined: true });
+    rig.cluster.clock.advance('1s');
+    expect((await join({})).body).toEqual({ joined: true });
   });
 
   it('redirects clients to a dead leader until another one is elected, 5 to 10 seconds later', async () => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
-import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { turns } from '../turns.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 type Reply = {
   status: number;

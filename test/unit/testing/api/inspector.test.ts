@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('inspect.explain on %s', flavor => {
   it('predicts whether a request gets 403, including on sudo and unauthenticated paths', async () => {

@@ -79,7 +79,7 @@ describe('fake.seed() with writes', () => {
   it.each<[unknown, string]>([
     ['hunter2', 'seed.writes[1]: must be an object'],
     [{ data: { key: 'hunter2' } }, 'seed.writes[1].path: must be a non-empty string'],
-    [{ path: 'a', body: {} }, 'seed.writes[1]: unknown option "body"; options are: path, data'],
+    [{ path: 'a', body: {} }, 'seed.writes[1].body: is not an option of seed; it takes path, data here'],
     [{ path: 'a', data: 'hunter2' }, 'seed.writes[1].data: must be an object'],
     [{ path: 'none/a' }, 'seed.writes[1] (none/a): the server responded with 404 no handler'],
     [{ path: 'secret/a' }, 'Invalid path for a versioned K/V'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor, StubLeaseView, StubRequest } from '../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault, StubLeaseView, StubRequest } from '../../../../src/testing/index.ts';
 import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 
@@ -10,7 +10,7 @@ interface Database {
 }
 
 /** A database engine as a test would write it: users with leases of an hour. */
-function withDatabase(flavor: Flavor = 'openbao-2.7'): Database {
+function withDatabase(flavor: FakeFlavor = 'openbao-2.7'): Database {
   const vault = createFakeVault({ flavor, rootToken: 'root', seed: 1, now: () => Date.UTC(2026, 0) });
   const requests: StubRequest[] = [];
   const ended: StubLeaseView[] = [];
@@ -47,7 +47,7 @@ function withDatabase(flavor: Flavor = 'openbao-2.7'): Database {
 
 const lookup = (vault: FakeVault, lease_id: unknown) => send(vault, 'POST sys/leases/lookup', { lease_id });
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engine on %s', flavor => {
+describe.each<FakeFlavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('a stub engine on %s', flavor => {
   it('appears in sys/mounts, and its handler gets the path relative to the mount', async () => {
     const { vault, requests } = withDatabase(flavor);
     const mounts = await send(vault, 'GET sys/mounts');

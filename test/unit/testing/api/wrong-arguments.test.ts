@@ -79,7 +79,7 @@ describe('argument validation of faults', () => {
     ],
     ['faults.corrupt: must be a function, not undefined', v => v.faults.on({}).corrupt(wrong(undefined))],
     [
-      'faults.on: unknown option "url"; options are: method, path, node',
+      'faults.on.url: is not an option of faults.on; it takes method, path, node here',
       v => v.faults.on(wrong({ url: '/v1' })),
     ],
     ['faults.on: must be an object, not null', v => v.faults.on(wrong(null))],
@@ -104,7 +104,7 @@ describe('argument validation of faults', () => {
     [`faults.storage.by: ${steps}-1`, v => v.faults.storage('slow', { by: -1 })],
     ['faults.storage.node: unknown node; nodes are: node1', v => v.faults.storage('slow', { node: 'n' })],
     [
-      'faults.storage: unknown option "on"; options are: by, node',
+      'faults.storage.on: is not an option of faults.storage; it takes by, node here',
       v => v.faults.storage('slow', wrong({ on: 'node1' })),
     ],
     [
@@ -217,7 +217,7 @@ describe('argument validation of a single fake', () => {
     ],
     ['createFakeVault.timing.leaseMs: must be a number of 0 or more, not -1', { timing: { leaseMs: -1 } }],
     [
-      'createFakeVault.diagnostics: unknown option "pprof"; options are: prometheus, openMetrics, introspection, rawStorage',
+      'createFakeVault.diagnostics.pprof: is not an option of createFakeVault; it takes prometheus, openMetrics, introspection, rawStorage here',
       { diagnostics: { pprof: true } },
     ],
     [
@@ -241,7 +241,7 @@ describe('argument validation of a single fake', () => {
 
   it('rejects an unknown option, and null in place of the options object', async () => {
     expect(await errorOf(() => createFakeVault(wrong({ storge: 'raft' })))).toMatch(
-      /^createFakeVault: unknown option "storge"; options are: flavor, seed, .*, storage, nodeId, url$/,
+      /^createFakeVault.storge: is not an option of createFakeVault; did you mean "storage"\?$/,
     );
     expect(await errorOf(() => createFakeVault(wrong(null)))).toBe(
       'createFakeVault: must be an object, not null',
@@ -256,10 +256,10 @@ describe('argument validation of a single fake', () => {
     const vault = createFakeVault();
     await vault.fetch('/v1/sys/health', { headers: { 'X-Token': 'a secret' } });
     const misspelt = wrong({ pth: 'sys/unseal' });
-    const problem = 'unknown option "pth"; options are: method, path, node';
-    expect(await errorOf(() => vault.requests.match(misspelt))).toBe(`requests.match: ${problem}`);
+    const problem = (call: string) => `${call}.pth: is not an option of ${call}; did you mean "path"?`;
+    expect(await errorOf(() => vault.requests.match(misspelt))).toBe(problem('requests.match'));
     expect(await errorOf(() => vault.requests.assertNeverSent('a secret', misspelt))).toBe(
-      `assertNeverSent: ${problem}`,
+      problem('assertNeverSent'),
     );
   });
 
@@ -278,7 +278,7 @@ describe('argument validation of a single fake', () => {
     const vault = createFakeVault();
     const state = { mounts: { kv: 'kv' }, secrets: {} };
     expect(await errorOf(() => vault.seed(state))).toMatch(
-      /^seed: unknown option "secrets"; options are: mounts, /,
+      /^seed.secrets: is not an option of seed; it takes mounts, /,
     );
     const response = await vault.fetch('/v1/sys/mounts/kv', {
       headers: { 'X-Vault-Token': vault.keys.root },
@@ -295,7 +295,9 @@ describe('argument validation of a single fake', () => {
 
   it('rejects invalid options of listen', async () => {
     const vault = createFakeVault();
-    expect(await errorOf(() => vault.listen(wrong({ prot: 1 })))).toContain('listen: unknown option "prot"');
+    expect(await errorOf(() => vault.listen(wrong({ prot: 1 })))).toContain(
+      'listen.prot: is not an option of listen; did you mean "port"?',
+    );
     expect(await errorOf(() => vault.listen({ port: -1 }))).toContain(
       'listen.port: must be a whole number from 0',
     );
@@ -317,7 +319,7 @@ describe('argument validation of a fake cluster', () => {
       'basePort plus 10 for each node: must be a whole number from 1 to 65534, not 65540',
       { basePort: 65_520 },
     ],
-    ['createFakeCluster: unknown option "storage"; options are: ', { storage: 'raft' }],
+    ['createFakeCluster.storage: is not an option of createFakeCluster', { storage: 'raft' }],
   ])('rejects invalid options with the error: %s', async (message, options) => {
     expect(await errorOf(() => createFakeCluster(wrong(options)))).toContain(message);
   });
@@ -345,7 +347,7 @@ describe('argument validation of a fake cluster', () => {
     [unknown('node', '"x"'), c => c.node('x')],
     ['lb: must be one of "round-robin", "health", "sticky", not this string', c => c.lb(wrong('random'))],
     [
-      'initAndUnseal: unknown option "keys"; options are: shares, threshold',
+      'initAndUnseal.keys: is not an option of initAndUnseal; it takes shares, threshold here',
       c => c.initAndUnseal(wrong({ keys: 1 })),
     ],
     [

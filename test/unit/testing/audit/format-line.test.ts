@@ -8,7 +8,7 @@ import type { Operation } from '../../../../src/testing/policy/decision.ts';
 import type { AuditDevice } from '../../../../src/testing/records/audit-device.ts';
 import type { Mount } from '../../../../src/testing/records/mount.ts';
 import type { TokenEntry } from '../../../../src/testing/records/token.ts';
-import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
+import { type FakeFlavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 import type { Json, JsonObject } from '../../../../src/testing/wire/json.ts';
 
 // Recorded on real servers; the file's own `provenance` member says which and when.
@@ -21,7 +21,7 @@ type Line = { [name: string]: Json | undefined } & {
   error?: string;
 };
 const vectors = JSON.parse(readFileSync(new URL('./vectors/lines.json', import.meta.url), 'utf8')) as {
-  lines: Record<Flavor, { raw: Line; hashed: Line }[]>;
+  lines: Record<FakeFlavor, { raw: Line; hashed: Line }[]>;
 };
 
 function device(options: Record<string, string> = {}): AuditDevice {
@@ -174,24 +174,27 @@ function shape(line: Line): string {
   return JSON.stringify(comparable(line)).replace(/hmac-sha256:[0-9a-f]{64}/g, 'HMAC');
 }
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('audit lines of a fake %s', flavor => {
-  const facts = factsOf(flavor);
-  const config = flavor === 'vault-1.21' ? { 'user-agent': { hmac: false } } : {};
-  const named = vectors.lines[flavor].filter(isInScope).map((pair, index) => ({
-    name: `${index} ${pair.raw.type} ${pair.raw.request['operation']} ${pair.raw.request['path']}`,
-    pair,
-  }));
+describe.each<FakeFlavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])(
+  'audit lines of a fake %s',
+  flavor => {
+    const facts = factsOf(flavor);
+    const config = flavor === 'vault-1.21' ? { 'user-agent': { hmac: false } } : {};
+    const named = vectors.lines[flavor].filter(isInScope).map((pair, index) => ({
+      name: `${index} ${pair.raw.type} ${pair.raw.request['operation']} ${pair.raw.request['path']}`,
+      pair,
+    }));
 
-  it.each(named)("match the real server's line $name field for field when log_raw is set", ({ pair }) => {
-    const line = formatAuditLine(eventOf(pair), device({ log_raw: 'true' }), config, facts);
-    expect(JSON.stringify(comparable(JSON.parse(line) as Line))).toBe(JSON.stringify(comparable(pair.raw)));
-  });
+    it.each(named)("match the real server's line $name field for field when log_raw is set", ({ pair }) => {
+      const line = formatAuditLine(eventOf(pair), device({ log_raw: 'true' }), config, facts);
+      expect(JSON.stringify(comparable(JSON.parse(line) as Line))).toBe(JSON.stringify(comparable(pair.raw)));
+    });
 
-  it.each(named)("hash the same fields as the real server's line $name", ({ pair }) => {
-    const line = formatAuditLine(eventOf(pair), device(), config, facts);
-    expect(shape(JSON.parse(line) as Line)).toBe(shape(pair.hashed));
-  });
-});
+    it.each(named)("hash the same fields as the real server's line $name", ({ pair }) => {
+      const line = formatAuditLine(eventOf(pair), device(), config, facts);
+      expect(shape(JSON.parse(line) as Line)).toBe(shape(pair.hashed));
+    });
+  },
+);
 
 describe('an audit device', () => {
   const facts = factsOf('openbao-2.7');

@@ -336,3 +336,25 @@ describe('seeded IDs are the same whether advance or the next request runs the d
     expect(await nextId(true)).toBe(await nextId(false));
   });
 });
+
+test('a seed repeats its leaders, IDs, keys and passwords, however often the program polls', async () => {
+  async function run(polls: number) {
+    const { fake, vault, nodeOf, token, shares } = unsealedCluster({ seed: 7, nodes: 5 });
+    await using _fake = fake;
+    const users: unknown[] = [];
+    fake.onDatabaseUser(change => void users.push(change));
+    await addDatabase(vault);
+    const mark = fake.mark();
+    const created = [];
+    for (let round = 0; round < 3; round++) {
+      fake.reset(mark);
+      for (let poll = 0; poll < polls; poll++) await vault.read('sys/mounts');
+      fake.stepDown();
+      fake.clock.advance('1h');
+      const leader = nodeOf(fake.leader()?.id ?? '', { token }).vault;
+      created.push((await leader.auth.token.create({})).accessor);
+    }
+    return { token, shares, users, created, trace: fake.trace() };
+  }
+  expect(await run(3)).toEqual(await run(0));
+});

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../../src/raft/archive/index.ts';
-import type { FakeCluster, Flavor } from '../../../../src/testing/index.ts';
+import type { FakeCluster, FakeFlavor } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 interface Rig {
   readonly cluster: FakeCluster;
@@ -19,7 +19,7 @@ interface Rig {
   read(path: string): Promise<unknown>;
 }
 
-function bringUp(flavor: Flavor, seed = 1): Rig {
+function bringUp(flavor: FakeFlavor, seed = 1): Rig {
   const { fake: cluster, shares, token } = unsealedCluster({ flavor, seed }, { shares: 1, threshold: 1 });
   cluster.clock.freeze();
   cluster.seed({ mounts: { kv: 'kv' }, kv: { 'kv/a': { word: 'first' } } });

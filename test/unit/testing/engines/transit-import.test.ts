@@ -10,7 +10,7 @@ import {
   verify,
 } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../../../src/testing/wire/flavor.ts';
 import { TestServer } from './test-server.ts';
 
 /** Wraps a key as a client does: with AES-KWP under an ephemeral key, which is encrypted with RSA-OAEP. */
@@ -26,7 +26,7 @@ function wrap(wrappingKey: string, key: Uint8Array, oaepHash = 'sha256'): string
 
 const pkcs8 = (key: KeyObject): Buffer => key.export({ type: 'pkcs8', format: 'der' });
 const hello = Buffer.from('hello').toString('base64');
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 // Each text and status was seen on the server of the flavour, 2026-11-25.
 describe.each(flavors)('a transit key import on a fake %s', flavor => {

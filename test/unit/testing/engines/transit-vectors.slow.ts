@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../../../src/testing/wire/flavor.ts';
 import { TestServer } from './test-server.ts';
 
 // Made on real servers; the `provenance` member of each file says which and when.
@@ -23,14 +23,14 @@ interface VectorKey {
   readonly cases: readonly Case[];
 }
 
-function readKeys(flavor: Flavor): readonly VectorKey[] {
+function readKeys(flavor: FakeFlavor): readonly VectorKey[] {
   const text = readFileSync(new URL(`./vectors/transit/${flavor}.json`, import.meta.url), 'utf8');
   return (JSON.parse(text) as { readonly keys: readonly VectorKey[] }).keys;
 }
 
 /** A fake with a server's key in it, out of that server's own backup. */
 function fakeWithKey(
-  flavor: Flavor,
+  flavor: FakeFlavor,
   key: VectorKey,
 ): (path: string, body?: unknown) => Record<string, unknown> {
   const server = new TestServer(flavor);
@@ -48,7 +48,7 @@ function fakeWithKey(
 
 const verified = ({ input }: Case) => ({ ...input });
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('a transit key from a real %s, restored on the fake', flavor => {
   const keys = readKeys(flavor);

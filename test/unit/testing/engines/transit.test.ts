@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { FakeVault } from '../../../../src/testing/index.ts';
-import type { Flavor } from '../../../../src/testing/wire/flavor.ts';
+import type { FakeFlavor } from '../../../../src/testing/wire/flavor.ts';
 import { UnsupportedByFake } from '../../../../src/testing/wire/unsupported.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 import { send } from '../send.ts';
 import { TestServer } from './test-server.ts';
 
 const hello = Buffer.from('hello').toString('base64');
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-function withTransit(flavor: Flavor = 'openbao-2.7', seed = 7): FakeVault {
+function withTransit(flavor: FakeFlavor = 'openbao-2.7', seed = 7): FakeVault {
   const vault = createFakeVault({ flavor, seed, rootToken: 'root' });
   vault.seed({ mounts: { transit: { type: 'transit' } } });
   return vault;
@@ -92,7 +92,7 @@ describe('a transit key', () => {
   });
 
   it('that was auto-created by a failed encrypt request loses its first version, on OpenBao 2.6 only', async () => {
-    const versions = async (flavor: Flavor) => {
+    const versions = async (flavor: FakeFlavor) => {
       const vault = withTransit(flavor);
       expect((await send(vault, 'POST transit/encrypt/k', { plaintext: '!' })).status).toBe(400);
       const listed = (await send(vault, 'LIST transit/keys')).status;

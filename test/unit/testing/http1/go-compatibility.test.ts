@@ -1,7 +1,7 @@
 // @module-tag heavy
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createFakeVault, type Flavor, type Listening } from '../../../../src/testing/index.ts';
+import { createFakeVault, type FakeFlavor, type Listening } from '../../../../src/testing/index.ts';
 import { sendRaw, withoutDate } from './raw-connection.ts';
 
 // Every response in this file was recorded from OpenBao 2.7.2 and Vault 1.21.0 (Go 1.26, 1.27) with raw sockets on
@@ -20,7 +20,7 @@ const put = (extra: string, body: string, version = 'HTTP/1.1'): string =>
   `PUT /v1/sys/unseal ${version}\r\nHost: x\r\n${extra}\r\n${body}`;
 const chunked = 'Transfer-Encoding: chunked\r\n';
 
-const fakes = new Map<Flavor, Listening>();
+const fakes = new Map<FakeFlavor, Listening>();
 beforeAll(async () => {
   for (const flavor of ['openbao-2.7', 'vault-1.21'] as const) {
     fakes.set(flavor, await createFakeVault({ flavor, rootToken: 'root' }).listen());
@@ -29,7 +29,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const listening of fakes.values()) await listening.close();
 });
-const urlOf = (flavor: Flavor = 'openbao-2.7'): string => fakes.get(flavor)?.url ?? '';
+const urlOf = (flavor: FakeFlavor = 'openbao-2.7'): string => fakes.get(flavor)?.url ?? '';
 
 describe("the fake's HTTP server sends an error and closes the connection for a request", () => {
   test.each([

@@ -2,13 +2,13 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../../src/testing/index.ts';
+import { createFakeVault, type FakeFlavor, type FakeVault } from '../../../../src/testing/index.ts';
 import { encryptToPgpKeys } from '../../../../src/testing/pgp/pgp-keys.ts';
 import { type Reply, request } from '../sys/request.ts';
 import { Gpg, skipWithoutGpg } from './gpg.ts';
 
 const timeout = 300_000;
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 type GeneratedKey = Awaited<ReturnType<Gpg['makeKey']>>;
 
 skipWithoutGpg();

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../src/testing/policy/decision.ts';
 import { buildAcl, parsePolicy } from '../../../../src/testing/policy/index.ts';
-import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
+import { type FakeFlavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 import type { JsonObject } from '../../../../src/testing/wire/json.ts';
 
 interface DecisionCase {
   policies: string[];
   requests: [method: string, path: string, data: JsonObject, wrapTtl?: number][];
-  answers: Record<Flavor, { allowed: string; capabilities: Record<string, string[]> } | null>;
+  answers: Record<FakeFlavor, { allowed: string; capabilities: Record<string, string[]> } | null>;
 }
 
 // Recorded on real servers; the file's own `provenance` member says which and when.
@@ -24,13 +24,13 @@ const operations: Record<string, Operation> = {
   DELETE: 'delete',
 };
 
-function aclOf(policies: readonly string[], flavor: Flavor): ReturnType<typeof buildAcl> {
+function aclOf(policies: readonly string[], flavor: FakeFlavor): ReturnType<typeof buildAcl> {
   const facts = factsOf(flavor);
   const parsed = policies.map((text, index) => parsePolicy(`t${index}`, text, facts));
   return buildAcl(parsed, { root: false, entity: undefined }, facts);
 }
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('policies on %s', flavor => {
+describe.each<FakeFlavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('policies on %s', flavor => {
   const accepted = vectors.cases.filter(({ answers }) => answers[flavor] !== null);
 
   it.each(accepted)('allow and deny the same requests as the server in recorded case %#', each => {
@@ -64,7 +64,7 @@ describe('buildAcl', () => {
     data: {},
     wrapTtl: 0,
   });
-  const acl = (text: string, flavor: Flavor = 'openbao-2.7') =>
+  const acl = (text: string, flavor: FakeFlavor = 'openbao-2.7') =>
     buildAcl([parsePolicy('p', text, factsOf(flavor))], { root: false, entity }, factsOf(flavor));
 
   it('allows the root token everything, and names root as the granting policy', () => {

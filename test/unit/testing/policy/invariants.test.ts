@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../src/testing/policy/decision.ts';
 import { buildAcl, parsePolicy } from '../../../../src/testing/policy/index.ts';
 import { PolicyError, parsePolicyText } from '../../../../src/testing/policy/parse-policy.ts';
-import { type Flavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
+import { type FakeFlavor, factsOf } from '../../../../src/testing/wire/flavor.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 const fragments = fc.constantFrom(
   ...['path', '"a/*"', '"+/b"', '{', '}', '[', ']', '=', ',', ':', '#', '//', '/*', '*/', '<<EOF\n', 'EOF\n'],
@@ -67,7 +67,7 @@ describe('the policy engine', () => {
     .array(fc.constantFrom('a', 'b', 'c', 'd'), { minLength: 1, maxLength: 4 })
     .map(parts => parts.join('/'));
   const operation = fc.constantFrom<Operation>('create', 'read', 'update', 'delete', 'patch');
-  const aclOf = (texts: readonly string[], flavor: Flavor): ReturnType<typeof buildAcl> => {
+  const aclOf = (texts: readonly string[], flavor: FakeFlavor): ReturnType<typeof buildAcl> => {
     const facts = factsOf(flavor);
     return buildAcl(
       texts.map((text, index) => parsePolicy(`p${index}`, text, facts)),

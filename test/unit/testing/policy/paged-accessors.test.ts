@@ -6,7 +6,8 @@ it('under a pagination_limit, the accessors of secret IDs are complete or denied
   tags: 'heavy',
 }, async () => {
   const outcomes = new Set<unknown>();
-  for (let seed = 1; seed <= 60; seed++) {
+  // Only one order in twenty lets the client prove that the pages are complete.
+  for (let seed = 1; seed <= 60 || (!outcomes.has(3) && seed <= 400); seed++) {
     const fake = createFakeVault({ seed });
     fake.seed({
       approle: { app: {} },

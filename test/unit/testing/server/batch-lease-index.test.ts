@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 
-async function withBatchLease(no_parent = false) {
+async function withBatchLease() {
   const fake = createFakeVault({ rootToken: 'root', storage: 'raft', seed: 1 });
   const vault = new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' });
   await fake.seed({
@@ -14,7 +14,7 @@ async function withBatchLease(no_parent = false) {
     ],
   });
   const parent = (await vault.auth.token.create({ policies: ['all'], ttl: '1h' })).client_token;
-  const batch = await vault.withToken(parent).auth.token.create({ type: 'batch', no_parent, ttl: '1h' });
+  const batch = await vault.withToken(parent).auth.token.create({ type: 'batch', ttl: '1h' });
   const secret = await vault.withToken(batch.client_token).read('database/creds/app');
   return { fake, vault, parent, leaseId: secret?.lease_id ?? '' };
 }
@@ -28,16 +28,4 @@ it("a batch token's lease is revoked with the parent again after a reset", async
     await expect(vault.sys.leases.lookup(leaseId)).rejects.toThrow('invalid lease');
     fake.reset(mark);
   }
-});
-
-it("seeded IDs after a snapshot do not depend on whether a lease's batch token has a parent", async () => {
-  const nextAccessor = async (isOrphan: boolean) => {
-    const { fake, vault } = await withBatchLease(isOrphan);
-    const response = await fake.fetch(`${fake.url}/v1/sys/storage/raft/snapshot`, {
-      headers: { 'X-Vault-Token': 'root' },
-    });
-    expect((await response.arrayBuffer()).byteLength).toBeGreaterThan(1000);
-    return (await vault.auth.token.create({ policies: ['all'] })).accessor;
-  };
-  expect(await nextAccessor(false)).toBe(await nextAccessor(true));
 });

@@ -1,22 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 
 // Every response in this file was recorded from OpenBao 2.7.2, OpenBao 2.6.2 and Vault 1.21.0 in dev mode, 2026-11-25.
+type Recorded = Exclude<FakeFlavor, 'vault-2.0'>;
 type Expected = readonly [status: number, error: string | null];
-type ByFlavor = Expected | Readonly<Record<Flavor, Expected>>;
+type ByFlavor = Expected | Readonly<Record<Recorded, Expected>>;
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly Recorded[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-function byProduct(openbao: Expected, vault: Expected): Readonly<Record<Flavor, Expected>> {
+function byProduct(openbao: Expected, vault: Expected): Readonly<Record<Recorded, Expected>> {
   return { 'openbao-2.7': openbao, 'openbao-2.6': openbao, 'vault-1.21': vault };
 }
 
-function expectedFor(flavor: Flavor, expected: ByFlavor): Expected {
+function expectedFor(flavor: Recorded, expected: ByFlavor): Expected {
   return 'vault-1.21' in expected ? expected[flavor] : expected;
 }
 
-async function createFake(flavor: Flavor): Promise<FakeVault> {
+async function createFake(flavor: Recorded): Promise<FakeVault> {
   const vault = createFakeVault({ flavor, rootToken: 'root' });
   await send(vault, 'POST', 'sys/auth/approle', { type: 'approle' });
   return vault;

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { type Reply, request } from './request.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-function generation(vault: FakeVault, flavor: Flavor) {
+function generation(vault: FakeVault, flavor: FakeFlavor) {
   const isVault = flavor === 'vault-1.21';
   const base = isVault ? 'sys/generate-root' : 'sys/generate-root-token';
   return async (method: string, path: string, body?: unknown): Promise<Reply> => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { type Reply, request } from './request.ts';
 
-const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
+const openbao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
 const seal = 'seal "shamir" {\n  shares = 3\n  threshold = 2\n}';
 
 type Fetch = typeof globalThis.fetch;

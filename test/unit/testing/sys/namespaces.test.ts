@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 import { type Reply, request } from './request.ts';
 
-const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
+const openbao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
 
 /** Requests in a namespace, by the header. */
 function within(vault: FakeVault, namespace: string, token = vault.keys.root) {

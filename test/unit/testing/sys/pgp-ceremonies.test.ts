@@ -4,13 +4,13 @@ import { describe, expect, it, vi } from 'vitest';
 import {
   createFakeCluster,
   createFakeVault,
+  type FakeFlavor,
   type FakeVault,
-  type Flavor,
 } from '../../../../src/testing/index.ts';
 import vectors from '../pgp/vectors.json' with { type: 'json' };
 import { type Reply, request } from './request.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 const good = vectors.keys['ed25519 with cv25519'].key;
 const signsOnly = vectors.keys['ed25519 that only signs'].key;
 const fingerprint = 'd8ec95a27807f8d48a3aaaec1c2916292184574c';

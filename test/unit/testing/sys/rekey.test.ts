@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { createFakeCluster, createFakeVault } from '../../../support/fakes.ts';
 import { wrongShare } from '../../../support/wrong-share.ts';
 import { type Reply, request } from './request.ts';
 
-const openbao: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6'];
-const flavors: readonly Flavor[] = [...openbao, 'vault-1.21'];
+const openbao: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6'];
+const flavors: readonly FakeFlavor[] = [...openbao, 'vault-1.21'];
 
 /** The rekey operations of a flavor, on whichever endpoints it has. */
-function ceremony(vault: FakeVault, flavor: Flavor) {
+function ceremony(vault: FakeVault, flavor: FakeFlavor) {
   const isVault = flavor === 'vault-1.21';
   const base = isVault ? 'sys/rekey' : 'sys/rotate/root';
   const token = isVault ? '' : vault.keys.root;
@@ -35,7 +35,7 @@ function ceremony(vault: FakeVault, flavor: Flavor) {
   };
 }
 
-function fakeOf(flavor: Flavor, options: object = {}): FakeVault {
+function fakeOf(flavor: FakeFlavor, options: object = {}): FakeVault {
   return createFakeVault({ flavor, shares: 3, threshold: 2, ...options });
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { readCoreRecords } from '../../../../src/seal/key-generation/read-key-generation.ts';
-import type { Flavor } from '../../../../src/testing/index.ts';
+import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 import { request } from './request.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 describe.each(flavors)('the keyring of %s', flavor => {
   it('gets a new term on rotation, and decrypts data of both terms after a snapshot restore', async () => {

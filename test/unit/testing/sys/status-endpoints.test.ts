@@ -4,13 +4,13 @@ import { describe, expect, it } from 'vitest';
 import {
   createFakeCluster,
   createFakeVault,
+  type FakeFlavor,
   type FakeVault,
-  type Flavor,
 } from '../../../../src/testing/index.ts';
 import { send } from '../send.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
-const createFake = (flavor: Flavor = 'openbao-2.7', more: object = {}): FakeVault =>
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const createFake = (flavor: FakeFlavor = 'openbao-2.7', more: object = {}): FakeVault =>
   createFakeVault({ flavor, rootToken: 'root', seed: 1, ...more });
 const errorsOf = async (vault: FakeVault, what: string, body?: unknown, token = 'root') => {
   const { status, body: parsed } = await send(vault, what, body, { token });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor } from '../../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../../support/fakes.ts';
 import { FakeApi } from './fake-api.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
-function begin(flavor: Flavor): { readonly fake: FakeVault; readonly api: FakeApi } {
+function begin(flavor: FakeFlavor): { readonly fake: FakeVault; readonly api: FakeApi } {
   const fake = createFakeVault({ flavor, seed: 7 });
   return { fake, api: new FakeApi(fake) };
 }

@@ -1,14 +1,14 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { FakeVault, Flavor } from '../../../../../src/testing/index.ts';
+import type { FakeFlavor, FakeVault } from '../../../../../src/testing/index.ts';
 import { toBase32, totpCode } from '../../../../../src/testing/server/totp.ts';
 import { createFakeVault } from '../../../../support/fakes.ts';
 import { send } from '../../send.ts';
 
-const flavors: readonly Flavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
+const flavors: readonly FakeFlavor[] = ['openbao-2.7', 'openbao-2.6', 'vault-1.21'];
 
 /** A user whose logins need a TOTP code, and a generator of those codes. */
-async function withPhone(flavor: Flavor) {
+async function withPhone(flavor: FakeFlavor) {
   const vault = createFakeVault({ flavor, rootToken: 'root', seed: 3 });
   vault.clock.freeze();
   await send(vault, 'POST sys/auth/userpass', { type: 'userpass' });

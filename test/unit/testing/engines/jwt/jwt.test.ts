@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createFakeVault, type FakeVault, type Flavor } from '../../../../../src/testing/index.ts';
+import { createFakeVault, type FakeFlavor, type FakeVault } from '../../../../../src/testing/index.ts';
 import { FakeApi, type Reply } from '../identity/fake-api.ts';
 import { keys, signedJwt } from './signed-jwt.ts';
 
@@ -13,7 +13,7 @@ const seed = Number(process.env['FC_SEED'] ?? 20261125);
 const usual = { iss: 'https://issuer', sub: 'amy', aud: 'app', iat: now - 10, nbf: now - 10, exp: now + 600 };
 
 async function begin(
-  flavor: Flavor,
+  flavor: FakeFlavor,
   role: object = {},
 ): Promise<{ readonly fake: FakeVault; readonly api: FakeApi }> {
   const fake = createFakeVault({ flavor, seed: 7, now: () => startMs });
@@ -45,7 +45,7 @@ async function loginResult(api: FakeApi, claims: object): Promise<unknown> {
 const unknownKey =
   'error validating token: error verifying token signature: no known key successfully validated the token signature';
 
-describe.each<Flavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('JWT auth on a fake %s', flavor => {
+describe.each<FakeFlavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('JWT auth on a fake %s', flavor => {
   it.each([
     ['RS256', keys.rsa],
     ['RS384', keys.rsa],
