@@ -5,7 +5,7 @@ import { notify } from '../../core/notify.ts';
 import { rejectExtra } from '../../core/options/read-options.ts';
 import { pollUntil } from '../../core/poll.ts';
 import type { Secret } from '../../core/secret.ts';
-import { ceremonyCall, explainExpiredToken } from '../ceremony.ts';
+import { ceremonyCall, ceremonyOptions, explainExpiredToken } from '../ceremony.ts';
 import { SharesRejectedError } from '../errors.ts';
 import { explainRejection } from '../rejection.ts';
 import { findWorkingShares } from '../shares/find-working-shares.ts';
@@ -13,7 +13,7 @@ import type { ShareIntake } from '../shares/share-intake.ts';
 import type { ShareSource } from '../shares/share-source.ts';
 import { openIntake, takeShares } from '../shares/take-shares.ts';
 import { revocationWarning } from './revocation-warning.ts';
-import { type GenerateRootOptions, generateRootOptions, RootAttempt } from './root-attempt.ts';
+import { type GenerateRootOptions, RootAttempt } from './root-attempt.ts';
 
 const where = 'generateRootToken';
 
@@ -56,7 +56,7 @@ export async function generateRootToken(
 ): Promise<Secret> {
   rejectExtra('generateRootToken', arguments[3]);
   const vault = clientOf(source);
-  const call = ceremonyCall(vault, where, options, generateRootOptions);
+  const call = ceremonyCall(vault, where, options, ceremonyOptions);
   const { signal, onEvent } = call;
   const attempt = new RootAttempt(vault, call);
   const threshold = await attempt.threshold();
