@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { sampleAddress } from '../../../src/cluster/load-balancer.ts';
 import type { Transport, TransportRequest } from '../../../src/http/transport.ts';
 import { rehearseShares, restoreSnapshot, unsealCluster, unsealNode } from '../../../src/lifecycle/index.ts';
-import type { FakeClusterOptions, FakeFlavor } from '../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
@@ -10,7 +10,7 @@ import { snapshotOf } from '../lifecycle/snapshot-reader/random-tree.ts';
 
 /** Returns the index of the node that gets a request. Each path has its own turns, and node 0 leads. */
 type Choose = (turn: number, request: TransportRequest) => number;
-type Options = FakeClusterOptions<FakeFlavor>;
+type Options = FakeClusterOptions;
 
 const roundRobin: Choose = turn => turn;
 const perConnection: Choose = (turn, { onCertificate }) => (onCertificate ? turn : 0);

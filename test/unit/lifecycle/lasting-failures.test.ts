@@ -180,7 +180,8 @@ describe('a procedure that stops halfway', () => {
       'unfinished',
     );
     site.token = token;
-    const onProgress = () => Object.assign(site, { token: 'expired' });
+    const onProgress = (progress: object) =>
+      'step' in progress && progress.step !== 'checking' && Object.assign(site, { token: 'expired' });
     expect(await site.finish(failure(procedures.migrateSeal(site, { onProgress })))).toMatchObject({
       code: 'PERMISSION_DENIED',
       status: 403,

@@ -216,10 +216,17 @@ describe('a node that keeps a procedure waiting', () => {
     );
   });
 
-  it('is a console warning before the first step of migrateSeal', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    await migrate(slowCluster(members, 4000), observer().options);
-    expect(warn.mock.calls).toEqual([[`migrateSeal: ${silent(3)}`]]);
+  it('is reported under the step "checking" of migrateSeal, and not on the console', async () => {
+    using warn = vi.spyOn(console, 'warn');
+    const onProgress = vi.fn();
+    await migrate(slowCluster(members, 4000), { onProgress });
+    const checking = { step: 'checking', node: 'node1', done: 0 };
+    expect(onProgress.mock.calls.flat().slice(0, 3)).toMatchObject([
+      checking,
+      { ...checking, problem: silent(3) },
+      { step: 'shares-proven', done: 1 },
+    ]);
+    expect(warn).not.toHaveBeenCalled();
   });
 
   it.each([

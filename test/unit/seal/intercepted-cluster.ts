@@ -1,6 +1,6 @@
 import type { VaultClient } from '../../../src/client.ts';
 import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
-import type { FakeCluster, FakeClusterOptions, FakeFlavor } from '../../../src/testing/index.ts';
+import type { FakeCluster, FakeClusterOptions } from '../../../src/testing/index.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { networkError } from '../http/scripted-transport.ts';
@@ -12,7 +12,7 @@ export type Handler = (
 ) => Promise<TransportResponse>;
 
 export interface InterceptedCluster {
-  readonly fake: FakeCluster<FakeFlavor>;
+  readonly fake: FakeCluster;
   readonly keys: readonly string[];
   /** A root client whose requests can be intercepted. */
   readonly vault: VaultClient;
@@ -26,7 +26,7 @@ export interface InterceptedCluster {
 
 /** An unsealed fake with 3 of 5 shares, unless `scheme` says otherwise. */
 export function interceptedCluster(
-  options: FakeClusterOptions<FakeFlavor> = {},
+  options: FakeClusterOptions = {},
   scheme: { readonly shares?: number; readonly threshold?: number } = {},
 ): InterceptedCluster {
   const { fake, shares: keys, vault: direct, connect } = unsealedCluster({ seed: 1, ...options }, scheme);

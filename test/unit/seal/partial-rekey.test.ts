@@ -8,7 +8,7 @@ import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/se
 import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { askShares } from '../../../src/seal/stores/ask-shares.ts';
-import type { FakeClusterOptions, FakeFlavor } from '../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { wrongShare } from '../../support/wrong-share.ts';
@@ -28,7 +28,7 @@ const isLastShare = (count: number): boolean => count % 3 === 0;
 const keepsEverything = /[Kk]eep both sets.*restart no node.*keep all older backups/;
 const writeOnlyStore = (): MemoryStore => Object.assign(memoryStore(), { sealed: true });
 
-function site(options: FakeClusterOptions<FakeFlavor> = {}, store: MemoryStore = memoryStore()) {
+function site(options: FakeClusterOptions = {}, store: MemoryStore = memoryStore()) {
   const cluster = interceptedCluster({ now: () => Date.UTC(2030, 0, 1), ...options });
   const { fake, vault, direct, keys, intercept } = cluster;
   let mark: KeyMark | undefined;

@@ -70,8 +70,8 @@ function site(flavor: FakeFlavor, from: Seal = 'shamir', options: FakeClusterOpt
   };
 }
 
-const isCheck = ({ headers }: Parameters<Transport>[0]): boolean =>
-  headers['X-Requested-With']?.includes('/check/migration/') === true;
+const isCheck = ({ path, headers }: Parameters<Transport>[0]): boolean =>
+  /\/sys\/(seal-status|unseal)$/.test(path) && headers['X-Requested-With']?.includes('/check/') === true;
 
 describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
   describe('rekeyCluster during a migration from Shamir', () => {
@@ -538,7 +538,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       configure('node3');
       const steps: string[] = [];
       await migrate({}, { onProgress: ({ step }: { step: string }) => steps.push(step) });
-      expect(steps.slice(0, 3)).toEqual(['unsealed', 'unsealed', 'shares-proven']);
+      expect(steps.slice(0, 4)).toEqual(['checking', 'unsealed', 'unsealed', 'shares-proven']);
     });
 
     it('only unseals a standby that an earlier run has restarted', async () => {

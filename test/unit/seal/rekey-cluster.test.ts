@@ -166,7 +166,7 @@ describe('rekeyCluster with compromised: true', () => {
     const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }, {
       compromised: true,
     } as object);
-    expect((await failure(rekey)).message).toMatch(/^options.compromised: has no effect/);
+    expect(await failure(rekey)).toMatchObject({ code: 'INVALID_INPUT', where: 'compromised' });
   });
 });
 

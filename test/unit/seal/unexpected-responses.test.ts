@@ -190,8 +190,8 @@ describe('a seal migration', () => {
     const { fake, vault, keys: shares } = clusterWith(/leader$/, () => (isLost ? 403 : undefined));
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
     const restart = vi.fn();
-    const onProgress = (): void => {
-      isLost = true;
+    const onProgress = ({ step }: { readonly step: string }): void => {
+      isLost ||= step === 'shares-proven';
     };
     await expect(
       migrateSeal(nodes, { from: 'shamir', to: 'transit', shares, restart }, { timeoutMs: 2000, onProgress }),

@@ -15,7 +15,6 @@ import { takeBackup } from '../../../../src/lifecycle/backups/take-backup.ts';
 import { verifyBackup } from '../../../../src/lifecycle/backups/verify-backup.ts';
 import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
 import { failure } from '../../../support/failure.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fixture } from '../../raft/archive/archives.ts';
 import { AbortProbe } from '../../seal/abort-probe.ts';
@@ -25,7 +24,7 @@ import { archive, pieces, ScriptedCluster } from '../scripted-cluster.ts';
 const hourMs = 3_600_000;
 const running: BackupSchedule[] = [];
 afterEach(async () => {
-  for (const schedule of running.splice(0)) await schedule.stop();
+  for (const schedule of running.splice(0)) await schedule.close();
 });
 
 interface Run {
@@ -92,7 +91,7 @@ describe('backupSchedule', () => {
     const cluster = new ScriptedCluster('leader');
     const first = run(cluster, clock, { store, everyMs: hourMs });
     await settled(clock, () => saves(first) === 1);
-    await first.schedule.stop();
+    await first.schedule.close();
     await clock.advance(30 * hourMs);
     const second = run(cluster, clock, { store, everyMs: hourMs });
     await settled(clock, () => second.types().includes('planned'));
@@ -343,7 +342,7 @@ describe('backupSchedule', () => {
     const cluster = new ScriptedCluster('leader');
     const { schedule, types } = run(cluster, clock, { store: new MemoryStore(), everyMs: hourMs });
     await settled(clock, () => types().includes('planned'));
-    await schedule.stop();
+    await schedule.close();
     await clock.advance(3 * hourMs);
     const control = new AbortController();
     const watch = watchCluster(cluster.client({ clock }), {
@@ -357,7 +356,9 @@ describe('backupSchedule', () => {
       if (event.value.type === 'snapshot-too-old') break;
     }
     control.abort();
-    expect(events).toContainEqual({ type: 'snapshot-too-old', ageMs: 3 * hourMs });
+    expect(events).toContainEqual(
+      expect.objectContaining({ type: 'snapshot-too-old', phase: 'begin', ageMs: 3 * hourMs }),
+    );
   });
 
   it('takes a backup on runNow() even if none is due, and rejects if it fails', async () => {
@@ -381,7 +382,7 @@ describe('backupSchedule', () => {
     expect(error.code).toBe('SNAPSHOT_NOT_TAKEN');
   });
 
-  it('yields its events to a for-await loop, which finishes on stop()', async () => {
+  it('yields its events to a for-await loop, which finishes on close()', async () => {
     const clock = new VirtualClock(Date.UTC(2026, 2, 1));
     const { schedule } = run(new ScriptedCluster('leader'), clock, {
       store: new MemoryStore(),
@@ -392,7 +393,7 @@ describe('backupSchedule', () => {
       for await (const event of schedule.events) types.push(event.type);
     })();
     await settled(clock, () => types.includes('planned'));
-    await schedule.stop();
+    await schedule.close();
     await reading;
     expect(types).toEqual(['started', 'saved', 'planned']);
     expect(clock.timers).toBe(0);
@@ -406,7 +407,7 @@ describe('backupSchedule', () => {
     let stopping: Promise<void> | undefined;
     cluster.node(0).snapshot = function* stopped() {
       for (const piece of pieces(archive)) {
-        stopping ??= runner.schedule.stop();
+        stopping ??= runner.schedule.close();
         yield piece;
       }
     };
@@ -435,8 +436,9 @@ describe('backupSchedule', () => {
       'a lease that is passed in the options rather than the plan',
       {},
       { lease: { mount: 'kv', path: 'lease' } },
-      'put it into the plan',
+      'lease: is not an option',
     ],
+    ['retention rules in the options', {}, { keep: { last: 1 } }, 'keep: is not an option'],
     ['planOnly in the plan', { planOnly: true }, {}, 'planOnly'],
     ['planOnly in the options', {}, { planOnly: true }, 'planOnly'],
   ])('rejects, instead of ignoring, %s', (_, more, options, message) => {
@@ -941,18 +943,7 @@ it("backupSchedule prunes nothing while the store's listing lacks the backup tha
   store.list = async () => listed;
   const runner = run(cluster, clock, { store, everyMs: hourMs, keep: { last: 1 } });
   await settled(clock, () => saves(runner) > 0);
-  await runner.schedule.stop();
+  await runner.schedule.close();
   expect(snapshots(store)).toHaveLength(3);
   expect(runner.events[2]).toMatchObject({ type: 'removed', names: [] });
-});
-
-it('backupSchedule warns of retention rules in its options, unless they are also its plan', async () => {
-  const warnings = captureWarnings();
-  const vault = new ScriptedCluster('leader').client({ clock: new VirtualClock() });
-  const plan = { store: new MemoryStore(), everyMs: hourMs };
-  const both = { ...plan, keep: { last: 1 }, onEvent() {} };
-  await backupSchedule(vault, both, both).close();
-  expect(warnings).toEqual([]);
-  await backupSchedule(vault, plan, { keep: both.keep } as object).close();
-  expect(warnings).toEqual([expect.stringContaining('backupSchedule: "keep" has no effect')]);
 });

@@ -2,7 +2,6 @@ import { expect, it, vi } from 'vitest';
 import { formatManifest } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { listBackups, pruneBackups, takeBackup } from '../../../../src/lifecycle/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { MemoryStore } from '../memory-store.ts';
 import { archive, ScriptedCluster } from '../scripted-cluster.ts';
@@ -72,7 +71,7 @@ it.each([{ last: 1, planOnly: true }, { last: 0 }])(
     const list = vi.spyOn(store, 'list');
     const { code, message } = await failure(pruneBackups(store, bad, { nowMs }));
     expect([code, list.mock.calls]).toEqual(['INVALID_INPUT', []]);
-    expect(message).toMatch(/pass it with the options|must keep something/);
+    expect(message).toMatch(/^keep.planOnly: |must keep something/);
   },
 );
 
@@ -157,7 +156,7 @@ it.each<[string, unknown, unknown, string]>([
   ['true in place of the options', { last: 1 }, true, 'options'],
   ['options that were not awaited', { last: 1 }, Promise.resolve({ planOnly: true }), 'options'],
   ['a misspelt rule beside a valid one', { last: 1, keepLast: 3 }, { nowMs }, 'keep.keepLast'],
-  ['a dry run among the rules', { last: 1, dryRun: true }, { nowMs }, 'retention.dryRun'],
+  ['a dry run among the rules', { last: 1, dryRun: true }, { nowMs }, 'keep.dryRun'],
   ['a cluster ID under another name', { last: 1 }, { cluster: crypto.randomUUID() }, 'cluster'],
   ['a list of prefixes', { last: 1 }, { prefixes: ['staging'] }, 'prefixes'],
   ['a dry run under another name', { last: 1 }, { dry: true }, 'dry'],
@@ -166,14 +165,4 @@ it.each<[string, unknown, unknown, string]>([
   const [store] = await threeBackups();
   const error = await failure(pruneBackups(store, keep as never, options as never));
   expect([error.code, error.message.split(':')[0], store.files.size]).toEqual(['INVALID_INPUT', where, 6]);
-});
-
-it('pruneBackups treats the false of "condition && options" as no options', async () => {
-  await expect(pruneBackups(new MemoryStore(), { last: 1 }, false as never)).resolves.toEqual([]);
-});
-
-it('pruneBackups only warns of the name of a cluster in a shared object', async () => {
-  const warnings = captureWarnings();
-  await pruneBackups(new MemoryStore(), { last: 1 }, { cluster: 'production' } as never);
-  expect(warnings).toEqual([expect.stringContaining('"cluster" has no effect')]);
 });

@@ -217,8 +217,8 @@ it('bootstrapCluster finishes, and warns in nextSteps, if the key store cannot s
 it.each<[string, object, object]>([
   ['emergencyLogin', { emergencyLogin: true }, {}],
   ['emergencyLogin', { emergencyLogin: true, deliver() {}, appRoles: { approle: { emergency: {} } } }, {}],
-  ['revokeRootToken', { revokeRootToken: 'false' }, {}],
-  ['options.revokeRootToken', {}, { revokeRootToken: false }],
+  ['plan.revokeRootToken', { revokeRootToken: 'false' }, {}],
+  ['revokeRootToken', {}, { revokeRootToken: false }],
   ['plan.token', { token: 'old' }, {}],
 ])('bootstrapCluster rejects an invalid or misplaced %s before init (%#)', async (where, plan, options) => {
   const { vault, run } = server();

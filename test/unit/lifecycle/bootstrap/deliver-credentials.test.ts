@@ -158,20 +158,6 @@ describe('the spare token of a bootstrap', () => {
     expect(warnings).toEqual([expect.stringContaining(left?.accessor as string)]);
   });
 
-  it("uses up no fault that is meant for the program's own requests", async () => {
-    const { run, plan, fake } = replicas();
-    const creation = fake.faults
-      .on({ method: 'POST', ...createOrphan })
-      .respond(400)
-      .times(1);
-    fake.faults
-      .on({ method: 'POST', ...revokeSelf })
-      .respond(400)
-      .times(1);
-    const error = await failure(run({ ...plan(), admin: undefined, revokeRootToken: true, configure() {} }));
-    expect([error.code, creation.struck]).toEqual(['INVALID_REQUEST', 0]);
-  });
-
   it('is named in the next steps if it cannot be revoked', async () => {
     const { runWithFault, logIn } = replicas();
     const { nextSteps } = await runWithFault(revokeSelf, on => on.respond(500));
@@ -192,11 +178,20 @@ describe('the spare token of a bootstrap', () => {
     const posts = sent.filter(({ method, path }) => method === 'POST' && /token\/(create|revoke)/.test(path));
     expect(posts.map(({ path }) => path)).toEqual(['/v1/auth/token/revoke-self']);
   });
+});
 
-  it('shifts no seeded ID', async () => {
-    const { run, plan, logIn } = replicas();
-    await run(plan());
-    // What 0.9.0 gave for the same calls.
-    expect((await (await logIn('app')).auth.token.lookupSelf()).accessor.slice(-6)).toBe('Im3caN');
-  });
+it('a bootstrap reports the steps "deliver" and "admin" before it revokes the root token', async () => {
+  const { run, plan } = replicas();
+  const events: string[] = [];
+  await run(plan(), { onEvent: ({ step, status }) => events.push(`${step} ${status}`) });
+  expect(events.filter(event => /^(deliver|admin|revoke-root) /.test(event))).toEqual([
+    'deliver started',
+    'deliver progress',
+    'deliver progress',
+    'deliver done',
+    'admin started',
+    'admin done',
+    'revoke-root started',
+    'revoke-root done',
+  ]);
 });

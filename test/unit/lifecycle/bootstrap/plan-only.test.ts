@@ -13,10 +13,10 @@ it.each(['openbao-2.7', 'vault-1.21'] as const)(
 );
 
 it.each([
-  [{ planOnly: true }, {}, 'plan.planOnly: has no effect'],
-  [{ planOnly: true }, { planOnly: false }, 'plan.planOnly: has no effect'],
-  [{ dryRun: true }, {}, 'is called "planOnly"'],
-  [{}, { dryRun: true }, 'is called "planOnly"'],
+  [{ planOnly: true }, {}, 'plan.planOnly: is not an option'],
+  [{ planOnly: true }, { planOnly: false }, 'plan.planOnly: is not an option'],
+  [{ dryRun: true }, {}, 'plan.dryRun: is not an option'],
+  [{}, { dryRun: true }, 'dryRun: is not an option'],
   [{}, { planOnly: 'true' }, 'must be true or false'],
 ])(
   'bootstrapCluster rejects a misplaced, misnamed or non-boolean planOnly before any request (plan %j, options %j)',

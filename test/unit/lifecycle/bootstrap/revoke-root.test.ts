@@ -77,7 +77,7 @@ describe('bootstrapCluster does not revoke the root token', () => {
   it("if the administrator's AppRole cannot be read to check its login limits", async () => {
     const { fake, run, root } = runningServers();
     const onEvent = ({ step }: BootstrapEvent): unknown =>
-      step === 'revoke-root' && fake.faults.on({ path: '/v1/auth/approle/role/admin' }).respond(403);
+      step === 'admin' && fake.faults.on({ path: '/v1/auth/approle/role/admin' }).respond(403);
     expect((await failure(run(administrator(), { onEvent }))).code).toBe('PERMISSION_DENIED');
     await expectValid(root);
   });

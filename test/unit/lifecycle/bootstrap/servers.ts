@@ -8,13 +8,13 @@ import {
 } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import type { BootstrapPlan } from '../../../../src/lifecycle/bootstrap/bootstrap-plan.ts';
 import type { ClusterKeys, KeyStore } from '../../../../src/seal/stores/key-store.ts';
-import type { FakeCluster, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeCluster, FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { emptyCluster } from '../../../support/fake-cluster.ts';
 
 export const init = { secret_shares: 3, secret_threshold: 2 } as const;
 
 export interface Servers {
-  readonly fake: FakeCluster<FakeFlavor>;
+  readonly fake: FakeCluster;
   readonly nodes: readonly ClusterNode[];
   readonly sent: TransportRequest[];
   run(plan?: Partial<BootstrapPlan>, options?: BootstrapOptions): Promise<BootstrapReport>;
@@ -30,7 +30,7 @@ export interface RunningServers extends Servers {
 }
 
 /** Creates uninitialized servers, by default one. Their clients do not retry. */
-export function emptyServers(options: FakeClusterOptions<FakeFlavor> = {}): Servers {
+export function emptyServers(options: FakeClusterOptions = {}): Servers {
   // Short intervals save polls.
   const timing = {
     autopilotMs: 500,
@@ -66,7 +66,7 @@ export function emptyServers(options: FakeClusterOptions<FakeFlavor> = {}): Serv
 }
 
 /** Creates an unsealed cluster that node1 leads. `run` passes the initial root token. */
-export function runningServers(options: FakeClusterOptions<FakeFlavor> = {}): RunningServers {
+export function runningServers(options: FakeClusterOptions = {}): RunningServers {
   const servers = emptyServers(options);
   const { rootToken: token, keys: shares } = servers.fake.initAndUnseal({ shares: 3, threshold: 2 });
   const root = (servers.nodes[0] as ClusterNode).vault.withToken(token);

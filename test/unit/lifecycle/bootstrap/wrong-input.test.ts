@@ -31,16 +31,17 @@ it('initCluster without onKeys returns the keys', async () => {
 });
 
 it.each<[string, object]>([
-  ['revoke_root_token', { revoke_root_token: false }],
+  ['plan.revoke_root_token', { revoke_root_token: false }],
   ['init.revokeRootToken', { init: { ...init, revokeRootToken: false } }],
   ['init.pgpKeys', { init: { ...init, pgpKeys: ['a', 'b', 'c'] } }],
-  ['pgp_keys', { pgp_keys: ['a', 'b', 'c'] }],
+  ['plan.pgp_keys', { pgp_keys: ['a', 'b', 'c'] }],
   ['keyStore', { onKeys: undefined, keyStore: null }],
   ['keyStore', { keyStore: { ...keyStore, save: undefined } }],
-  ['deliver', { deliver: pending }],
+  ['plan.deliver', { deliver: pending }],
   ['appRoles.approle.app.secretIdTtl', { appRoles: { approle: { app: { secretIdTtl: '1h' } } } }],
   ['appRoles.approle.app.max_ttl', { appRoles: { approle: { app: { max_ttl: '1h' } } } }],
   ['appRoles.app.token_policies', { appRoles: { app: { token_policies: ['app'] } } }],
+  ['plan.join.tls', { join: { tls: { leader_ca_cert: 'a' } } }],
   ['mounts.secret', { mounts: { secret: 'kv-v2' } }],
   ['policies', { policies: Promise.resolve({}) }],
 ])('bootstrapCluster rejects a wrong %s before init (%#)', async (where, plan) => {
@@ -53,7 +54,7 @@ it('bootstrapCluster rejects revoke_root_token: false among its options', async 
   const running = bootstrapCluster(emptyServers().nodes, { init, onKeys() {} }, {
     revoke_root_token: false,
   } as never);
-  expect(await failure(running)).toMatchObject({ where: 'options.revoke_root_token' });
+  expect(await failure(running)).toMatchObject({ where: 'revoke_root_token' });
 });
 
 it('bootstrapCluster keeps the root token if configure changes the plan to say so', async () => {
@@ -84,7 +85,6 @@ it.each<[string, object]>([
   ['sealWrap', { mounts: { secret: { type: 'kv', sealWrap: true } } }],
   ['maxLeaseTtl', { mounts: { secret: { type: 'kv', config: { maxLeaseTtl: '1h' } } } }],
   ['tokenType', { appRoles: { approle: { app: { tokenType: 'batch' } } } }],
-  ['leaderCaCert', { join: { leaderCaCert: 'a' } }],
 ])('bootstrapCluster warns once of the field %s, before any request', async (name, plan) => {
   const warnings = captureWarnings();
   const running = emptyServers({ nodes: 2 }).run(plan);
@@ -93,11 +93,11 @@ it.each<[string, object]>([
   expect(warnings).toEqual([expect.stringContaining(name)]);
 });
 
-it('bootstrapCluster takes one object as plan and options, and saves once to a store that is also onKeys', async () => {
+it('bootstrapCluster saves once to a store that is also onKeys', async () => {
   const save = vi.fn(async () => {});
   const { name: _, ...methods } = storeOf(undefined, { save });
   const store = Object.assign(() => save(), methods);
-  const both = { init, keyStore: store, onKeys: store, revokeRootToken: false, planOnly: false };
-  await bootstrapCluster(emptyServers().nodes, both, both);
+  const plan = { init, keyStore: store, onKeys: store, revokeRootToken: false };
+  await bootstrapCluster(emptyServers().nodes, plan);
   expect(save).toHaveBeenCalledOnce();
 });

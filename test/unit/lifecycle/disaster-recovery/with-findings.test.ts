@@ -13,7 +13,7 @@ const quiet = { action: 'nothing', steps: [] };
 const timedOut = { unseen: { code: 'TIMEOUT', reason: 'no response' } } as const;
 
 async function surveyAfter(
-  trouble: (cluster: UnsealedCluster<'vault-2.0'>) => unknown = () => {},
+  trouble: (cluster: UnsealedCluster) => unknown = () => {},
   options: { readonly nodes?: number } = {},
 ): Promise<ClusterSurvey> {
   const cluster = unsealedCluster({ flavor: 'vault-2.0', ...options });
@@ -29,7 +29,7 @@ function resultOf(survey: ClusterSurvey, check: string): string | undefined {
   return auditCluster(survey).find(({ id }) => id === check)?.result;
 }
 
-async function failAudit({ vault, fake }: UnsealedCluster<'vault-2.0'>): Promise<void> {
+async function failAudit({ vault, fake }: UnsealedCluster): Promise<void> {
   await vault.write('sys/audit/file', { type: 'file', options: { file_path: '/logs/audit' } });
   fake.faults.auditFailure('file');
 }

@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
@@ -22,10 +22,8 @@ describe('addNode', () => {
     [40_000, 0],
     [3_600_000, 1],
   ])(
-    'waits for the setup of an OpenBao standby that takes %i ms, and warns %i times',
+    'waits for the setup of an OpenBao standby that takes %i ms, and has %i next steps',
     async (setupMs, count) => {
-      const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-      onTestFinished(() => warn.mockRestore());
       const { fake, vault, node, join } = clusterWithSpare({ nodes: 1 });
       const doneMs = fake.clock.now() + setupMs;
       const transport: Transport = request => {
@@ -38,8 +36,8 @@ describe('addNode', () => {
       };
       const slow = new VaultClient({ address: fake.node(node.id).url, transport, clock: vault.clock });
       const onProgress = vi.fn();
-      await addNode(vault, { ...node, vault: slow }, join, { onProgress });
-      expect(warn).toHaveBeenCalledTimes(count);
+      const { nextSteps } = await addNode(vault, { ...node, vault: slow }, join, { onProgress });
+      expect(nextSteps).toHaveLength(count);
       expect(onProgress).toHaveBeenCalledWith(
         expect.objectContaining({ step: 'catch-up', problem: expect.stringContaining('setup') }),
       );
@@ -180,13 +178,11 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)(
     });
 
     it('warns if the token may not write the entry, which a new node does not need', async () => {
-      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
       const { fake, vault, node, join } = clusterWithSpare({ flavor });
       fake.faults.on({ path: 'sys/wrapping/wrap' }).respond(403);
-      await addNode(vault, node, join);
-      expect(warn).not.toHaveBeenCalled();
-      await addNode(vault, node, join);
-      expect(warn.mock.calls).toEqual([[expect.stringContaining('That was not verified')]]);
+      expect((await addNode(vault, node, join)).nextSteps).toEqual([]);
+      const { nextSteps } = await addNode(vault, node, join);
+      expect(nextSteps).toEqual([expect.stringContaining('That was not verified')]);
     });
 
     it('writes the entry on the next leader if the first one dies', async () => {

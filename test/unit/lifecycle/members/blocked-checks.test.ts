@@ -84,13 +84,11 @@ describe.each<[string, Transport, string]>([
   });
 
   it.each([
-    ['skipped by joinNode with a warning', undefined, [[unverified]]],
+    ['skipped by joinNode with a warning', undefined, [unverified]],
     ['not skipped by joinNode if that happens only twice', 2, []],
-  ])('is %s', async (_, times, warnings) => {
+  ])('is %s', async (_, times, nextSteps) => {
     const { vault, node, shares } = intercepted(/bootstrap\/challenge/, instead, times);
-    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    await joinNode(node, { member: vault, shares });
-    expect(warn.mock.calls).toEqual(warnings);
+    expect((await joinNode(node, { member: vault, shares })).nextSteps).toEqual(nextSteps);
   });
 });
 

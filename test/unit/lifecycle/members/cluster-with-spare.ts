@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../../../src/cluster/cluster-node.ts';
 import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import type { AutopilotState, RaftConfiguration } from '../../../../src/raft/routes.ts';
 import type { HaNode, Leader, SealStatus } from '../../../../src/sys/routes.ts';
-import type { FakeCluster, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeCluster, FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
 
 /** The bodies of the responses that a test can edit, by the end of their path. */
@@ -19,7 +19,7 @@ interface Bodies {
 type Writable<T> = { -readonly [Key in keyof T]: Writable<T[Key]> };
 
 export interface ClusterWithSpare {
-  readonly fake: FakeCluster<FakeFlavor>;
+  readonly fake: FakeCluster;
   /** A client of all members, with the root token. */
   readonly vault: VaultClient;
   /** The empty server. */
@@ -37,7 +37,7 @@ export interface ClusterWithSpare {
 }
 
 /** Creates a cluster that node1 leads, by default of three members, and an empty server. Clients do not retry. */
-export function clusterWithSpare(options: FakeClusterOptions<FakeFlavor> = {}): ClusterWithSpare {
+export function clusterWithSpare(options: FakeClusterOptions = {}): ClusterWithSpare {
   // Short intervals save polls.
   const timing = { autopilotMs: 500, joinUnsealMs: 200, firstReportMs: 200, ...options.timing };
   const { fake, shares, connect, nodeOf } = unsealedCluster({ ...options, timing });

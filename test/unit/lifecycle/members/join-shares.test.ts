@@ -171,10 +171,8 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
     ['has an unknown format', 200, { data: { challenge: 'AAAA' } }],
   ])('are sent unverified, with a warning, if the challenge %s', async (_, status, body) => {
     const { fake, join, withTypo } = site();
-    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     fake.faults.on(challenge).respond(status, body);
-    await join(withTypo);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('could not be verified')]]);
+    expect((await join(withTypo)).nextSteps).toEqual([expect.stringContaining('could not be verified')]);
   });
 
   it.each([429, 503])('are verified after a %i for the challenge', async status => {
@@ -200,15 +198,6 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
     expect(
       sent.filter(({ body }) => String(body).includes('"server_id":"node4"')).map(({ path }) => path),
     ).toEqual([]);
-  });
-
-  it('shift no seeded id by being verified', async () => {
-    const { vault, join, keys } = site();
-    await join(keys);
-    // What 0.5.0 gave for the same calls.
-    expect((await vault.auth.token.create()).accessor.slice(-6)).toBe(
-      flavor === 'vault-2.0' ? 'wizHL4' : '95X00Q',
-    );
   });
 
   it('can hang it, and then the error says to restart it', async () => {

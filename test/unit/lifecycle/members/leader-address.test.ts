@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import { type ClusterWithSpare, clusterWithSpare } from './cluster-with-spare.ts';
@@ -31,13 +31,11 @@ it.each([
   ['v1:443', 'https://v1', 0],
   ['v1', 'https://v1:443', 0],
 ])(
-  'addNode under a leader with the raft address %s and the cluster_addr %j warns %i times',
+  'addNode under a leader with the raft address %s and the cluster_addr %j has %i next steps',
   async (raft, own, count) => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
     const { vault, node, join } = withLeaderAt(raft, own);
-    await addNode(vault, node, join);
-    expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining(raft)]));
+    const { nextSteps } = await addNode(vault, node, join);
+    expect(nextSteps).toEqual(Array(count).fill(expect.stringContaining(raft)));
   },
 );
 

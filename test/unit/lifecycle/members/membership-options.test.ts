@@ -104,27 +104,21 @@ it('joinNode searches for the leader no longer than timeoutMs', async () => {
 });
 
 it.each([
-  ['false', 1],
-  ['true', 0],
-])('removeNode reads stepDown: "%s" as the flag that it says', async (stepDown, refusals) => {
-  const { plan } = await removeNode(clusterWithSpare().vault, 'node1', { planOnly: true, stepDown } as never);
-  expect(plan.refusals).toHaveLength(refusals);
-});
-
-it.each([
-  ['true', 3],
-  ['false', 4],
+  [false, 1],
+  [true, 0],
 ])(
-  'addNode reads nonVoter: "%s" from an object that is both its join and its options',
-  async (text, voters) => {
-    const { vault, node, join } = clusterWithSpare();
-    const both = { ...join, timeoutMs: 60_000 };
-    const { plan } = await addNode(
-      vault,
-      node,
-      { ...both, nonVoter: text as never },
-      { ...both, planOnly: true },
-    );
-    expect(plan.after.voters).toHaveLength(voters);
+  'the dry run of removeNode for the leader with stepDown: %s has %i refusals',
+  async (stepDown, refusals) => {
+    const { plan } = await removeNode(clusterWithSpare().vault, 'node1', { planOnly: true, stepDown });
+    expect(plan.refusals).toHaveLength(refusals);
+  },
+);
+
+it.each([{ plan: true }, true, { planOnly: 'true' }, { stepDown: 'false' }])(
+  'removeNode rejects the options %j before any request',
+  async options => {
+    const { vault, sent } = clusterWithSpare();
+    expect((await failure(removeNode(vault, 'node3', options as never))).code).toBe('INVALID_INPUT');
+    expect(sent).toEqual([]);
   },
 );

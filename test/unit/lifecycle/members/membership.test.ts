@@ -340,9 +340,9 @@ describe('a membership change', () => {
     return { fake, root, node: { id, vault: root.withNodes([url]) }, join: { shares } };
   }
 
-  it.each([true, 'true'])('sends only reads with planOnly: %j', async value => {
+  it('sends only reads with planOnly', async () => {
     const { fake, root, node, join } = withSpare();
-    const options = { planOnly: value as true };
+    const options = { planOnly: true } as const;
     fake.requests.clear();
     const { plan, changed } = await addNode(root, node, join, options);
     expect([plan.before.voters.length, plan.after.voters.length, changed]).toEqual([4, 5, false]);
@@ -354,7 +354,10 @@ describe('a membership change', () => {
 
   it('rejects nonVoter in the options of addNode, since it belongs in the "join" argument', async () => {
     const { root, node, join } = withSpare();
-    await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toThrow('options.nonVoter');
+    await expect(addNode(root, node, join, { nonVoter: true } as never)).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      where: 'nonVoter',
+    });
   });
 
   it('reports each step of replaceNode to onProgress', async () => {

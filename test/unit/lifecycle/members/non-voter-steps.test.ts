@@ -23,32 +23,29 @@ function setup() {
   };
   const { vault } = nodeOf('node1', { transport, token });
   const node = nodeOf(fake.add().id, { transport });
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
   const joinAsVoter = () => joinNode(node, { member: vault, shares });
-  return { vault, node, join: { shares, nonVoter: true }, joinAsVoter, states, warn };
+  return { vault, node, join: { shares, nonVoter: true }, joinAsVoter, states };
 }
 
 it('addNode with nonVoter does not warn if the node joins as a permanent non-voter', async () => {
-  const { vault, node, join, warn } = setup();
-  await addNode(vault, node, join);
-  expect(warn).not.toHaveBeenCalled();
+  const { vault, node, join } = setup();
+  const { nextSteps } = await addNode(vault, node, join);
+  expect(nextSteps).toEqual([]);
 });
 
 it('addNode with nonVoter advises demoteNode if the node has already joined and awaits its promotion to voter', async () => {
-  const { vault, node, join, joinAsVoter, warn } = setup();
+  const { vault, node, join, joinAsVoter } = setup();
   expect((await joinAsVoter()).voter).toBe(false);
-  await addNode(vault, node, join);
-  expect(warn.mock.calls).toEqual([[advice]]);
+  const { nextSteps } = await addNode(vault, node, join);
+  expect(nextSteps).toEqual([advice]);
 });
 
 it('addNode with nonVoter warns that the node is already a voter, until demoteNode has demoted it', async () => {
-  const { vault, node, join, warn } = setup();
+  const { vault, node, join } = setup();
   await addNode(vault, node, { shares: join.shares });
-  await addNode(vault, node, join);
+  expect((await addNode(vault, node, join)).nextSteps).toEqual([advice]);
   await demoteNode(vault, node.id);
-  await addNode(vault, node, join);
-  expect(warn.mock.calls).toEqual([[advice]]);
+  expect((await addNode(vault, node, join)).nextSteps).toEqual([]);
 });
 
 it('replaceNode with nonVoter advises a demotion in nextSteps if the new node has joined as a voter', async () => {
@@ -58,47 +55,50 @@ it('replaceNode with nonVoter advises a demotion in nextSteps if the new node ha
 });
 
 it('joinNode with nonVoter waits for autopilot to list the node, and then warns that it is not a permanent non-voter', async () => {
-  const { vault, node, join, joinAsVoter, states, warn } = setup();
+  const { vault, node, join, joinAsVoter, states } = setup();
   await joinAsVoter();
   states.push(Response.json({ data: { ...(await vault.raft.autopilot.state()), servers: {} } }));
-  await joinNode(node, { ...join, member: vault });
+  const { nextSteps } = await joinNode(node, { ...join, member: vault });
   expect(states).toEqual([]);
-  expect(warn.mock.calls).toEqual([[advice]]);
+  expect(nextSteps).toEqual([advice]);
 });
 
 it('joinNode with nonVoter succeeds, and warns that the role is unchecked, if the token may not read the autopilot state', async () => {
-  const { vault, node, join, states, warn } = setup();
+  const { vault, node, join, states } = setup();
   states.push(denied());
-  expect(await joinNode(node, { ...join, member: vault })).toMatchObject({ node_id: 'node4', voter: false });
-  expect(warn.mock.calls).toEqual([[unchecked]]);
+  expect(await joinNode(node, { ...join, member: vault })).toMatchObject({
+    node_id: 'node4',
+    voter: false,
+    nextSteps: [unchecked],
+  });
 });
 
 it('joinNode with nonVoter warns that the role is unchecked if autopilot does not list the node in time', async () => {
-  const { vault, node, join, states, warn } = setup();
+  const { vault, node, join, states } = setup();
   const data = await vault.raft.autopilot.state();
   states.push(...Array.from({ length: 100 }, () => Response.json({ data })));
-  await joinNode(node, { ...join, member: vault });
-  expect(warn.mock.calls).toEqual([[unchecked]]);
+  const { nextSteps } = await joinNode(node, { ...join, member: vault });
+  expect(nextSteps).toEqual([unchecked]);
 });
 
 it('joinNode with nonVoter warns that the node is a voter even if the token may not read the autopilot state', async () => {
-  const { vault, node, join, states, warn } = setup();
+  const { vault, node, join, states } = setup();
   await addNode(vault, node, { shares: join.shares });
   states.push(denied());
-  await joinNode(node, { ...join, member: vault });
-  expect(warn.mock.calls).toEqual([[advice]]);
+  const { nextSteps } = await joinNode(node, { ...join, member: vault });
+  expect(nextSteps).toEqual([advice]);
 });
 
 it('joinNode with nonVoter does not warn if autopilot is disabled, because nothing would promote the node', async () => {
-  const { vault, node, join, states, warn } = setup();
+  const { vault, node, join, states } = setup();
   states.push(Response.json({ errors: [] }, { status: 404 }));
-  await joinNode(node, { ...join, member: vault });
+  const { nextSteps } = await joinNode(node, { ...join, member: vault });
   expect(states).toEqual([]);
-  expect(warn).not.toHaveBeenCalled();
+  expect(nextSteps).toEqual([]);
 });
 
 it('joinNode with nonVoter succeeds if the node has joined and the read of the autopilot state outlasts timeoutMs', async () => {
-  const { vault, node, join, states, warn } = setup();
+  const { vault, node, join, states } = setup();
   await joinNode(node, { ...join, member: vault });
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -106,10 +106,9 @@ it('joinNode with nonVoter succeeds if the node has joined and the read of the a
   const joined = joinNode(node, { ...join, member: vault }, { timeoutMs: 1000 });
   await vi.waitFor(() => expect(states).toEqual([]), patiently);
   await Promise.all([
-    expect(joined).resolves.toMatchObject({ voter: false }),
+    expect(joined).resolves.toMatchObject({ voter: false, nextSteps: [unchecked] }),
     vi.advanceTimersByTimeAsync(10_000),
   ]);
-  expect(warn.mock.calls).toEqual([[unchecked]]);
 });
 
 it('a rerun of a finished replaceNode with nonVoter fails, and advises calling addNode with nonVoter first', async () => {

@@ -46,17 +46,17 @@ type Setup = ReturnType<typeof withNewNode>;
 
 /** Each returns the next steps of its report. */
 const calls = {
-  joinNode: ({ vault, node, join }) => joinNode(node, { ...join, member: vault }).then(() => []),
-  addNode: ({ vault, node, join }) => addNode(vault, node, join).then(() => []),
+  joinNode: ({ vault, node, join }) =>
+    joinNode(node, { ...join, member: vault }).then(({ nextSteps }) => nextSteps),
+  addNode: ({ vault, node, join }) => addNode(vault, node, join).then(({ nextSteps }) => nextSteps),
   replaceNode: async ({ vault, node, join }) =>
     (await replaceNode(vault, { oldId: 'node3', node, join })).nextSteps,
   bootstrapCluster: async ({ bootstrap }) => (await bootstrap(false)).nextSteps,
 } satisfies Record<string, (setup: Setup) => Promise<readonly string[]>>;
 
-/** Returns the next steps and console warnings that are about a version. */
+/** Returns the next steps that are about a version. */
 async function upgradeSteps(call: () => Promise<readonly string[]>): Promise<string[]> {
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  return [...(await call()), ...warn.mock.calls.flat()].filter(step => step.includes('upgrade node'));
+  return (await call()).filter(step => step.includes('upgrade node'));
 }
 
 const cannotLead = expect.stringMatching(/node4 .*2\.6\.\d.*2\.7\.\d.*never become the active node/);
@@ -69,10 +69,12 @@ describe.each(Object.entries(calls))('%s', (_, call) => {
     expect((await setup.vault.raft.configuration()).servers).toHaveLength(3);
   });
 
-  it('joins a Vault 1.21 node to a leader on 2.0, and advises once to upgrade the node', async () => {
+  it('joins a Vault 1.21 node to a leader on 2.0, and advises once to upgrade the node, in its report and not on the console', async () => {
+    using warn = vi.spyOn(console, 'warn');
     expect(await upgradeSteps(() => call(withNewNode('vault-2.0', 'vault-1.21')))).toEqual([
       expect.stringMatching(/upgrade node4 .*1\.21\.\d.*2\.0\.\d/),
     ]);
+    expect(warn).not.toHaveBeenCalled();
   });
 
   it.each(['openbao-2.6', 'openbao-2.7'] as const)(
@@ -127,7 +129,7 @@ describe('an OpenBao 2.6 node that joins a leader on 2.7', () => {
 
   it('joins as a permanent non-voter with a warning, and promoteNode warns again', async () => {
     const { vault, node, join } = withNewNode('openbao-2.7', 'openbao-2.6');
-    const add = () => addNode(vault, node, { ...join, nonVoter: true }).then(() => []);
+    const add = () => addNode(vault, node, { ...join, nonVoter: true }).then(({ nextSteps }) => nextSteps);
     expect(await upgradeSteps(add)).toHaveLength(1);
     expect(await upgradeSteps(async () => (await promoteNode(vault, 'node4')).nextSteps)).toHaveLength(1);
   });
@@ -174,7 +176,7 @@ it.each([
   async (flavor, problem) => {
     const { vault, node, join } = withNewNode('vault-2.0', flavor);
     const onProgress = vi.fn();
-    await upgradeSteps(() => addNode(vault, node, join, { onProgress }).then(() => []));
+    await upgradeSteps(() => addNode(vault, node, join, { onProgress }).then(({ nextSteps }) => nextSteps));
     expect(onProgress.mock.lastCall).toEqual([{ step: 'finished', id: 'node4', done: 3, total: 3, problem }]);
   },
 );

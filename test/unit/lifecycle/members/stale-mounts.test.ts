@@ -1,7 +1,7 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { addNode as add } from '../../../../src/lifecycle/members/add-node.ts';
+import { addNode } from '../../../../src/lifecycle/members/add-node.ts';
 import { replaceNode } from '../../../../src/lifecycle/members/replace-node.ts';
 import type { FakeFlavor } from '../../../../src/testing/index.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
@@ -23,13 +23,6 @@ function withNewcomer(
   };
   const { vault } = nodeOf('node1', { transport, token });
   return { vault, node: nodeOf(id, { transport }), join: { shares }, lists };
-}
-
-/** Returns the warnings of `addNode`. */
-async function addNode(...args: Parameters<typeof add>) {
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  expect(await add(...args)).toBeUndefined();
-  return { nextSteps: warn.mock.calls.flat() };
 }
 
 const old = (): Response => Response.json({ data: { 'old/': { accessor: 'old_1' } } });

@@ -3,7 +3,6 @@ import { checkKeyChange } from '../../../../src/lifecycle/restore/key-change.ts'
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import type { KeyMark } from '../../../../src/seal/key-generation/key-mark.ts';
 import { failure } from '../../../support/failure.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import type { ScriptedCluster } from '../scripted-cluster.ts';
 import {
   clusterWith,
@@ -223,25 +222,20 @@ it("restoreSnapshot does not warn about OpenBao's stale standby caches on a Vaul
   expect(nextSteps).toEqual([expect.stringContaining('it keeps the encryption keys')]);
 });
 
-it('restoreSnapshot rejects planOnly instead of restoring', async () => {
-  const cluster = clusterWith(plain, 'leader');
-  const error = await failure(restoreSnapshot(cluster.client(), plain, { planOnly: true } as object));
-  expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
-});
+it.each([{ planOnly: true }, { force: 'false' }, { expectedSha256: '0'.repeat(64) }])(
+  'restoreSnapshot rejects %j instead of restoring',
+  async options => {
+    const cluster = clusterWith(plain, 'leader');
+    const error = await failure(restoreSnapshot(cluster.client(), plain, options as object));
+    expect([error.code, cluster.seen]).toEqual(['INVALID_INPUT', []]);
+  },
+);
 
 it.each([
-  ['false', '/snapshot'],
-  ['true', '/snapshot-force'],
-])('restoreSnapshot with force as the text "%s" uploads to %s', async (force, path) => {
+  [false, 0],
+  [true, 1],
+])('restoreSnapshot with force: %s sends %i forced uploads', async (force, count) => {
   const cluster = clusterWith(plain, 'leader');
   expect(await verdictOn(cluster, {}, { force })).toBe('uploaded');
-  expect(cluster.requests('raft/snapshot-force')).toHaveLength(path.endsWith('force') ? 1 : 0);
-});
-
-it('restoreSnapshot only warns of expectedSha256, because its options may also serve verifySnapshot', async () => {
-  const warnings = captureWarnings();
-  expect(await verdictOn(clusterWith(plain, 'leader'), {}, { expectedSha256: '0'.repeat(64) })).toBe(
-    'uploaded',
-  );
-  expect(warnings).toEqual([expect.stringContaining('"expectedSha256" has no effect')]);
+  expect(cluster.requests('raft/snapshot-force')).toHaveLength(count);
 });

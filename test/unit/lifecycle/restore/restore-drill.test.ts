@@ -195,13 +195,6 @@ it.each([
   expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, ['PUT init']]);
 });
 
-it('restoreDrill takes one object as both its plan and its options, without a warning', async () => {
-  const { node, stop } = sandboxFor(shamirPlan);
-  const both = { ...shamirPlan, start: async () => ({ nodes: [node], stop }), onStep: vi.fn() };
-  await restoreDrill(both, both);
-  expect(both.onStep).toHaveBeenCalledWith('canary');
-});
-
 it('restoreDrill rejects a single share that is not in an array', async () => {
   const { drill } = sandboxFor({ ...shamirPlan, shares: shamirPlan.shares?.[0] as never });
   expect((await failure(drill())).message).toBe('shares: must be an array of key shares');

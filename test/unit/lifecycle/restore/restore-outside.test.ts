@@ -9,13 +9,13 @@ import {
 } from '../../../../src/lifecycle/index.ts';
 import { findExternalState } from '../../../../src/lifecycle/restore/external-state.ts';
 import { credentialFolderOf } from '../../../../src/lifecycle/snapshots/snapshot-contents.ts';
-import type { DeclaredAudit, FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
+import type { DeclaredAudit, FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { emptyCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { memoryStore } from '../../seal/memory-store.ts';
 
-type Options = FakeClusterOptions<FakeFlavor>;
+type Options = FakeClusterOptions;
 
 function setup(options: Options = {}) {
   const timing = { restoreMs: 0, leaseMs: 0 };
@@ -234,7 +234,7 @@ describe('the comparison of audit devices', () => {
   });
 });
 
-it("a denied read does not make a session look up its token, which would shift the fake's seeded IDs", async () => {
+it('a denied read does not make a session look up its token', async () => {
   const { vault, token, failing, backUp } = setup();
   const refused = vi.fn(async () => false);
   failing.set('sys/mounts', 403);

@@ -7,7 +7,7 @@ import type { Transport } from '../../../../src/http/transport.ts';
 import { findLeader, type RestoreSnapshotOptions, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
 import { openSession, tokenMethod } from '../../../../src/session/index.ts';
 import { userpass } from '../../../../src/session/methods/index.ts';
-import type { FakeClusterOptions, FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
@@ -16,7 +16,7 @@ import { responseOf } from '../../../support/response-of.ts';
 const transit = { seal: { type: 'transit' } } as const;
 
 /** Returns a cluster that is led by node1, and has lost the policy `canary` since its snapshot. */
-async function setup(options: FakeClusterOptions<FakeFlavor> = {}) {
+async function setup(options: FakeClusterOptions = {}) {
   const timing = { restoreMs: 0, leaseMs: 0 };
   const cluster = unsealedCluster({ seed: 3, timing, ...options }, { shares: 3, threshold: 2 });
   const { fake, shares, token, clock: moving } = cluster;
@@ -83,7 +83,7 @@ type Setup = Awaited<ReturnType<typeof setup>>;
 const all = ['node2', 'node3', 'node1'];
 const denied = () => responseOf(403, '{"errors":["permission denied"]}');
 
-describe.each<FakeClusterOptions<FakeFlavor>>([
+describe.each<FakeClusterOptions>([
   {},
   transit,
   { flavor: 'vault-2.0' },

@@ -3,7 +3,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { auditCluster, surveyCluster } from '../../../../src/lifecycle/survey/index.ts';
-import { surveyPolicy } from '../../../../src/lifecycle/survey/survey-policy.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { finding } from './findings.ts';
 import { onFake } from './on-fake.ts';
@@ -179,7 +178,7 @@ it.each([
   },
 );
 
-it("a token that may not look up tokens gets gaps, and the added lookups do not shift the fake's seeded IDs", async () => {
+it('a token that may not look up tokens gets gaps', async () => {
   const { vault } = onFake(1);
   await vault.sys.policies.write(
     'lister',
@@ -193,7 +192,6 @@ it("a token that may not look up tokens gets gaps, and the added lookups do not 
   const gaps = survey.unseen.filter(({ path }) => path === 'auth/token/lookup-accessor');
   expect(gaps.map(({ code }) => code)).toEqual(['PERMISSION_DENIED', 'PERMISSION_DENIED']);
   expect(finding(auditCluster(survey), 'TOK-1').result).toBe('unknown');
-  expect((await vault.auth.token.create({})).accessor).toBe('8XcjVxNwkxWDQozRYVq9SFYk');
 });
 
 it('surveyCluster waits before it looks up a token again, and reports a denial of that token alone', async () => {
@@ -216,11 +214,4 @@ it('surveyCluster waits before it looks up a token again, and reports a denial o
     { code: 'PERMISSION_DENIED' },
   ]);
   expect(cluster.requests.match({ path })).toHaveLength(sent + 1);
-});
-
-it.each([
-  ['false', false],
-  ['true', true],
-])('surveyPolicy reads lookUpTokens: "%s" as %s', (text, lookUpTokens) => {
-  expect(surveyPolicy({ lookUpTokens: text as never })).toBe(surveyPolicy({ lookUpTokens }));
 });

@@ -160,9 +160,10 @@ it('upgradeCluster rejects an invalid plan before any request', async () => {
       where: expect.stringContaining(`${Object.keys(plan)}`),
     });
   for (const options of [{ allowDowntime: true }, { to: '2.7.2' }, { backup: old.store }] as object[])
-    await expect(old.upgrade({}, options, silent)).rejects.toThrow(
-      `options.${Object.keys(options)}: has no effect`,
-    );
+    await expect(old.upgrade({}, options, silent)).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      where: Object.keys(options)[0],
+    });
 });
 
 describe('upgradeCluster with planOnly', () => {

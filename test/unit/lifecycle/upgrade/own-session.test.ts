@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { linkSession } from '../../../../src/core/session-link.ts';
 import { type AuthMethod, openSession, tokenMethod } from '../../../../src/index.ts';
 import { forkSession } from '../../../../src/session/fork-session.ts';
 import { oldFake } from './old-fake.ts';
@@ -40,15 +39,6 @@ describe("upgradeCluster, when it tests the login of the caller's session,", () 
       session.vault.withNodes(root.nodes),
     );
     expect(report.changed).toBe(false);
-  });
-
-  it('holds the token of a session from an earlier release', async () => {
-    const { root, rootToken, upgrade } = await oldFake();
-    const calls: string[] = [];
-    const session = { hold: () => calls.push('hold'), login: async () => calls.push('login') };
-    const vault = root.withAuthority(linkSession({ current: () => rootToken }, session));
-    await upgrade({ admin: undefined }, { planOnly: true }, vault);
-    expect(calls).toEqual(['hold', 'login']);
   });
 });
 

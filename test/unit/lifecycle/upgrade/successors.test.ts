@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { addNode, migrateSeal, replaceNode, type UpgradePlan } from '../../../../src/lifecycle/index.ts';
 import { responseOf } from '../../../support/response-of.ts';
@@ -120,9 +120,8 @@ it('replaceNode removes nobody for a new node whose setup fails, and addNode war
   const change = { oldId: 'node3', node: { id, vault: admin.withNodes([url]) }, join: { shares } };
   responses['internal/ui/mounts'] = queried => queried === id && redirect;
   await expect(replaceNode(admin, change)).rejects.toThrow(/node4 is unsealed but.*node3 was not removed/);
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  await addNode(admin, change.node, change.join);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('cannot become active')]]);
+  const { nextSteps } = await addNode(admin, change.node, change.join);
+  expect(nextSteps).toEqual([expect.stringContaining('cannot become active')]);
 
   // This is how a node with "disable_standby_reads" responds.
   responses['host-info'] = () => redirect;

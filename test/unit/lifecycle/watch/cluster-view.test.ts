@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type ClusterEvent,
   type ClusterView,
   compareViews,
   type Findings,
   type NodeView,
   type WatchLimits,
 } from '../../../../src/lifecycle/watch/cluster-view.ts';
+import type { WatchProblem } from '../../../../src/lifecycle/watch/watch-event.ts';
 import type { AutopilotState } from '../../../../src/raft/routes.ts';
 
 const limits: WatchLimits = { lagEntries: 100, clockSkewSeconds: 5, snapshotAgeMs: 1000 };
@@ -23,7 +23,6 @@ const view = (more: Partial<ClusterView> = {}): ClusterView => ({
   atMs: 0,
   nodes: [node('a'), node('b'), node('c')],
   autopilot: undefined,
-  auditStalled: false,
   snapshotAgeMs: undefined,
   ...more,
 });
@@ -60,76 +59,39 @@ function autopilot(
   };
 }
 
-/** Returns the events of each poll in a sequence. */
-function eventsOf(...polls: readonly ClusterView[]): ClusterEvent[][] {
-  let before: { view: ClusterView | undefined; findings: Findings } = {
-    view: undefined,
-    findings: new Map(),
-  };
+/** Returns the problems that hold after each poll in a sequence. */
+function problemsOf(...polls: readonly ClusterView[]): WatchProblem[][] {
+  let findings: Findings = new Map();
   return polls.map(poll => {
-    const { events, findings } = compareViews(before, poll, limits);
-    before = { view: poll, findings };
-    return [...events];
+    findings = compareViews(findings, poll, limits);
+    return [...findings.values()];
   });
 }
 
 describe('compareViews', () => {
-  it('reports the initial leader, and no event while the cluster is unchanged', () => {
-    expect(eventsOf(view(), view(), view())).toEqual([
-      [{ type: 'leader-changed', from: undefined, to: 'a' }],
-      [],
-      [],
-    ]);
+  it('finds no problem in a healthy cluster', () => {
+    expect(problemsOf(view(), view({ autopilot: autopilot([]) }))).toEqual([[], []]);
   });
 
-  it('reports a leader change, and the period without a leader', () => {
-    const without = view({ nodes: [node('a', { state: 'unreachable' }), node('b'), node('c')] });
-    const after = view({
-      nodes: [node('a', { state: 'unreachable' }), node('b', { state: 'active' }), node('c')],
-    });
-    expect(eventsOf(view(), without, without, after).slice(1)).toEqual([
-      [{ type: 'node-state', node: 'a', from: 'active', to: 'unreachable' }, { type: 'no-leader' }],
-      [],
-      [
-        { type: 'node-state', node: 'b', from: 'standby', to: 'active' },
-        { type: 'leader-changed', from: undefined, to: 'b' },
-      ],
-    ]);
+  it('reports no-leader until another node is active', () => {
+    const down = node('a', { state: 'unreachable' });
+    const without = view({ nodes: [down, node('b'), node('c')] });
+    const after = view({ nodes: [down, node('b', { state: 'active' }), node('c')] });
+    expect(problemsOf(without, after)).toEqual([[{ type: 'no-leader' }], []]);
   });
 
-  it('reports a node that is sealed, and again when it is unsealed', () => {
-    const sealed = view({ nodes: [node('a'), node('b', { state: 'sealed' }), node('c')] });
-    expect(eventsOf(view(), sealed, view()).slice(1)).toEqual([
-      [{ type: 'node-state', node: 'b', from: 'standby', to: 'sealed' }],
-      [{ type: 'node-state', node: 'b', from: 'sealed', to: 'standby' }],
-    ]);
-  });
-
-  it('reports voter-lost and quorum-at-risk once, even if a poll in between does not read the autopilot state', () => {
-    const polls = [
-      view(),
-      view({ autopilot: autopilot(['n3']) }),
-      view(),
-      view({ autopilot: autopilot(['n3']) }),
-      view({ autopilot: autopilot([]) }),
+  it('keeps voter-lost and quorum-at-risk through a poll that does not read the autopilot state', () => {
+    const problems = [
+      { type: 'voter-lost', id: 'n3' },
+      { type: 'quorum-at-risk', failuresTolerated: 0 },
     ];
-    expect(eventsOf(...polls).slice(1)).toEqual([
-      [
-        { type: 'voter-lost', id: 'n3' },
-        { type: 'quorum-at-risk', failuresTolerated: 0 },
-      ],
-      [],
-      [],
-      [
-        { type: 'voter-back', id: 'n3' },
-        { type: 'quorum-safe', failuresTolerated: 1 },
-      ],
-    ]);
+    const polls = [view({ autopilot: autopilot(['n3']) }), view(), view({ autopilot: autopilot([]) })];
+    expect(problemsOf(...polls)).toEqual([problems, problems, []]);
   });
 
   it('reports raft lag for 64-bit indexes, but not for a member whose index is still 0', () => {
     const lag = autopilot([], { n1: 9007199254740993n, n2: 9007199254740000n, n3: 0 });
-    expect(eventsOf(view(), view({ autopilot: lag }))[1]).toEqual([
+    expect(problemsOf(view(), view({ autopilot: lag }))[1]).toEqual([
       { type: 'lag', id: 'n2', entries: expect.any(Number) },
     ]);
   });
@@ -142,16 +104,15 @@ describe('compareViews', () => {
         node('c', { clockSkewSeconds: -60, clusterId: 'two' }),
       ],
     });
-    expect(eventsOf(view(), odd)[1]).toEqual([
+    expect(problemsOf(view(), odd)[1]).toEqual([
       { type: 'version-skew', versions: ['2.6.2', '2.7.2'] },
       { type: 'two-clusters', clusterIds: ['one', 'two'] },
       { type: 'clock-skew', node: 'c', seconds: -60 },
     ]);
   });
 
-  it('reports a stalled audit device and a snapshot that is too old', () => {
-    expect(eventsOf(view(), view({ auditStalled: true, snapshotAgeMs: 2000 }))[1]).toEqual([
-      { type: 'audit-stalled', node: 'a' },
+  it('reports a snapshot that is too old', () => {
+    expect(problemsOf(view(), view({ snapshotAgeMs: 2000 }))[1]).toEqual([
       { type: 'snapshot-too-old', ageMs: 2000 },
     ]);
   });

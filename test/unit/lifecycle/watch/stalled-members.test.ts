@@ -33,10 +33,10 @@ it.each([
   const nodes = [
     { address: 'a', state: 'active', version: '2.7.2', clusterId: 'one', clockSkewSeconds: 0 },
   ] as const;
-  const view = { atMs: 0, nodes, autopilot: stateOf(12, 9), auditStalled: false, snapshotAgeMs: undefined };
+  const view = { atMs: 0, nodes, autopilot: stateOf(12, 9), snapshotAgeMs: undefined };
   const limits = { lagEntries, clockSkewSeconds: 5, snapshotAgeMs: 0 };
-  const { events } = compareViews({ view, findings: new Map() }, view, limits, ['b']);
-  expect(events.map(({ type }) => type)).toEqual(types);
+  const findings = compareViews(new Map(), view, limits, ['b']);
+  expect([...findings.values()].map(({ type }) => type)).toEqual(types);
 });
 
 describe('a watch reports the lag of a non-voter', () => {
@@ -54,8 +54,8 @@ describe('a watch reports the lag of a non-voter', () => {
       const servers = { ...voters.servers, ...(last_index !== undefined && { c }) };
       const autopilot = { ...voters, servers } as AutopilotState;
       const stalled = members.record(autopilot, minute * 60_000);
-      const view = { atMs: 0, nodes: [], autopilot, auditStalled: false, snapshotAgeMs: undefined };
-      ({ findings } = compareViews({ view, findings }, view, limits, stalled, members.joining));
+      const view = { atMs: 0, nodes: [], autopilot, snapshotAgeMs: undefined };
+      findings = compareViews(findings, view, limits, stalled, members.joining);
       expect([findings.has('quorum-at-risk'), findings.has('voter-lost c')]).toEqual([false, false]);
       return findings.has('lag c');
     });

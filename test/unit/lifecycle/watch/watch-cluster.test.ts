@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Clock } from '../../../../src/core/clock.ts';
 import { type Transport, type TransportResponse, TransportTimeout } from '../../../../src/http/transport.ts';
-import type { ClusterEvent, ClusterView } from '../../../../src/lifecycle/watch/cluster-view.ts';
 import { watchCluster } from '../../../../src/lifecycle/watch/watch-cluster.ts';
+import type { WatchEvent, WatchStatus } from '../../../../src/lifecycle/watch/watch-event.ts';
 import { forgetClosedHandles } from '../../../support/open-handles.ts';
 
 setFlagsFromString('--expose-gc');
@@ -66,8 +66,10 @@ function cluster(
   return { transport, addresses };
 }
 
+const summaryOf = ({ phase, key }: WatchEvent): string => `${phase} ${key}`;
+
 describe('watchCluster', () => {
-  it('on 1000 nodes, uses constant memory, one request per node and poll, and one membership request every other poll', {
+  it('on 1000 nodes, uses constant memory, one request per node and poll, and two membership requests every other poll', {
     timeout: 240_000,
   }, async () => {
     const clock = instantClock();
@@ -82,32 +84,33 @@ describe('watchCluster', () => {
     });
     const stop = new AbortController();
     const heaps: number[] = [];
-    const requests: number[] = [];
-    let polls = 0;
-    const sizes = new Set<number>();
-    const onView = (view: ClusterView): void => {
-      sizes.add(view.nodes.length);
-      requests.push(seen.requests);
-      polls += 1;
-      if (polls % 10 === 0) {
+    // A poll can report several times, but the clock advances only between polls.
+    const polls = new Map<string, { readonly nodes: number; readonly requests: number }>();
+    const onStatus = ({ at, nodes }: WatchStatus): void => {
+      const isFirstReport = !polls.has(at);
+      polls.set(at, { nodes: nodes.length, requests: seen.requests });
+      if (isFirstReport && polls.size % 10 === 0) {
         forgetClosedHandles();
         collectGarbage();
         heaps.push(getHeapStatistics().used_heap_size);
       }
-      if (polls === 40) stop.abort();
+      if (polls.size === 40) stop.abort();
     };
-    const events: ClusterEvent[] = [];
-    const options = { signal: stop.signal, onView, nodeTimeoutMs: 60_000 };
+    const events: WatchEvent[] = [];
+    const options = { signal: stop.signal, onStatus, nodeTimeoutMs: 60_000 };
     for await (const event of watchCluster(vault, options)) events.push(event);
-    expect([...sizes]).toEqual([1000]);
-    const each = requests.map((total, index) => total - (requests[index - 1] ?? 0));
-    expect(each).toEqual(Array.from({ length: 40 }, (_, poll) => 1000 + (poll % 2)));
-    expect(events).toEqual([{ type: 'leader-changed', from: undefined, to: addresses[0] }]);
+    expect([...polls.values()]).toEqual(
+      Array.from({ length: 40 }, (_, poll) => ({
+        nodes: 1000,
+        requests: 1000 * (poll + 1) + 2 * Math.ceil(poll / 2),
+      })),
+    );
+    expect(events).toMatchObject([{ type: 'leader-changed', from: null, to: addresses[0] }]);
     expect((heaps.at(-1) as number) - (heaps[0] as number)).toBeLessThan(4 << 20);
   });
 
   it.each([
-    ['lost power', false, ['leader-changed', 'node-state', 'no-leader']],
+    ['lost power', false, ['leader-changed', 'node-down', 'no-leader']],
     ['hangs only on audited requests', true, ['leader-changed', 'audit-stalled']],
   ])('distinguishes no-leader from audit-stalled when the leader %s', async (_, servesHealth, expected) => {
     const clock = instantClock();
@@ -122,11 +125,11 @@ describe('watchCluster', () => {
     };
     const vault = new VaultClient({ address, nodes, transport: silent, clock, token: 'any' });
     const stop = new AbortController();
-    const onView = (): void => {
+    const onStatus = (): void => {
       if (++polls === 8) stop.abort();
     };
     const types: string[] = [];
-    for await (const event of watchCluster(vault, { signal: stop.signal, onView })) types.push(event.type);
+    for await (const event of watchCluster(vault, { signal: stop.signal, onStatus })) types.push(event.type);
     expect(types).toEqual(expected);
   });
 
@@ -148,30 +151,30 @@ describe('watchCluster', () => {
     const vault = new VaultClient({ address, nodes: [slow, third], transport: slowly, clock });
     const stop = new AbortController();
     const begunMs = performance.now();
-    const events: ClusterEvent[] = [];
-    const options = { signal: stop.signal, nodeTimeoutMs: 1500, onView: () => void polls++ };
+    const events: WatchEvent[] = [];
+    const options = { signal: stop.signal, nodeTimeoutMs: 1500, onStatus: () => void polls++ };
     for await (const event of watchCluster(vault, options)) {
       events.push(event);
-      if (event.type === 'node-state' && event.node === third) stop.abort();
+      if (event.type === 'node-down' && event.node === slow) stop.abort();
     }
-    expect(events).toEqual([
-      { type: 'leader-changed', from: undefined, to: address },
-      { type: 'node-state', node: slow, from: 'standby', to: 'unreachable' },
-      { type: 'node-state', node: third, from: 'standby', to: 'unreachable' },
+    expect(events.map(summaryOf)).toEqual([
+      'notice leader-changed',
+      `begin node-down ${third} unreachable`,
+      `begin node-down ${slow} unreachable`,
     ]);
     expect(performance.now() - begunMs).toBeLessThan(10_000);
   });
 
-  it('continues when onView throws', async () => {
+  it('continues when onStatus throws', async () => {
     const { transport, addresses } = cluster(1, instantClock(), { requests: 0 });
     const vault = new VaultClient({ address: addresses[0] ?? '', transport, clock: instantClock() });
     const stop = new AbortController();
     let polls = 0;
-    const onView = (): void => {
+    const onStatus = (): void => {
       if (++polls === 3) stop.abort();
       throw new Error('observer');
     };
-    for await (const _ of watchCluster(vault, { onView, signal: stop.signal }));
+    for await (const _ of watchCluster(vault, { onStatus, signal: stop.signal }));
     expect(polls).toBe(3);
   });
 
@@ -185,7 +188,7 @@ describe('watchCluster', () => {
     const types: string[] = [];
     for await (const event of watchCluster(vault, {
       limits,
-      onView: () => stop.abort(),
+      onStatus: () => stop.abort(),
       signal: stop.signal,
     }))
       types.push(event.type);

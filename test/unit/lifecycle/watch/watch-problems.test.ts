@@ -4,8 +4,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { type AuthMethod, openSession, VaultError } from '../../../../src/index.ts';
 import {
+  type WatchClusterOptions,
   type WatchEvent,
-  type WatchEventOptions,
   type WatchStatus,
   watchCluster,
 } from '../../../../src/lifecycle/watch/index.ts';
@@ -29,7 +29,7 @@ const healthyScript: Script = {
  * Watches three nodes with scripted responses: the health of `a`, `b` and `c`, and autopilot's `state`. A
  * number is an HTTP status, and a string the code of a connection error.
  */
-function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}, login?: AuthMethod['login']) {
+function watch(first: Script = {}, options: Partial<WatchClusterOptions> = {}, login?: AuthMethod['login']) {
   let script = { ...healthyScript, ...first };
   const vault = new VaultClient({
     address: 'https://a',
@@ -59,7 +59,6 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}, log
   const statuses: WatchStatus[] = [];
   const onStatus = (status: WatchStatus): void => void statuses.push(status);
   const all = {
-    format: 1,
     intervalMs: 1,
     nodeTimeoutMs: 3_600_000,
     signal: stop.signal,
@@ -87,7 +86,7 @@ function watch(first: Script = {}, options: Partial<WatchEventOptions> = {}, log
   };
 }
 
-describe('watchCluster with begin and end events for problems (format: 1)', () => {
+describe('watchCluster', () => {
   it.each([
     [['no-leader'], { a: {} }],
     [['several-leaders'], { b: { standby: false } }],
@@ -210,10 +209,10 @@ describe('watchCluster with begin and end events for problems (format: 1)', () =
     ['snapshotAgeMs', { limits: { snapshotAgeMs: 1000 } }],
   ])('rejects an invalid %s before it sends anything', async (where, options) => {
     const fetch = vi.fn();
-    const events = watchCluster(new VaultClient({ address: 'https://a', fetch }), {
-      format: 1,
-      ...options,
-    } as WatchEventOptions);
+    const events = watchCluster(
+      new VaultClient({ address: 'https://a', fetch }),
+      options as WatchClusterOptions,
+    );
     await expect(events.next()).rejects.toMatchObject({ code: 'INVALID_INPUT', where });
     expect(fetch).not.toHaveBeenCalled();
   });
@@ -225,7 +224,6 @@ it('watchCluster passes the events it yields to onEvent, and close() ends a for 
   const reported: WatchEvent[] = [];
   const yielded: WatchEvent[] = [];
   const watching = watchCluster(new VaultClient({ address: 'https://a', fetch }), {
-    format: 1,
     intervalMs: 3_600_000,
     onEvent: event => reported.push(event),
   });
