@@ -5,6 +5,7 @@ import * as client from '../../../src/index.ts';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import * as secrets from '../../../src/secrets/index.ts';
 import { networkError, scriptedTransport } from '../../unit/http/scripted-transport.ts';
+import { addedFields } from '../contract/corrections.ts';
 import { lastRelease, readKept } from '../releases.ts';
 import { argumentsOf, callMethod, type RecordedCall } from './method-calls.ts';
 
@@ -22,5 +23,6 @@ it.each(recorded)(`$name sends and returns what it did in ${lastRelease} (%#)`, 
   const isNewProbe = (path: string) => probes.includes(path) && !known.has(path);
   const transport: Transport = request => (isNewProbe(request.path) ? unmocked : replay)(request);
   const { call } = await callMethod(build, { ...expected, transport }, expected.name, argumentsOf(expected));
-  expect(call).toEqual(expected);
+  const added = addedFields.find(({ method }) => method === expected.name)?.fields;
+  expect(call).toEqual(added ? { ...expected, result: { ...Object(expected.result), ...added } } : expected);
 });

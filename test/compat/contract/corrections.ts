@@ -1,15 +1,85 @@
-/** How today's build differs from the contract tests of the last release. Each release starts these lists anew. */
+/** How today's build differs from the contract tests and recordings of the last release. Each release starts these lists anew. */
 
-/** Tests that expect a result which was wrong. Each must fail, and with this text. */
+const program = (name: string): string =>
+  `correct-programs.contract.ts > ${name} works, and its second run warns of nothing`;
+
+const widerObject = {
+  failsWith: 'is not an option of',
+  reason: 'An unknown option throws, because nothing tells a surplus key from a misspelled one.',
+  changelog: 'passes a wider configuration object, or a class instance with other fields',
+};
+
+const folderSteps = {
+  reason: 'A report always has `nextSteps`, so that a caller can iterate without a check.',
+  changelog: 'tests whether `copyFolder` or `moveFolder` has returned `nextSteps`',
+};
+
+const clusterEvents = {
+  reason: 'Format 1 is the only format of `watchCluster`.',
+  changelog: 'calls `watchCluster` without `format`, or with `onView`',
+};
+
+/** Tests that expect a result which was wrong, or a call that is now rejected. Each must fail, and with this text. */
 export const corrections: readonly {
   readonly test: string;
   readonly failsWith: string;
   readonly reason: string;
   /** Words from the line of CHANGELOG.md that tells users. */
   readonly changelog: string;
-}[] = [];
+}[] = [
+  ...[
+    'a client from the whole configuration of a service',
+    "a request's context as the options of every call",
+    'a job that passes itself as options, with private state',
+  ].map(name => ({ test: program(name), ...widerObject })),
+  ...[
+    "a delete in a Set's forEach",
+    "a delete in a Map's forEach",
+    'policies that are read in a map of 150',
+    'tokens that are created, renewed and revoked in a map',
+    'raw reads and deletes in loops that pass an index',
+    'transit keys that are deleted in a map',
+  ].map(name => ({
+    test: program(name),
+    failsWith: 'options: must be an object',
+    reason: 'The index or key that a loop passes looks like a misplaced argument, such as a version.',
+    changelog: 'passes a method as the callback of `map`',
+  })),
+  {
+    test: program('options that a condition leaves out'),
+    failsWith: 'options: must be an object',
+    reason: 'Options are an object or `undefined`, so an empty string throws.',
+    changelog: 'in place of options or a callback',
+  },
+  {
+    test: program('a stub from the prototype, with a token'),
+    failsWith: 'token: cannot be assigned',
+    reason: 'An assigned token was never sent, so the assignment throws.',
+    changelog: 'assigns `vault.token` or `vault.namespace`',
+  },
+  ...[
+    'database.contract.ts > the database engine > warns once of a ttl in credentials(), which only the role can set',
+    'ignored-parameters.contract.ts > new VaultClient({ auth }) warns once, and names openSession',
+  ].map(test => ({
+    test,
+    failsWith: 'is not an option of',
+    reason: 'It expects a warning for an option that the call does not have.',
+    changelog: 'An unknown option now throws before anything is sent',
+  })),
+];
 
-/** Lines that no other build can be held to. They are replaced, so that the rest of their test still runs. */
+/** Fields that a method's result has gained since it was recorded for `behaviour/`. */
+export const addedFields: readonly {
+  readonly method: string;
+  readonly fields: object;
+  readonly reason: string;
+  readonly changelog: string;
+}[] = [{ method: 'copyFolder', fields: { nextSteps: [] }, ...folderSteps }];
+
+/**
+ * Lines that need an upgrade step, or that no other build can be held to. They are replaced, so that the rest of their
+ * test still runs.
+ */
 export const replacements: readonly {
   readonly file: string;
   readonly from: RegExp;
@@ -18,6 +88,57 @@ export const replacements: readonly {
   /** As above, or `false` if the line depends only on wording or internals, which no release promises. */
   readonly changelog: string | false;
 }[] = [
+  ...['backups', 'sealed-cluster'].map(name => ({
+    file: `test/contract/${name}.contract.ts`,
+    from: /\b(schedule|one|two)\.stop\(\)/g,
+    to: '$1.close()',
+    reason: '`stop` was an alias of `close`.',
+    changelog: 'calls `stop()` on a backup schedule',
+  })),
+  ...['database', 'stale-standby', 'watch-secret'].map(name => ({
+    file: `test/contract/${name}.contract.ts`,
+    from: /import \{ watchSecret \} (from '[^']+';)/,
+    to: `import { watchSecret as watchNamed } $1
+      const watchSecret = (source, mount, path, onChange, options) =>
+        watchNamed(source, { mount, path, onChange }, options);`,
+    reason: '`watchSecret` has one signature.',
+    changelog: 'calls `watchSecret(source, mount, path, onChange)`',
+  })),
+  {
+    file: 'test/contract/cluster-changes.contract.ts',
+    from: /onView(:.*?)event\.type === 'node-state' [^;]*/s,
+    to: `onStatus$1event.type === 'node-down' && event.node === leader.address &&
+      (state === 'standby'
+        ? event.phase === 'end' && event.state === 'sealed'
+        : event.phase === 'begin' && event.state === state)`,
+    ...clusterEvents,
+  },
+  {
+    file: 'test/contract/sealed-cluster.contract.ts',
+    from: /toEqual\(\{ type: 'no-leader',/,
+    to: "toMatchObject({ format: 1, phase: 'begin', type: 'no-leader',",
+    ...clusterEvents,
+  },
+  {
+    file: 'test/contract/kv-folders.contract.ts',
+    from: /\{ (done: .*, skipped: \[.*\]) \}(?=\)?;)/g,
+    to: '{ $1, nextSteps: [] }',
+    ...folderSteps,
+  },
+  {
+    file: 'test/contract/rekey.contract.ts',
+    from: /readKeyAges\(root, plan\)/g,
+    to: 'readKeyAges(root, { datePolicy: plan.datePolicy })',
+    reason: widerObject.reason,
+    changelog: widerObject.changelog,
+  },
+  {
+    file: 'test/contract/wrapping.contract.ts',
+    from: /new TokenApi\(/,
+    to: 'new root.auth.token.constructor(',
+    reason: 'Classes that users get from a client are exported only as types.',
+    changelog: 'constructs or imports a class such as',
+  },
   {
     file: 'test/contract/open-snapshot.contract.ts',
     from: /import \{ accessOf [^\n]*(.*?)await accessOf\(.*?\.text;\s+\}\);/s,
