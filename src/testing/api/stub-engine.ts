@@ -1,8 +1,8 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { parseJson, stringifyJson } from '../../core/json.ts';
+import { respell } from '../../core/options/names.ts';
 import { settle } from '../cluster/settle.ts';
-import { checkKeys } from '../controls/check-argument.ts';
 import type { Harness } from '../dispatch/harness.ts';
 import type { Call, Engine } from '../endpoint/engine.ts';
 import type { LogicalResponse, LoginGrant, SecretLease } from '../endpoint/logical-response.ts';
@@ -134,10 +134,19 @@ const members: Readonly<Record<keyof StubEngine, true>> = {
   revoke: true,
 };
 
+/** An engine may keep its own state beside its members, so only another spelling of one is rejected. */
+function rejectMisspellings(stub: StubEngine): void {
+  for (const key of Object.keys(stub)) {
+    const name = respell(key, Object.keys(members));
+    if (name !== undefined && !(name in stub) && !key.startsWith('_'))
+      throw new InvalidInputError(`engine.${key}`, `has no effect; did you mean "${name}"?`);
+  }
+}
+
 /** Mounts a test's own engine on the active node, or supplies routes of a mount that exists. */
 export function mountStub(harness: Harness, path: string, engine: StubEngine | StubHandler): void {
   const stub: StubEngine = typeof engine === 'function' ? { handle: engine } : engine;
-  checkKeys('stubEngine', 'engine', stub, Object.keys(members));
+  rejectMisspellings(stub);
   const full = `${path.replace(/^\/+|\/+$/g, '')}/`;
   const isAuth = full.startsWith('auth/');
   if (full === '/' || full === 'auth/')

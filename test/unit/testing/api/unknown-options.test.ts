@@ -44,7 +44,6 @@ const calls: [name: string, wrong: string, right: string, use: (fake: Fake, extr
     (fake, extra) => fake.faults.on({}).reset({ midBody: 1, ...extra }),
   ],
   ['requests.match', 'paths', 'path', (fake, extra) => fake.requests.match(extra)],
-  ['stubEngine', 'max_lease_ttl', 'maxLeaseTtl', (fake, extra) => fake.stubEngine('a', { handle, ...extra })],
   [
     'audit.lines',
     'devices',
@@ -121,14 +120,16 @@ it('an option that is undefined keeps its default', async () => {
   expect(cluster.leader()).toBeDefined();
 });
 
-it('a stub engine may be a class instance that keeps its state in private fields', async () => {
+it('a stub engine may keep its own state, but not misspell a member', async () => {
   class Counter {
-    #count = 0;
+    count = 0;
     handle() {
-      return { data: { count: ++this.#count } };
+      return { data: { count: ++this.count } };
     }
   }
   const fake = createFakeVault();
+  const misspelt = Object.assign(new Counter(), { max_lease_ttl: 1 });
+  expect(() => fake.stubEngine('counter', misspelt)).toThrow('did you mean "maxLeaseTtl"?');
   fake.stubEngine('counter', new Counter());
   expect(await new VaultClient(fake.clientOptions).read('counter/next')).toMatchObject({
     data: { count: 1 },
