@@ -99,5 +99,11 @@ export const isOurs = (node: ts.Node): boolean => sources.includes(node.getSourc
 function isPublic(node: ts.Declaration): boolean {
   const name = ts.getNameOfDeclaration(node);
   const hidden = ts.ModifierFlags.Private | ts.ModifierFlags.Protected;
-  return name !== undefined && ts.isIdentifier(name) && (ts.getCombinedModifierFlags(node) & hidden) === 0;
+  const isInternal = ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
+  return (
+    !isInternal &&
+    name !== undefined &&
+    ts.isIdentifier(name) &&
+    (ts.getCombinedModifierFlags(node) & hidden) === 0
+  );
 }

@@ -130,7 +130,7 @@ describe('VaultClient', () => {
 });
 
 test.each([
-  [undefined, 'options: must be an object with an address'],
+  [undefined, 'options: must be an object, but is undefined'],
   [null, 'options: must be an object'],
   ['http://node1', 'options: must be an object'],
   [{}, 'address: must be a URL'],

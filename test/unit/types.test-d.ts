@@ -239,7 +239,6 @@ test('types that are derived from a signature work as the exported ones, and tak
   type Plan = Parameters<typeof migrateSeal>[1];
   void ((options: Options): VaultClientOptions => options);
   void ((options: VaultClientOptions): Options => options);
-  void ((options: Options) => options.headers?.['X-Team']);
   void ({ address: '', headers: () => ({ 'X-Team': 'a' }) } satisfies Options);
   // @ts-expect-error A header is no number.
   void ({ address: '', headers: { 'X-Team': 1 } } satisfies Options);

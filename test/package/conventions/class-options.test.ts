@@ -1,12 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import * as lifecycle from '../../../src/lifecycle/index.ts';
 import { moveFolder } from '../../../src/secrets/index.ts';
-import { allowWarnings } from '../../support/process-warnings.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 import { procedures } from './causes/procedures.ts';
 import { Site } from './causes/site.ts';
-
-allowWarnings(/"planOnly" has no effect; the options are/);
 
 /** Returns what a class with private fields gives: no own properties, and getters that work only on the instance. */
 function instanceWith<Values extends object>(values: Values, read = new Set<string>()): Values {
@@ -126,7 +123,7 @@ describe.each(Object.entries(procedures).filter(([name]) => name.replace(/,.*/, 
         if (this !== options) strangers.push(this);
       }
       const options: object = instanceWith(
-        { ...all, onProgress: listener, onEvent: listener, onStep: listener },
+        { ...all, onProgress: listener, onEvent: listener, ...('onStep' in all && { onStep: listener }) },
         read,
       );
       expect((await outcomeWith(options)).result).toBe('resolved');
@@ -180,14 +177,15 @@ describe('a plan that is a class instance', () => {
 
   it('keeps its backup store and its restart method in upgradeCluster', async () => {
     const { site } = await newSite();
-    const plan = instanceWith({
-      site,
-      shares: site.shares,
-      backup: new MemoryStore(),
+    class Plan {
+      readonly #site = site;
+      readonly shares = site.shares;
+      readonly backup = new MemoryStore();
       restart({ id }: lifecycle.ClusterNode) {
-        this.site.fake.restart(id);
-      },
-    });
+        this.#site.fake.restart(id);
+      }
+    }
+    const plan = new Plan();
     expect((await site.finish(lifecycle.upgradeCluster(site.vault, plan))).backup).toBeDefined();
   });
 });

@@ -10,7 +10,7 @@ const others = {
   'change a cluster or a store': `backupSchedule copyFolder generateRootToken initCluster joinNode keepUnsealed keyStores
     migrateSeal moveFolder patchMetadata rekeyCluster remount restoreDrill restoreSnapshot revokeRootToken rotateKeyring
     rotateSecretId unsealCluster unsealNode vaultKeyStore withRootToken`,
-  'get secrets for a service': `certificate certificateFiles httpsServer LeaseSet loadConfig openSession pgPool SecretCache
+  'get secrets for a service': `certificate certificateFiles httpsServer LeaseSet loadConfig openSession pgPool
     secretCache watchSecret`,
   'send single requests': 'sysKeys VaultClient',
   'work on local data': `askShares auditCluster checkClusterKeys chooseBackups explainAutopilot followAuditLog formatNdjson

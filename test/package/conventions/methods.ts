@@ -1,7 +1,7 @@
 import ts from 'typescript';
 import type { VaultClient } from '../../../src/index.ts';
-import { allExports, fieldsOf, has, isClient, signatureOf, takes } from './signatures.ts';
-import { type Callable, type Callee, load } from './try-call.ts';
+import { allExports, type Export, fieldsOf, has, isClient, signatureOf, takes } from './signatures.ts';
+import { type Callable, load, type Method } from './try-call.ts';
 
 type Reach = (vault: VaultClient) => Promise<Record<string, unknown>>;
 
@@ -15,8 +15,8 @@ export function isGroup(type: ts.Type): boolean {
   );
 }
 
-function methodsOf(prefix: string, type: ts.Type, reach: Reach): readonly Callee[] {
-  return fieldsOf(type).flatMap((field): readonly Callee[] => {
+function methodsOf(prefix: string, type: ts.Type, reach: Reach): readonly Method[] {
+  return fieldsOf(type).flatMap((field): readonly Method[] => {
     const name = `${prefix}.${field.name}`;
     const on = async <Member>(vault: VaultClient): Promise<Member> => {
       const owner = await reach(vault);
@@ -26,23 +26,31 @@ function methodsOf(prefix: string, type: ts.Type, reach: Reach): readonly Callee
     const last = field.type.getCallSignatures().at(-1);
     if (last === undefined) return isGroup(field.type) ? methodsOf(name, field.type, on) : [];
     const signature = signatureOf(name, last);
-    if (takes(signature, 'timeoutMs')) return [{ ...signature, on }];
-    if (!isGroup(signature.result)) return [];
+    const method = { ...signature, owner: type.symbol.name, on };
+    if (!isGroup(signature.result)) return [method];
     const mount = signature.parameters[0]?.optional ? undefined : 'secret';
-    return methodsOf(name, signature.result, async vault => Object((await on<Callable>(vault))(mount)));
+    const group: Reach = async vault => Object((await on<Callable>(vault))(mount));
+    return [method, ...methodsOf(name, signature.result, group)];
   });
+}
+
+function hasGroups({ name, isClass, parameters: [first], result }: Export): boolean {
+  return !isClass && first !== undefined && isClient(first.type) && (isGroup(result) || name === 'sysKeys');
 }
 
 /** The overloads of an export return the same methods. */
 const distinctExports = [...new Map(allExports.map(one => [one.name, one])).values()];
 
-/** Each method that sends a request: of the client, and of what functions such as `transit(vault)` return. */
-export const allMethods: readonly Callee[] = distinctExports.flatMap(one => {
-  const [first] = one.parameters;
+/** Each method of the client, and of what functions such as `transit(vault)` return. */
+export const clientMethods: readonly Method[] = distinctExports.flatMap(one => {
   if (one.name === 'VaultClient') return methodsOf('vault', one.result, async vault => Object(vault));
-  if (one.isClass || first === undefined || !isClient(first.type) || !isGroup(one.result)) return [];
-  return methodsOf(one.name, one.result, async vault => Object((await load(one))(vault)));
+  return hasGroups(one)
+    ? methodsOf(one.name, one.result, async vault => Object((await load(one))(vault)))
+    : [];
 });
+
+/** Each method that sends a request. */
+export const allMethods: readonly Method[] = clientMethods.filter(one => takes(one, 'timeoutMs'));
 
 interface Group {
   readonly name: string;
@@ -63,9 +71,7 @@ function groupsOf(prefix: string, type: ts.Type, owner: Reach): readonly Group[]
 
 /** Each getter or field that holds an object, and each method that returns a group, such as `kv`. */
 export const allGroups: readonly Group[] = distinctExports.flatMap(one => {
-  const [first] = one.parameters;
   if (one.name === 'VaultClient') return groupsOf('vault', one.result, async vault => Object(vault));
-  const hasGroups = isGroup(one.result) || one.name === 'sysKeys';
-  if (one.isClass || first === undefined || !isClient(first.type) || !hasGroups) return [];
+  if (!hasGroups(one)) return [];
   return groupsOf(one.name, one.result, async vault => Object((await load(one))(vault)));
 });

@@ -1,165 +1,199 @@
-import type ts from 'typescript';
-import { describe, expect, it } from 'vitest';
+import ts from 'typescript';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { captureWarnings } from '../../support/process-warnings.ts';
+import { publicApi } from '../public-api.ts';
 import { handleMethods } from './handle-methods.ts';
-import { allMethods } from './methods.ts';
-import type { Change } from './sample-arguments.ts';
-import { allExports, fakeExports, fieldsOf, has, isClient, isSession, optionsOf } from './signatures.ts';
-import { type Callee, isRejected, type Outcome, tryCall, verdict } from './try-call.ts';
+import { clientMethods } from './methods.ts';
+import {
+  allExports,
+  type Field,
+  fakeExports,
+  fieldsOf,
+  has,
+  isClient,
+  isFunction,
+  isSession,
+  variantsOf,
+} from './signatures.ts';
+import { type Callee, isRejected, tryCall, verdict } from './try-call.ts';
+
+/** The package calls these, and not a program. */
+const plumbing = /^(?:cliToken\.(?:read|watch)|(?:fake|cluster)\.(?:fetch|transport))$/;
+
+const methods = [...clientMethods, ...handleMethods].filter(({ name }) => !plumbing.test(name));
+const callees: readonly Callee[] = [...allExports, ...fakeExports, ...methods];
+
+/** An object or a value among the arguments of a call. */
+interface Place extends Field {
+  readonly title: string;
+  readonly one: Callee;
+  /** The position of the argument, then the names that lead to the value. */
+  readonly path: readonly string[];
+}
 
 /** Parameters that hold options or a plan, unlike a request, a secret's data, or a record such as a node. */
 const optionNames = /^(?:options|plan|join|retention|scheme|wanted|more|waiting|changes|which|__\d)$/;
+const otherOptions =
+  /^(?:replaceNode\.change|render\w+Config\.(?:config|seal)|watchSecret\.secret|vault\.(?:send|request)\.call)$/;
 
 /** These take a result of this package, or a request for the server, under one of those names. */
-const otherArguments = /^(?:renderRunbook|pki\.revoke)$/;
+const notOptions = /^(?:renderRunbook\.plan|pki\.revoke\.which)$/;
 
-const callees: readonly Callee[] = [...allExports, ...fakeExports, ...allMethods, ...handleMethods];
-
-const places = callees.flatMap(one =>
-  one.parameters.flatMap(({ name, type }, index) => {
-    const isOptions = optionNames.test(name) && !(otherArguments.test(one.name) && name !== 'options');
-    const isPlan = /^(?:replaceNode.change|render\w+Config\.(?:config|seal))$/.test(`${one.name}.${name}`);
-    return (isOptions || isPlan) && !isClient(type) && !isSession(type)
-      ? [{ title: `"${name}" of ${one.name}`, one, index: String(index), type }]
+const places: readonly Place[] = callees.flatMap(one =>
+  one.parameters.flatMap((field, index) => {
+    const id = `${one.name}.${field.name}`;
+    const isOptions = (optionNames.test(field.name) && !notOptions.test(id)) || otherOptions.test(id);
+    return isOptions
+      ? [{ ...field, title: `"${field.name}" of ${one.name}`, one, path: [String(index)] }]
       : [];
   }),
 );
 
-interface Reaction extends Outcome {
-  readonly warnings: readonly string[];
+function fieldsIn({ type, title, one, path }: Place): readonly Place[] {
+  const fields = new Map(fieldsOf(type).map(field => [field.name, field]));
+  return [...fields.values()].map(field => ({
+    ...field,
+    title: `"${field.name}" in ${title}`,
+    one,
+    path: [...path, field.name],
+  }));
 }
 
-async function reactionTo(one: Callee, change: Change): Promise<Reaction> {
+/** These hold fields of the server, a result of this package, an object of another library, or a caller's record. */
+const openObjects =
+  /^(?:request|init|autopilot|query|workload|meta|earlier|snapshot|backups|credentials|schema|node|rootTokenTo)$/;
+
+/** An object with methods, such as a store or a clock, is the caller's own. */
+const isNested = ({ name, type }: Place): boolean =>
+  fieldsOf(type).length > 0 &&
+  !openObjects.test(name) &&
+  !isClient(type) &&
+  !isSession(type) &&
+  !fieldsOf(type).some(field => isFunction(field.type) && !field.optional);
+
+const nested = places.flatMap(fieldsIn).filter(isNested);
+const options = [...places, ...nested].flatMap(fieldsIn);
+
+const outcomeOf = ({ one, path }: Place, value: unknown, ...keys: string[]) =>
+  tryCall(one, { untilSent: true, change: { path: [...path, ...keys], value } });
+
+beforeEach(() => {
   const warnings = captureWarnings();
-  return { ...(await tryCall(one, { untilSent: true, change })), warnings };
-}
+  return () => expect(warnings).toEqual([]);
+});
 
 it('finds the options of functions, constructors, methods, handles and the fake', () => {
   expect(places.length).toBeGreaterThan(300);
-  expect(places.map(({ title }) => title)).toEqual(
+  expect([...places, ...options].map(({ title }) => title)).toEqual(
     expect.arrayContaining([
       '"retention" of pruneBackups',
-      '"options" of VaultClient',
+      '"attempts" in "retry" in "options" of VaultClient',
       '"options" of transit.keys.rotate',
-      '"options" of session.close',
+      '"revoke" in "options" of session.close',
       '"options" of createFakeVault',
     ]),
   );
 });
 
-it.each(places)('an unknown key in $title causes one warning, or is rejected', async ({ one, index }) => {
-  const reaction = await reactionTo(one, { path: [index, 'colour'], value: 'blue' });
-  const count = reaction.warnings.filter(text => text.includes('"colour"')).length;
-  // The options of node:https are not ours.
-  if (/^(?:httpsAgent|httpsServer|serveCertificate)$/.test(one.name)) expect(reaction.warnings).toEqual([]);
-  else expect(count + Number(isRejected(reaction, 'colour')), String(reaction.error)).toBe(1);
-  expect(reaction.warnings.join()).not.toContain('blue');
+/** Callers implement these types, or other types extend them, or their methods take no options. */
+const otherTypes =
+  `AuthMethod BackupStore CacheClient CertificateFiles Clock ConnectionWatch CredentialSource DrillNode
+  DrillServers Fake HolderFiles KeyFile KeyStore LeaderReader LeaseClient LeaseHolder Listening LoginContext MswHttp Reply
+  Requester Secret SessionClient Sha256 SnapshotSink SnapshotVerifier SnapshotView SnapshotWriting Spooled TokenAuthority
+  TransportResponse WatchHandle WatchSecretClient WrappedSource AuditTap Fault RateFault Strike StubEngine`.split(
+    /\s+/,
+  );
+
+it('reaches the methods of every public type', () => {
+  const reached = new Set([...methods.map(({ owner }) => owner), ...otherTypes]);
+  const owners = publicApi().flatMap(({ name }) => name.match(/^\w+(?=\.)/) ?? []);
+  expect([...new Set(owners)].filter(name => !reached.has(name) && !name.endsWith('Error'))).toEqual([]);
 });
 
-describe.each([
-  ['a string', 'some text'],
-  // A whole number may be the index of a `map`.
-  ['a number', 0.5],
-  ['a stream', new ReadableStream()],
-])('%s in place of', (form, value) => {
-  // `api` takes the mount as a string.
-  const others = places.filter(({ one }) => one.name !== 'api' || form !== 'a string');
-  it.each(others)('$title causes a warning, or is rejected', async ({ one, index }) => {
-    const reaction = await reactionTo(one, { path: [index], value });
-    expect(reaction.error).not.toBeInstanceOf(TypeError);
-    if (!reaction.warnings.some(text => text.includes(form))) expect(verdict(reaction, '')).toBe('rejected');
-    expect(`${reaction.warnings} ${reaction.error}`).not.toContain('some text');
-  });
-});
+/** The options of `node:https` are not ours. */
+const isForeign = ({ one }: Place): boolean => /^(?:httpsAgent|httpsServer|serveCertificate)$/.test(one.name);
 
-it.each(places)('$title takes the keys that programs share, and undefined ones', async ({ one, index }) => {
-  const alone = await reactionTo(one, { path: [index, 'colour'], value: undefined });
-  const shared = await reactionTo(one, { path: [index, 'onProgress'], value: () => {} });
-  expect(isRejected(shared, 'onProgress: is not an option')).toBe(false);
-  expect([...alone.warnings, ...shared.warnings].filter(text => /colour|onProgress/.test(text))).toEqual([]);
-});
-
-/** Ignoring one of these can lose or expose something. Each has the value that protects, and where it is harmless. */
-const protective: Readonly<Record<string, readonly [value: unknown, except?: RegExp]>> = {
-  planOnly: [true],
-  cas: [1],
-  wrapTtl: ['5m'],
-  version: [1, /^recoverSecrets$/],
-  versions: [[1]],
-  clusterId: ['id', /^auditAlerts$/],
-  expectedSha256: ['0'.repeat(64)],
-  pgp_keys: [['key']],
-  keyStore: [{}],
-  onKeys: [() => {}],
-  revokeRootToken: [false],
-  associated_data: ['context'],
-  encryption: [{ type: 'AES256' }],
-  lock: [{ mode: 'governance' }],
-};
-
-function otherSpellings(name: string): readonly string[] {
-  const snake = name.replace(/[A-Z]/g, letter => `_${letter.toLowerCase()}`);
-  const camel = name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
-  return [...new Set([snake, camel, name.toUpperCase()])].filter(other => other !== name);
-}
-
-const misspelt = places.flatMap(place =>
-  Object.entries(protective)
-    .filter(([name, [, except]]) => has(place.type, name) && !except?.test(place.one.name))
-    .flatMap(([name, [value]]) => otherSpellings(name).map(key => ({ ...place, name, key, value }))),
-);
-
-it('each protective option is one that some function takes', () => {
-  expect([...new Set(misspelt.map(({ name }) => name))].sort()).toEqual(Object.keys(protective).sort());
-});
-
-it.each(misspelt)('$key in $title is rejected', async ({ one, index, name, key, value }) => {
-  const reaction = await reactionTo(one, { path: [index, key], value, without: name });
-  expect(verdict(reaction, key)).toBe('rejected');
-});
-
-/** The values of these options are the caller's own records, or objects that this package has returned. */
-const records = (type: ts.Type): boolean =>
-  fieldsOf(type).some(field => field.type.getCallSignatures().length > 0);
-const nestedNames =
-  /^(?:retry|tls|backoff|deniedBackoff|keep|join|limits|to|from|lock|encryption|lease|timing)$/;
-
-const nested = places.flatMap(({ one, index }) =>
-  optionsOf(one)
-    .filter(({ path, name }) => path[0] === index && path.length === 2 && nestedNames.test(name))
-    .filter(({ name, type }) => fieldsOf(type).length > 0 && (name === 'tls' || !records(type)))
-    .map(({ path, name }) => ({ title: `"${name}" of ${one.name}`, one, path })),
-);
-
-it.each(nested)(
-  'an unknown key in the nested $title causes one warning, or is rejected',
-  async ({ one, path }) => {
-    const reaction = await reactionTo(one, { path: [...path, 'colour'], value: 'blue' });
-    const count = reaction.warnings.filter(text => text.includes('colour"')).length;
-    expect(count > 0 ? count : verdict(reaction, path[1] ?? ''), String(reaction.error)).toBeOneOf([
-      1,
-      'rejected',
-    ]);
+it.each([...places, ...nested].filter(place => !isForeign(place)))(
+  'a surplus key is rejected in $title',
+  async place => {
+    const outcome = await outcomeOf(place, 'blue', 'colour');
+    expect(verdict(outcome, 'colour')).toBe('rejected');
+    expect(String(outcome.error)).not.toContain('blue');
   },
 );
 
-describe("another client's token", () => {
-  const token = 'hvs.CAESIJ0123456789abcdefghijklmnop';
-  const acting = places.filter(
-    ({ one, type }) =>
-      ('on' in one ? allMethods.includes(one) : one.parameters.some(({ type }) => isClient(type))) &&
-      has(type, 'signal') &&
-      !has(type, 'token'),
-  );
-  /** These send no token of the client. */
-  const anonymous =
-    /^(?:vault\.(?:sys\.(?:initialized|init|sealStatus|unseal|health|leader|wrapping\.unwrap)|auth\.approle\.login)|openSession|unsealCluster|unsealNode|keepUnsealed)$/;
+describe.each([
+  ['text', 'some text', ts.TypeFlags.StringLike],
+  ['a number', 0, ts.TypeFlags.NumberLike],
+  ['null', null, 0],
+  ['a stream', new ReadableStream(), 0],
+])('%s is rejected in place of', (_, value, flags) => {
+  const lacksIt = ({ type }: Place): boolean => !variantsOf(type).some(variant => variant.flags & flags);
+  it.each([...places, ...nested].filter(lacksIt))('$title', async place => {
+    const outcome = await outcomeOf(place, value);
+    expect(verdict(outcome, '')).toBe('rejected');
+    // An error that the sample arguments cause by themselves proves nothing.
+    expect(String(outcome.error)).not.toBe(String((await outcomeOf(place, undefined, 'colour')).error));
+    expect(String(outcome.error)).not.toContain('some text');
+  });
+});
 
-  it.each(acting.filter(({ one }) => !anonymous.test(one.name)))(
-    'in $title is rejected',
-    async ({ one, index }) => {
-      const reaction = await reactionTo(one, { path: [index, 'token'], value: token });
-      expect(verdict(reaction, 'token: is not an option')).toBe('rejected');
-    },
+describe.each<[string, (type: ts.Type) => boolean]>([
+  ['flag', ({ flags }) => (flags & ts.TypeFlags.BooleanLike) !== 0],
+  ['callback', isFunction],
+])('text is rejected as the %s', (_, isOfKind) => {
+  it.each(options.filter(({ type }) => variantsOf(type).every(isOfKind)))('$title', async place => {
+    expect(verdict(await outcomeOf(place, 'false'), place.name)).toBe('rejected');
+  });
+});
+
+describe('a shared option', () => {
+  const shared = { signal: new AbortController().signal, timeoutMs: 60_000, onEvent() {}, onProgress() {} };
+  const isLast = ({ one, path }: Place): boolean =>
+    !places.some(other => other.one === one && Number(other.path[0]) > Number(path[0]));
+  const isShared = (place: Place): boolean => isLast(place) || has(place.type, 'signal');
+
+  it.each(places.filter(isShared))('and an undefined key pass in $title', async place => {
+    const { error } = await tryCall(place.one, { untilSent: true });
+    // The samples already have a signal wherever one is declared.
+    const others = Object.entries(shared).filter(([key]) => key !== 'signal' || !has(place.type, key));
+    for (const [key, value] of [['colour', undefined] as const, ...others]) {
+      const outcome = await outcomeOf(place, value, key);
+      if (isRejected(outcome, '')) expect(String(outcome.error), key).toBe(String(error));
+    }
+  });
+
+  it.each([
+    ...places.filter(place => !isShared(place)),
+    ...nested.filter(({ type }) => !has(type, 'signal')),
+  ])('is rejected in $title, where it would be lost', async place => {
+    expect(verdict(await outcomeOf(place, shared.signal, 'signal'), 'signal')).toBe('rejected');
+  });
+});
+
+describe('an argument after the last one', () => {
+  /** These only parse, format or test a value, and people pass them to `map` or `filter`. */
+  const pure =
+    `checkClusterKeys explainAutopilot formatNdjson formatShare parseClusterKeys parseManifest parseShare
+    parseTransitValue renderRunbook Secret shareCheck writePeersJson`.split(/\s+/);
+  /** These take any number of arguments. */
+  const variadic = ['firstOf'];
+  const addsListener = ({ name }: Callee): boolean => /\.on(?:Event|Change|DatabaseUser)$/.test(name);
+  const isLongest = ({ name, parameters }: Callee): boolean =>
+    !callees.some(other => other.name === name && other.parameters.length > parameters.length);
+
+  const checked = callees.filter(
+    one =>
+      one.parameters.length > 0 &&
+      isLongest(one) &&
+      !addsListener(one) &&
+      ![...pure, ...variadic].includes(one.name),
   );
+
+  it.each(checked)('is rejected by $name', async one => {
+    const change = { path: [String(one.parameters.length), 'planOnly'], value: true };
+    expect(verdict(await tryCall(one, { untilSent: true, change }), 'one argument too many')).toBe(
+      'rejected',
+    );
+  });
 });

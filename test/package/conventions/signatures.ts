@@ -42,7 +42,10 @@ function fieldOf(symbol: ts.Symbol): Field {
     node !== undefined && ts.isParameter(node)
       ? checker.isOptionalParameter(node) || node.dotDotDotToken !== undefined
       : (flags & ts.SymbolFlags.Optional) !== 0;
-  return { name, optional, type: checker.getNonNullableType(checker.getTypeOfSymbol(symbol)) };
+  const declared = checker.getTypeOfSymbol(symbol);
+  const isRest = node !== undefined && ts.isParameter(node) && node.dotDotDotToken !== undefined;
+  const type = isRest ? (checker.getApparentType(declared).getNumberIndexType() ?? declared) : declared;
+  return { name, optional, type: checker.getNonNullableType(type) };
 }
 
 export function variantsOf(type: ts.Type): readonly ts.Type[] {
@@ -55,7 +58,13 @@ export function fieldsOf(type: ts.Type): readonly Field[] {
     .flatMap(variant => variant.getProperties())
     .filter(({ name }) => !name.startsWith('#'))
     .filter(({ declarations }) => !declarations?.[0]?.getSourceFile().fileName.includes('/node_modules/'))
+    .filter(({ declarations }) => !declarations?.some(isInternal))
     .map(fieldOf);
+}
+
+/** The published declarations lack such a member. */
+function isInternal(node: ts.Node): boolean {
+  return ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
 }
 
 export function has(type: ts.Type, name: string): boolean {
@@ -78,9 +87,20 @@ export function isFunction(type: ts.Type): boolean {
   return type.getCallSignatures().length > 0;
 }
 
+/** What programs can import at run time. A class that is exported only as a type is not among them. */
+const values = new Set(
+  program.getRootFileNames().flatMap(file => {
+    const module = checker.getSymbolAtLocation(program.getSourceFile(file) as ts.SourceFile) as ts.Symbol;
+    return checker
+      .getTypeOfSymbol(module)
+      .getProperties()
+      .map(({ name }) => name);
+  }),
+);
+
 const callables: readonly Export[] = [...exported].flatMap(([name, { symbol }]) => {
   const file = symbol.valueDeclaration?.getSourceFile().fileName;
-  if (file === undefined || name.endsWith('Error')) return [];
+  if (file === undefined || !values.has(name) || name.endsWith('Error')) return [];
   const type = checker.getTypeOfSymbol(symbol);
   const isClass = !isFunction(type);
   const signatures = isClass ? type.getConstructSignatures() : type.getCallSignatures();
@@ -92,10 +112,8 @@ export const allExports: readonly Export[] = callables.filter(
   ({ name }) => !exported.get(name)?.from.includes('/testing'),
 );
 
-/** The functions and classes that create a fake. */
-export const fakeExports: readonly Export[] = callables.filter(({ name }) =>
-  /^(?:create)?Fake(?:Vault|Cluster)$/.test(name),
-);
+/** The functions of `./testing`. */
+export const fakeExports: readonly Export[] = callables.filter(one => !allExports.includes(one));
 
 export interface Option extends Field {
   /** The position of the argument, then the names that lead to the option. */

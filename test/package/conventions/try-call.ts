@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -6,7 +6,8 @@ import { certificate } from '../../../src/engines/index.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import { isVaultError, openSession, type Session, tokenMethod, VaultClient } from '../../../src/index.ts';
 import { openSnapshot } from '../../../src/lifecycle/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
+import type { StandardSchema } from '../../../src/secrets/config/standard-schema.ts';
+import { createFakeVault, type FakeVault } from '../../../src/testing/index.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 import { snapshotOf } from '../../unit/lifecycle/snapshot-reader/random-tree.ts';
 import { mountPki } from '../../unit/node/certificates/tools.ts';
@@ -22,8 +23,13 @@ export interface Outcome {
   readonly wrapped: boolean;
 }
 
-/** Something to call: an export, or a method that is reached from a client. */
-export type Callee = Export | (Signature & { readonly on: (vault: VaultClient) => Promise<Callable> });
+export interface Method extends Signature {
+  /** The name of the type that has the method. */
+  readonly owner: string;
+  on(vault: VaultClient, fake: FakeVault): Promise<Callable>;
+}
+
+export type Callee = Export | Method;
 export type Callable = (...values: unknown[]) => unknown;
 
 interface Trial {
@@ -56,19 +62,19 @@ export async function tryCall(callee: Callee, { change, untilSent }: Trial = {})
     ...plainSamples(),
     ...('file' in callee && (await costlySamples(callee, session, fake.keys.unseal))),
     VaultClient: session.vault,
-    VaultClientInput: options,
     VaultClientOptions: options,
     Session: session,
     ShareSource: fake.keys.unseal,
     signal: stop.signal,
   };
   const values = sampleArguments(callee, samples, typeof change === 'function' ? change(session) : change);
-  const call = 'on' in callee ? await callee.on(vault) : await load(callee);
+  const call = 'on' in callee ? await callee.on(vault, fake) : await load(callee);
   sent = [];
   try {
     const returned = call(...values);
     if (!untilSent && 'close' in Object(returned)) return { value: returned, sent, wrapped };
     const value = await returned;
+    if (callee.name.endsWith('.listen')) await Object(value).close();
     // A generator checks its arguments at the first `next()`.
     return { value: (await Object(value).next?.()) ?? value, sent, wrapped };
   } catch (error) {
@@ -91,6 +97,10 @@ export function verdict(outcome: Outcome, about: string): string {
   if (isRejected(outcome, about) && outcome.sent.length === 0) return 'rejected';
   return `${outcome.error ?? 'accepted'}, after ${outcome.sent.length} requests`;
 }
+
+export const anySchema: StandardSchema<unknown> = {
+  '~standard': { version: 1, validate: value => ({ value }) },
+};
 
 /** Add a value here if a new export rejects what its types allow. */
 function plainSamples(): Samples {
@@ -122,8 +132,18 @@ function plainSamples(): Samples {
     route: 'POST /auth/token/create',
     'vault.sys.unseal.key': '01'.repeat(33),
     RawBody: new Uint8Array(32),
-    'loadConfig.schema': { '~standard': { version: 1, validate: (value: unknown) => ({ value }) } },
-    'loadConfig.from': ['secret/path'],
+    'loadConfig.schema': anySchema,
+    'loadConfig.from': { path: 'secret/path' },
+    'fromEnv.environment': { VAULT_ADDR: 'http://127.0.0.1:8200' },
+    'nodesFromSrv.resolve': async () => [{ name: 'vault.invalid', port: 8200, priority: 0, weight: 0 }],
+    'serveCertificate.server': { setSecureContext() {} },
+    'renderServerConfig.nodeId': 'id',
+    'renderServerConfig.nodes': [
+      { id: 'id', apiAddress: 'https://vault.invalid:8200', clusterAddress: 'https://vault.invalid:8201' },
+    ],
+    'recoverSecrets.to': { path: 'other' },
+    'cluster.restart.id': 'node1',
+    'fake.faults.storage.by': 'delay',
     mount: 'secret',
     ttl: '1h',
     sha256: '0'.repeat(64),
@@ -155,6 +175,7 @@ async function costlySamples(
   if (!file.includes('/src/node/')) return {};
   const folder = mkdtempSync(join(tmpdir(), 'conventions-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  if (name === 'followAuditLog') writeFileSync(join(folder, 'file'), '');
   const request = { role: 'web', request: { common_name: 'localhost' } };
   return {
     folder,

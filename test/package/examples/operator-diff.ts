@@ -28,11 +28,10 @@ const drift = `2 to change, 0 in conflict, 1 not in the plan.
 export async function checkDrift(id: string, address: string, token: string): Promise<void> {
   const root = new VaultClient({ address, token });
   const { n, t } = await root.sys.sealStatus();
-  const plan = {
-    ...JSON.parse(shown('formats.md', 'The plan file of a drift check')),
-    nodes: { [id]: address },
-    init: { secret_shares: n, secret_threshold: t },
-  };
+  // `nodes` belongs to the plan file, and is no field of a bootstrap's plan.
+  const { nodes: _, ...declared } = JSON.parse(shown('formats.md', 'The plan file of a drift check'));
+  const nodes = { [id]: address };
+  const plan = { ...declared, init: { secret_shares: n, secret_threshold: t } };
   plan.policies.drift = readFileSync(
     new URL('../../../examples/recipes/drift-policy.hcl', import.meta.url),
     'utf8',
@@ -45,7 +44,11 @@ export async function checkDrift(id: string, address: string, token: string): Pr
   const { client_token } = await root.auth.token.create({ policies: ['drift'] });
   const operator = operatorIn(folder, { token: client_token });
   const diff = (words: string, more = {}) => {
-    writeFileSync(join(folder, 'plan.json'), `\uFEFF${JSON.stringify({ ...plan, ...more })}`, 'utf16le');
+    writeFileSync(
+      join(folder, 'plan.json'),
+      `\uFEFF${JSON.stringify({ nodes, ...plan, ...more })}`,
+      'utf16le',
+    );
     return operator.run(words);
   };
 
@@ -71,7 +74,7 @@ export async function checkDrift(id: string, address: string, token: string): Pr
     { token },
   );
   const asRoot = () => {
-    writeFileSync(join(folder, 'plan.json'), JSON.stringify({ ...plan, ...emergency }));
+    writeFileSync(join(folder, 'plan.json'), JSON.stringify({ nodes, ...plan, ...emergency }));
     return operator.run('diff plan.json --allow-unplanned', { env: { VAULT_TOKEN: token } });
   };
   const destroySecretIds = async (mount: string, role: string) => {

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readDefaultTypes, readResponses, readServers } from '../../../scripts/api/api-files.ts';
+import { readResponses, readServers } from '../../../scripts/api/api-files.ts';
 import { writeTypes } from '../../../scripts/api/write-types.ts';
 import { readTable } from './read-table.ts';
 
 test('src/api/engines.ts matches the output of `npm run api-types`', { tags: 'heavy' }, () => {
   const written = readFileSync(new URL('../../../src/api/engines.ts', import.meta.url), 'utf8');
-  expect(writeTypes(readServers(), readResponses(), readDefaultTypes()) === written).toBe(true);
+  expect(writeTypes(readServers(), readResponses()) === written).toBe(true);
 });
 
 test('src/api/engines.ts lists every operation recorded from real servers exactly once', () => {

@@ -1,6 +1,5 @@
 import { expectTypeOf, test } from 'vitest';
 import { api, type Engines } from '../../../src/api/index.ts';
-import type { AuthEnvelope } from '../../../src/core/envelope.ts';
 import type { Secret, VaultClient } from '../../../src/index.ts';
 
 /* Checked by tsc, never run; see types.test-d.ts. */
@@ -33,7 +32,8 @@ test('the types of api() allow undefined only in optional fields, and allow the 
 
 test('api() has separate types for login, list and streaming operations', async () => {
   const login = api(vault, 'auth/userpass').write('login/{username}', { username: 'ada', password: 'x' });
-  expectTypeOf(login).resolves.toEqualTypeOf<AuthEnvelope>();
+  expectTypeOf((await login).auth.client_token).toEqualTypeOf<string>();
+  expectTypeOf((await login).auth.policies).toEqualTypeOf<readonly string[] | null>();
   expectTypeOf((await api(vault, 'transit').list('keys')).data.keys).toEqualTypeOf<readonly string[]>();
   const snapshot = api(vault, 'sys').read('storage/raft/snapshot', {}, { expect: 'stream' });
   expectTypeOf(snapshot).resolves.toEqualTypeOf<ReadableStream<Uint8Array>>();

@@ -11,7 +11,6 @@ import { transit } from '../../../src/engines/index.ts';
 import {
   InvalidInputError,
   isVaultError,
-  Kv2,
   NotFoundError,
   ResponseError,
   SealedError,
@@ -21,6 +20,7 @@ import {
 } from '../../../src/index.ts';
 import { bootstrapCluster, recoverSecrets, takeBackup, unsealNode } from '../../../src/lifecycle/index.ts';
 import { keyFile } from '../../../src/node/index.ts';
+import { Kv2 } from '../../../src/secrets/kv/kv2.ts';
 import { failure } from '../../support/failure.ts';
 import { createFakeCluster, createFakeVault } from '../../support/fakes.ts';
 import { movingClock } from '../../support/moving-clock.ts';
@@ -62,7 +62,6 @@ class Masked extends other.Secret {
 describe.each<[string, (text: string) => Secret]>([
   ['another copy', text => new other.Secret(text)],
   ['a subclass in another copy', text => new Masked(text)],
-  ['0.5.0, which has no brand,', text => ({ reveal: () => text, toJSON: () => '[secret]' }) as Secret],
 ])('a Secret of %s', (_, secret) => {
   test('is sent as its value in a token, a header, a body and a transit input', async () => {
     const { fake, options } = start();

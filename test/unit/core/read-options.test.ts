@@ -1,230 +1,230 @@
 import { runInNewContext } from 'node:vm';
-import { describe, expect, it, vi } from 'vitest';
-import { readOptions } from '../../../src/core/options/read-options.ts';
+import { describe, expect, it } from 'vitest';
+import {
+  readArgument,
+  readOptions,
+  readRequiredOptions,
+  rejectMisplaced,
+} from '../../../src/core/options/read-options.ts';
 import { readPlan } from '../../../src/core/options/read-plan.ts';
-import { type AnyTable, cannot, otherKeys } from '../../../src/core/options/table.ts';
-import { warnOnce } from '../../../src/core/warn-once.ts';
+import { type AnyTable, otherKeys } from '../../../src/core/options/table.ts';
 import { Secret } from '../../../src/index.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 
 const table: AnyTable = {
-  clusterId: 'protective value',
-  timeoutMs: 'value',
-  retry: { nested: { attempts: 'value' } },
-  planOnly: { flag: true, text: 'on', protects: true, evenIfPrivate: true },
-  force: { flag: true },
-  purge: { flag: true, text: 'off' },
-  overwrite: { flag: true, text: 'rejected' },
-  revokeRootToken: { flag: true, protects: false },
-  onKeys: 'protective callback',
+  clusterId: 'value',
+  planOnly: 'flag',
   onStep: 'callback',
-  headers: 'undeclared',
-  cas: cannot.checkAndSet,
+  retry: { nested: { attempts: 'value', onRetry: 'callback' } },
+  timeoutMs: 'value',
+  concurrency: 'value',
+  headers: 'unlisted',
 };
 
-function read(given: unknown, rules = table, client?: object) {
-  const warnings = captureWarnings();
-  const options: Record<string, unknown> = readOptions('prune', given as object, rules, client) as never;
-  return { options, warnings };
-}
+type Read = { onStep: () => unknown; retry: { onRetry: () => unknown } };
 
-it.each([
-  ['cluster_id', { cluster_id: 'a' }],
-  ['ClusterID', { ClusterID: 'a' }],
-  ['clutserId', { clutserId: 'a' }],
-  ['dry_run', { dry_run: true }],
-  ['dryRun', { dryRun: true, planOnly: false }],
-  ['planOnyl', { planOnyl: 'true' }],
-  ['revoke_root_token', { revoke_root_token: false }],
-  ['revoke_root_token', { revoke_root_token: 'false' }],
-  ['CAS', { CAS: 0 }],
-  ['checkAndSet', { checkAndSet: 1 }],
-  ['overwrite', { overwrite: 'true' }],
-  ['onKeys', { onKeys: Promise.resolve() }],
-])('rejects %s in %j', (where, given) => {
-  expect(() => read(given)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT', where }));
+const read = (given: unknown, rules = table) => readOptions<object>('prune', given as object, rules) as Read;
+
+const invalid = (where: string, text: string): Error =>
+  expect.objectContaining({ code: 'INVALID_INPUT', where, message: expect.stringContaining(text) });
+
+const { signal } = new AbortController();
+const shared = { signal, timeoutMs: 1, onEvent() {}, onProgress() {} };
+
+describe('a key that is not in the table', () => {
+  it.each([
+    ['cluster_id', 'clusterId'],
+    ['clutserId', 'clusterId'],
+    ['clusterIds', 'clusterId'],
+    ['plan', 'planOnly'],
+    ['dryRun', 'planOnly'],
+    ['_planOnly', 'planOnly'],
+    ['timeout', 'timeoutMs'],
+    ['retyr', 'retry'],
+  ])('such as %s is rejected with any value, and the error suggests %s', (key, nearest) => {
+    for (const value of [true, false, null, 0, ''])
+      expect(() => read({ [key]: value })).toThrow(invalid(key, `of prune; did you mean "${nearest}"?`));
+  });
+
+  it('lists the public options if none is near', () => {
+    for (const key of ['header', 'constructor'])
+      expect(() => read({ [key]: 1 })).toThrow(
+        invalid(key, 'it takes clusterId, planOnly, onStep, retry, timeoutMs, concurrency here'),
+      );
+    expect(() => read({ colour: 1 }, {})).toThrow(invalid('colour', 'it takes none here'));
+  });
+
+  it('is rejected in nested options', () => {
+    expect(() => read({ retry: { retries: 5 } })).toThrow(invalid('retry.retries', '"attempts"'));
+  });
+
+  it.each(['hvs.CAESIJ0123456789', 'hunter2'])('is not shown if it may be a secret, such as %s', key => {
+    expect(() => read({ [key]: 'token' })).toThrow(invalid('options', 'name not shown'));
+    expect(() => read({ retry: { [key]: 'token' } })).toThrow(invalid('retry', 'name not shown'));
+    expect(() => read({ [key]: 'token' })).not.toThrow(key);
+  });
+
+  it('is ignored if its value is undefined', () => {
+    expect(read({ colour: undefined, planOnly: undefined, retry: undefined })).toEqual({});
+  });
+
+  it("is passed on if the object is another library's", () => {
+    expect(read({ ciphers: 'a' }, { [otherKeys]: 'pass' })).toEqual({ ciphers: 'a' });
+  });
+
+  it('passes if it is a shared option, except where it would be lost', () => {
+    expect(read(shared, {})).toEqual(shared);
+    expect(() => read({ retry: { signal } })).toThrow(invalid('retry.signal', 'not an option'));
+    expect(() => readArgument<object>('prune', 'plan', { signal }, table)).toThrow(
+      invalid('plan.signal', ''),
+    );
+  });
+});
+
+describe('a value of the wrong kind', () => {
+  it.each([
+    [null, 'null'],
+    [false, 'a boolean'],
+    ['text', 'a string'],
+    [0, 'a number'],
+    [() => {}, 'a function'],
+    [[1], 'a list'],
+    [signal, 'a signal'],
+    [new ReadableStream(), 'a stream'],
+    [new Secret('a'), 'a Secret'],
+    [new URL('https://vault.invalid'), 'a URL'],
+  ])('is rejected in place of options or nested options (case %#)', (value, form) => {
+    const problem = `must be an object, but is ${form}; prune takes`;
+    expect(() => read(value)).toThrow(invalid('options', `${problem} { clusterId, planOnly, onStep } here`));
+    expect(() => read({ retry: value })).toThrow(invalid('retry', `${problem} { attempts, onRetry } here`));
+  });
+
+  it.each([
+    ['planOnly', 'false', 'true or false, but is a string'],
+    ['planOnly', 1, 'true or false, but is a number'],
+    ['planOnly', null, 'true or false, but is null'],
+    ['planOnly', () => true, 'true or false, but is a function'],
+    ['onStep', false, 'a function, but is a boolean'],
+    ['onStep', null, 'a function, but is null'],
+    ['onStep', {}, 'a function, but is an object'],
+  ])('is rejected as %s (case %#)', (key, value, text) => {
+    expect(() => read({ [key]: value })).toThrow(invalid(key, `must be ${text}`));
+  });
+
+  it('gets the advice to await it only if it is a promise', () => {
+    expect(() => read(Promise.resolve({}))).toThrow(invalid('options', 'await it first'));
+    expect(() => read({ onStep: Promise.resolve() })).toThrow(invalid('onStep', 'await it first'));
+    expect(() => read({ onStep: 1 })).not.toThrow('await');
+  });
+});
+
+it('missing options are empty, unless they are required', () => {
+  expect(read(undefined)).toEqual({});
+  expect(() => readRequiredOptions('prune', undefined as never, table)).toThrow(
+    invalid('options', 'undefined'),
+  );
+});
+
+it.each([{}, null, 0])('an argument after the last one is rejected, even if it is %j', extra => {
+  expect(() => readOptions<object>('prune', undefined, table, extra)).toThrow(invalid('prune', 'too many'));
 });
 
 it.each([
-  [{ cluster_id: 'a', clusterId: 'a' }, '"cluster_id" has no effect; did you mean "clusterId"?'],
-  [{ clusterIds: ['a'] }, 'did you mean "clusterId"?'],
-  [{ dryRun: false }, 'did you mean "planOnly"?'],
-  [{ revoke_root_token: true }, 'did you mean "revokeRootToken"?'],
-  [{ timeout: 5 }, 'did you mean "timeoutMs"?'],
-  [{ maxRetries: 5 }, 'did you mean "retry"?'],
-  [{ froce: true }, 'did you mean "force"?'],
-  [{ retry: { retries: 5 } }, '"retry.retries" has no effect; did you mean "retry.attempts"?'],
-  [{ retry: 5 }, 'a number as "retry" has no effect; pass an object, such as { attempts }'],
-  [{ requestId: 7 }, 'the options are clusterId, timeoutMs, retry, planOnly,'],
-  [{ constructor: 7 }, '"constructor" has no effect'],
-  [{ 'hunter2!': true }, 'name not shown'],
-  [{ onStep: 'log' }, '"onStep" must be a function'],
-  [
-    new AbortController().signal,
-    'a signal in place of options has no effect; pass an object, such as { signal }',
-  ],
-  [Promise.resolve({}), 'await it first'],
-  [true, 'a boolean in place of options'],
-  [[1], 'a list in place of options'],
-])('only warns of %j, and only once', (given, text) => {
-  const { warnings } = read(given);
-  readOptions('prune', given as object, table);
-  expect(warnings).toEqual([expect.stringContaining(text)]);
-});
-
-it.each([
-  undefined,
-  null,
-  false,
-  { cas: undefined, cluster_id: undefined },
-  { cas: null },
-  { cas: false },
-  { signal: AbortSignal.abort(), onEvent() {}, onProgress() {} },
+  { clusterId: 'a', planOnly: false, headers: null, retry: { attempts: 1 } },
   runInNewContext('({ clusterId: "a" })'),
   Object.assign(Object.create(null), { clusterId: 'a' }),
-])('says nothing about %j', given => {
-  expect(read(given).warnings).toEqual([]);
+])('a literal without callbacks is not copied (case %#)', given => {
+  expect(read(given)).toBe(given);
 });
 
-it.each([
-  ['force', 'false', false, 0],
-  ['force', ' NO ', false, 0],
-  ['force', '0', false, 0],
-  ['force', 'undefined', undefined, 0],
-  ['revokeRootToken', 'undefined', undefined, 0],
-  ['force', 'true', true, 0],
-  ['force', 1, true, 0],
-  ['force', 'please', 'please', 1],
-  ['revokeRootToken', 'false', false, 0],
-  ['planOnly', 'true', true, 0],
-  ['planOnly', 'false', true, 1],
-  ['planOnly', 0, false, 0],
-  ['purge', 'false', false, 0],
-  ['purge', 'true', false, 1],
-])('reads %s: %j as %j, with %i warnings', (name, value, expected, count) => {
-  const { options, warnings } = read({ [name]: value });
-  expect([options[name], warnings.length]).toEqual([expected, count]);
+it("a callback is bound to the caller's object, which is not changed", () => {
+  function self(this: unknown): unknown {
+    return this;
+  }
+  const retry = Object.freeze({ onRetry: self });
+  const given = Object.freeze({ clusterId: 'a', onStep: self, retry, planOnly: true });
+  const options = read(given);
+  expect(options).toMatchObject({ clusterId: 'a', planOnly: true });
+  expect(options.onStep()).toBe(given);
+  expect(options.retry.onRetry()).toBe(retry);
 });
 
-it('says nothing about the index of a map, whatever the earlier calls were', () => {
-  const warnings = captureWarnings();
-  const prune = (_: string, options?: unknown) => readOptions('prune', options as object, table);
-  prune('a', 5000);
-  ['a', 'b', 'c'].map(prune);
-  Array.from(['a', 'b', 'c', 'd'], prune);
-  expect(warnings).toEqual([]);
-  prune('a', 0.5);
-  expect(warnings).toEqual([expect.stringContaining('a number in place of options')]);
-});
-
-it('compares a surplus key with the options only once', () => {
-  const given: object = { clusterId: 'a', region: 'eu', s3Bucket: 'b' };
-  read(given);
-  const lowered = vi.spyOn(String.prototype, 'toLowerCase');
-  readOptions('prune', given, table);
-  readOptions('prune', Object.assign(new (class {})(), given), table);
-  expect(lowered.mock.calls.length).toBe(0);
+it.each([Object.assign, Object.setPrototypeOf])('a bound callback keeps its methods (case %#)', add => {
+  const onStep = add(() => 'called', { load: () => 'loaded' });
+  const bound = read({ onStep }).onStep as typeof onStep;
+  expect([bound(), bound.load()]).toEqual(['called', 'loaded']);
 });
 
 describe('a class instance', () => {
-  class Job {
-    steps = 0;
+  class Base {
     readonly #cluster = 'a';
     get clusterId() {
       return this.#cluster;
     }
-    get headers() {
-      return new Headers();
-    }
     onStep() {
-      this.steps++;
+      return this.#cluster;
     }
+    helper() {}
+  }
+  class Job extends Base {
+    readonly planOnly = true;
   }
 
-  it('gives its getters and bound methods, but neither its state nor a getter for an undeclared option', () => {
-    const job = new Job();
-    const { options, warnings } = read(job);
-    Reflect.apply(options.onStep as () => void, undefined, []);
-    expect({ options, warnings, steps: job.steps }).toEqual({
-      options: { clusterId: 'a', onStep: expect.any(Function) },
-      warnings: [],
-      steps: 1,
+  it('whose public fields are all options gives a literal with its fields, getters and methods', () => {
+    const options = { ...read(new Job()) };
+    expect(options).toStrictEqual({ planOnly: true, clusterId: 'a', onStep: expect.any(Function) });
+    expect(options.onStep()).toBe('a');
+    expect(Object.getPrototypeOf(read(new (class {})()))).toBe(Object.prototype);
+  });
+
+  it('has any other field or getter rejected, also an inherited one', () => {
+    class Dry extends Job {
+      get dryRun() {
+        return true;
+      }
+    }
+    for (const given of [Object.assign(new Job(), { dryRun: true }), new Dry(), new (class extends Dry {})()])
+      expect(() => read(given)).toThrow(invalid('dryRun', '"planOnly"'));
+  });
+});
+
+it('keys that an object inherits from defaults count as its own', () => {
+  expect({ ...read(Object.create({ planOnly: true })) }).toEqual({ planOnly: true });
+  expect(() => read(Object.create({ dryRun: true }))).toThrow(invalid('dryRun', '"planOnly"'));
+});
+
+it("an object of the server's stays open, apart from our own options in any spelling", () => {
+  const check = (given: unknown) => () => rejectMisplaced('body', given, ['wrapTtl'], 'move it');
+  for (const given of [undefined, null, 'text', { colour: 1, wrapTtl: undefined }])
+    expect(check(given)).not.toThrow();
+  expect(check({ wrap_ttl: '5m' })).toThrow(invalid('body.wrap_ttl', 'move it'));
+});
+
+describe('options after a plan', () => {
+  const plan = { clusterId: 'a', timeoutMs: 1, concurrency: 1 };
+  const merge = (options: unknown, extra?: unknown, trailing?: string[]) =>
+    readPlan<object>('copy', plan, options as object, table, extra, trailing);
+
+  it('replace those of the plan, unless they are undefined', () => {
+    expect(merge(undefined)).toEqual(plan);
+    expect(merge({ signal, timeoutMs: undefined, concurrency: 2 })).toEqual({
+      ...plan,
+      signal,
+      concurrency: 2,
     });
+    expect(merge({ planOnly: true }, undefined, ['planOnly'])).toEqual({ ...plan, planOnly: true });
   });
 
-  it('may have private state that resembles an option, unless that is a dry run', () => {
-    expect(read(Object.assign(new Job(), { _onKeys: () => {} })).warnings).toEqual([]);
-    expect(() => read(Object.assign(new Job(), { _dryRun: true }))).toThrow('_dryRun');
+  it('cannot change what the plan does', () => {
+    expect(() => merge({ clusterId: 'b' })).toThrow(
+      invalid('clusterId', 'it takes timeoutMs, concurrency here'),
+    );
   });
 
-  it('may be a function with properties', () => {
-    expect(() => read(Object.assign(() => {}, { cas: 1 }))).toThrow('cannot check and set');
+  it('follow the same rule as the plan', () => {
+    expect(() => merge({}, {})).toThrow(invalid('copy', 'too many'));
+    for (const given of [undefined, { colour: 1 }])
+      expect(() => readPlan<object>('copy', given as object, {}, table, undefined)).toThrow(
+        expect.objectContaining({ code: 'INVALID_INPUT' }),
+      );
   });
-
-  it('has a misspelt protective option rejected', () => {
-    expect(() => read(Object.assign(new Job(), { dryRun: true }))).toThrow('dryRun');
-  });
-});
-
-it('a bound callback keeps its properties', () => {
-  const onKeys = Object.assign(() => 'called', { load: () => 'loaded' });
-  const bound = read({ onKeys }).options.onKeys as typeof onKeys;
-  expect([bound(), bound.load()]).toEqual(['called', 'loaded']);
-});
-
-it('a table can pass or reject the keys that it lacks', () => {
-  expect(read({ ciphers: 'a' }, { ...table, [otherKeys]: 'pass' })).toEqual({
-    options: { ciphers: 'a' },
-    warnings: [],
-  });
-  expect(() => read({ ciphers: 'a' }, { ...table, [otherKeys]: 'reject' })).toThrow('no option "ciphers"');
-  expect(() => read({ 'hvs.CAES1': 1 }, { ...table, [otherKeys]: 'reject' })).toThrow('name not shown');
-});
-
-describe('a token or a namespace that the call cannot obey', () => {
-  const own = 'hvs.CAESIJ0123456789abcdefghijklmnop';
-  const other = 's.0123456789abcdefghijklmn';
-  const client = { requestNamespace: 'team', usesToken: (token: string) => token === own };
-
-  it.each([other, `${other}\n`, new Secret(other)])(
-    'is rejected if it is another Vault token (case %#)',
-    token => {
-      expect(() => read({ token }, table, client)).toThrow(/^token: .*withToken/);
-      expect(() => read({ token }, table, { vault: client })).toThrow(/^token: .*withToken/);
-    },
-  );
-
-  it.each([
-    [{ token: 'eyJhbGciOiJIUzI1NiJ9.e30.signature' }, client, 'withToken'],
-    [{ token: other }, { usesToken: () => undefined }, 'withToken'],
-    [{ namespace: 'other' }, client, 'withNamespace'],
-    [{ namespace: '' }, client, 'withNamespace'],
-  ])('causes a warning in case %#', (given, source, advice) => {
-    expect(read(given, table, source)).toEqual({ options: {}, warnings: [expect.stringContaining(advice)] });
-  });
-
-  it("is quiet if it is the client's own", () => {
-    expect(read({ token: new Secret(own), namespace: 'team/' }, table, client).warnings).toEqual([]);
-    expect(read({ namespace: 'root' }, table, {}).warnings).toEqual([]);
-  });
-});
-
-it('trailing options control how a plan runs, and change nothing else', () => {
-  const warnings = captureWarnings();
-  const plan = { clusterId: 'a', timeoutMs: 1 };
-  expect(readPlan<object>('copy', plan, plan, table)).toEqual(plan);
-  expect(warnings).toEqual([]);
-  expect(readPlan<object>('copy', plan, { timeoutMs: 2, force: true }, table)).toEqual({
-    ...plan,
-    timeoutMs: 2,
-  });
-  expect(warnings).toEqual(['copy: "force" has no effect; put it into the plan']);
-  expect(() => readPlan<object>('copy', plan, { planOnly: true }, table)).toThrow('no dry run');
-});
-
-it('many warnings about options do not suppress those of other kinds', () => {
-  const warnings = captureWarnings();
-  for (let count = 0; count < 300; count++) readOptions<object>(`call${count}`, { colour: 1 }, table);
-  warnOnce('root', 'a root token');
-  expect([warnings.length, warnings.at(-1)]).toEqual([201, 'a root token']);
 });

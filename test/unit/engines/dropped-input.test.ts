@@ -47,10 +47,7 @@ const calls = {
   'pki.issue': (vault, fields) => pki(vault).issue('a', fields),
   'pki.writeRole': (vault, fields) => pki(vault).writeRole('a', fields),
   'pki.revoke': (vault, fields) => pki(vault).revoke(all({ serial_number: '0a' }, fields)),
-  'pki.listRoles': (vault, fields) => pki(vault).listRoles(fields),
-  'pki.listCertificates': (vault, fields) => pki(vault).listCertificates(fields),
   'ssh.writeRole': (vault, fields) => ssh(vault).writeRole('a', fields),
-  'database.credentials': (vault, fields) => database(vault).credentials('a', fields),
   'database.writeRole': (vault, fields) => database(vault).writeRole('a', fields),
   'database.writeStaticRole': (vault, fields) =>
     database(vault).writeStaticRole('a', all({ last_vault_rotation: '' }, fields)),
@@ -85,12 +82,17 @@ it.for<[Name, unknown, string]>([
   ['database.writeStaticRole', { rotationPeriod: '1h' }, '"rotation_period"'],
   ['passwordPolicies.write', { min_chars: 1 }, '"minChars"'],
   ['plugins.deregister', { plugin_version: 'v1.0.0' }, '{ type, name, version }'],
-  ['transit.keys.delete', { version: 1 }, 'keys.trim'],
+  ['transit.keys.delete', { version: 1 }, 'version: is not an option'],
   ['transit.encrypt', { keyVersion: 1 }, 'did you mean "key_version"?'],
-  ['transit.encrypt', 'tenant', '{ context }'],
+  ['transit.encrypt', 'tenant', 'options: must be an object'],
   ['entities.write', { id: undefined, name: 'ada' }, 'a name as a string'],
-  ['certificate', 'web', '{ role, request }'],
-  ['remount', 'secret', '{ from, to }'],
+  ['certificate', 'web', 'options: must be an object'],
+  ['remount', 'secret', 'options: must be an object'],
+  ['pki.revoke', { reason: 'a' }, 'reason: is not an option'],
+  ['plugins.read', { plugin_version: 'v1.0.0' }, 'plugin_version: is not an option'],
+  ['entities.write', { policies: ['a'] }, 'as the second argument'],
+  ['entities.lookup', { mountPath: 'a' }, 'mountPath: is not an option'],
+  ['transit.verify', { hash_algorithm: 'sha2-512' }, 'hash_algorithm: is not an option'],
 ])('%s rejects %j before any request', async ([name, fields, advice]) => {
   const { vault, sent } = accepting();
   const message = expect.stringContaining(advice);
@@ -98,21 +100,25 @@ it.for<[Name, unknown, string]>([
   expect(sent).toEqual([]);
 });
 
+it.for<[Name, object]>([
+  ['pki.revoke', { issuing_ca: 'a', expiration: 1 }],
+  ['plugins.read', { builtin: true, deprecation_status: 'supported' }],
+  ['plugins.deregister', { command: 'a', sha256: 'a' }],
+  ['entities.write', { email: 'a' }],
+  ['entities.lookup', { canonical_id: 'a' }],
+  ['transit.verify', { context: 'a', key_version: 1 }],
+])("%s accepts %j, which is part of another call's request or result", async ([name, fields]) => {
+  const { vault, sent } = accepting();
+  await calls[name](vault, fields as never);
+  expect(sent).not.toEqual([]);
+});
+
 it.for<[Name, object, object]>([
   ['pki.issue', { altNames: ['a'] }, { alt_names: ['a'], newer_field: 1 }],
   ['pki.writeRole', { maxTtl: '1h', max_ttl: '1h' }, { max_ttl: '1h' }],
-  ['pki.revoke', { reason: 'a' }, { issuing_ca: 'a', expiration: 1 }],
-  ['pki.listRoles', { pageSize: 1 }, { after: 'a', limit: 1 }],
-  ['pki.listCertificates', { pageSize: 1 }, { after: '0a', limit: 1 }],
-  ['database.credentials', { maxTtl: '1h' }, { timeoutMs: 1000 }],
   ['database.writeConnection', { allowedRoles: ['a'] }, { authSource: 'admin' }],
   ['quotas.configure', { rateLimitExemptPaths: [] }, { rate_limit_exempt_paths: [] }],
   ['namespaces.create', { customMetadata: {} }, { custom_metadata: { costCenter: 'a' } }],
-  ['plugins.read', { plugin_version: 'v1.0.0' }, { builtin: true, deprecation_status: 'supported' }],
-  ['plugins.deregister', { plugin_version: 'v1.0.0', version: 'v1.0.0' }, { command: 'a', sha256: 'a' }],
-  ['entities.write', { policies: ['a'] }, { email: 'a' }],
-  ['entities.lookup', { mountPath: 'a' }, { canonical_id: 'a' }],
-  ['transit.verify', { hash_algorithm: 'sha2-512' }, { context: 'a', key_version: 1 }],
   ['transit.encryptMany', { associatedData: 'a' }, { associated_data: 'a', rowId: 1, keyVersion: 1 }],
 ])('%s warns once of %j, and not of %j', async ([name, dropped, harmless]) => {
   const warnings = captureWarnings();
@@ -131,15 +137,6 @@ it('entities.write warns if a changed read is its only argument', async () => {
   expect(warnings).toEqual([]);
   await entities.write(read);
   expect(warnings).toEqual([expect.stringContaining('as the second argument')]);
-});
-
-it.for([
-  ['false', false],
-  ['true', true],
-] as const)('transit.keys.restore sends force: "%s" as a boolean', async ([force, expected]) => {
-  const { vault, sent } = accepting();
-  await transit(vault).keys.restore('a', 'backup', { force } as never);
-  expect(sent).toMatchObject([{ body: { force: expected } }]);
 });
 
 it("a server's warning is emitted only if the result has no place for it", async () => {

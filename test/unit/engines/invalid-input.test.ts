@@ -45,7 +45,7 @@ it.each<[string, () => unknown]>([
   ['from', () => moveFolder(vault, { from: { mount: 'old' } as never, to: from })],
   ['to.path', () => moveFolder(vault, { from, to: { ...from, path: 'b/../a' } })],
   ['depth', () => readSubkeys(vault, 'secret', 'a', { depth: -1 })],
-  ['intervalMs', () => watchSecret(vault, 'secret', 'a', () => {}, { intervalMs: 0 })],
+  ['intervalMs', () => watchSecret(vault, { mount: 'secret', path: 'a', onChange() {} }, { intervalMs: 0 })],
 ])('an engine call rejects a bad value for parameter "%s" before any request', async (where, call) => {
   await expect(async () => await call()).rejects.toMatchObject({ code: 'INVALID_INPUT', where });
   expect(transport).not.toHaveBeenCalled();

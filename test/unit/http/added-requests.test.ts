@@ -3,7 +3,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { TransportTimeout } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
-import { createFakeVault } from '../../../src/testing/index.ts';
 import { manualClock } from './manual-clock.ts';
 import { networkError, type ScriptedResponse, scriptedTransport } from './scripted-transport.ts';
 
@@ -112,14 +111,6 @@ describe('when the version lookup for a KV v1 mount fails in an outage', () => {
   });
 });
 
-test('the version lookup of a KV write does not change the token accessors that a seeded fake issues', async () => {
-  const { url, transport, keys } = createFakeVault({ seed: 7 });
-  const vault = new VaultClient({ address: url, transport, token: keys.root });
-  await vault.auth.token.create({});
-  await vault.kv('secret').write('a', {});
-  expect((await vault.auth.token.create({})).accessor).toMatch(/7mc36J$/);
-});
-
 describe.each([
   ['nock 13 and 14', networkError('ERR_NOCK_NO_MATCH')],
   ['nock 15', { status: 501 }],
@@ -147,7 +138,6 @@ describe.each<[string, ScriptedResponse | Error]>([
   ['nock 14', networkError('ERR_NOCK_NO_MATCH')],
   ['nock 15', { status: 501 }],
   ["undici's MockAgent", networkError('UND_MOCK_ERR_MOCK_NOT_MATCHED')],
-  ['a mock that throws', new Error('no handler')],
   ['a policy', { status: 403, body: { errors: ['permission denied'] } }],
   ['a gateway', { status: 403 }],
   ['a gateway that validates queries', { status: 400, body: { message: 'unknown parameter' } }],
@@ -165,29 +155,8 @@ describe.each<[string, ScriptedResponse | Error]>([
   });
 });
 
-test("vault.list reports a mock's 404 as an empty list and its 403 as an error, even if the mock matches only once", async () => {
-  const list = (response: ScriptedResponse) => {
-    const transport = scriptedTransport(response, networkError('ERR_NOCK_NO_MATCH'));
-    return new VaultClient({ address, transport }).list('kv');
-  };
-  expect((await list(missing)).data.keys).toEqual([]);
-  await expect(list({ status: 403, body: { errors: ['permission denied'] } })).rejects.toThrow('403');
-});
-
 test('a request that no nock mock matches is sent once to each node, and then throws', async () => {
   const { vault, sent } = mocked(() => networkError('ERR_NOCK_NO_MATCH'));
   await expect(vault.read('kv/a')).rejects.toThrow('no mock matches this request');
   expect(sent.map(({ origin }) => origin)).toEqual([address, other]);
-});
-
-test('vault.list still paginates after its first request fails with a plain Error, as a mock might throw', async () => {
-  const page = (...keys: string[]) => ({ body: { request_id: 'id', data: { keys } } });
-  const transport = scriptedTransport(
-    new Error('socket closed'),
-    page('a', 'b'),
-    page('a', 'b', 'c'),
-    page('c'),
-  );
-  const vault = new VaultClient({ address, transport, retry: { attempts: 1 } });
-  expect((await vault.list('kv')).data.keys).toEqual(['a', 'b', 'c']);
 });

@@ -1,57 +1,68 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { removeNode } from '../../../src/lifecycle/index.ts';
-import { allowWarnings } from '../../support/process-warnings.ts';
+import { failure } from '../../support/failure.ts';
+import { createFakeVault } from '../../support/fakes.ts';
 import { scriptedTransport } from './scripted-transport.ts';
-
-allowWarnings(/"(?:requestId|cases|dry_run)" has no effect/);
 
 function open() {
   const transport = scriptedTransport({ body: { data: { version: 1, options: { version: '2' } } } });
   return { vault: new VaultClient({ address: 'http://node1:8200', transport }), sent: transport.sent };
 }
 
-type Call = (vault: VaultClient, options: never) => Promise<unknown>;
+/** The calls of a script without a type check. */
+// biome-ignore lint/suspicious/noExplicitAny: The table passes what the types forbid.
+type Call = (vault: any) => unknown;
 
-const calls: [Call, string[]][] = [
-  [
-    (vault, options) => vault.kv('secret').deleteMetadata('app', options),
-    ['dry_run', 'dry-run', 'DRYRUN', 'plan_only'],
-  ],
-  [(vault, options) => vault.kv('secret').write('app', {}, options), ['CAS', 'Cas', '-cas']],
-  [(vault, options) => vault.kv('secret').get('app', options), ['Version', 'wrap-ttl']],
-  [(vault, options) => vault.kv('secret').delete('app', options), ['Versions', 'VERSION']],
-  [(vault, options) => vault.read('secret/data/app', {}, options), ['WrapTTL', 'WRAP_TTL']],
-  [(vault, fields) => vault.read('secret/data/app', fields), ['wrap-ttl']],
-  [(vault, fields) => vault.delete('secret/metadata/app', fields), ['planOnly', 'dry_run', 'cas']],
-  [(vault, options) => removeNode(vault, 'node2', options), ['dry_run', 'PlanOnly']],
-];
+const { signal } = new AbortController();
 
-it.each(calls.flatMap(([call, keys]) => keys.map(key => [key, call] as const)))(
-  'the unsupported option %s throws INVALID_INPUT before the request is sent (case %#)',
-  async (key, call) => {
+describe('a mistake that would lose or expose data', () => {
+  it.each<[string, Call]>([
+    [
+      'cass: is not an option of kv.write; did you mean "cas"?',
+      vault => vault.kv('secret').write('app', {}, { cass: 0 }),
+    ],
+    ['did you mean "cas"?', vault => vault.kv('secret').write('app', {}, { CAS: 0 })],
+    ['did you mean "versions"?', vault => vault.kv('secret').delete('app', { Versions: [1] })],
+    ['dry_run: is not an option', vault => vault.kv('secret').deleteMetadata('app', { dry_run: true })],
+    ['wrapTtl: is not an option', vault => vault.kv('secret').get('app', { wrapTtl: '5m' })],
+    ['namespace: is not an option', vault => vault.kv('secret').write('app', {}, { namespace: 'team' })],
+    ['kv.write: has one argument too many', vault => vault.kv('secret').write('app', {}, {}, { cas: 0 })],
+    ['kv.patch: has one argument too many', vault => vault.kv('secret').patch('app', {}, {}, { cas: 1 })],
+    [
+      'kv.delete: has one argument too many',
+      vault => vault.kv('secret').delete('app', {}, { versions: [1] }),
+    ],
+    ['vault.kv: has one argument too many', vault => vault.kv('secret', { namespace: 'team' })],
+    ['did you mean "wrapTtl"?', vault => vault.read('secret/data/app', {}, { WrapTTL: '5m' })],
+    ['wrap-ttl: has no effect here', vault => vault.read('secret/data/app', { 'wrap-ttl': '5m' })],
+    ['planOnly: has no effect here', vault => vault.delete('secret/metadata/app', { planOnly: true })],
+    ['dry_run: has no effect here', vault => vault.delete('secret/metadata/app', { dry_run: true })],
+    ['cas: has no effect here', vault => vault.delete('secret/metadata/app', { cas: 1 })],
+    ['signal: is an option, not a field', vault => vault.write('sys/rotate', { signal })],
+    ['"query"', vault => vault.send({ route: 'GET /secret/data/app', params: { version: 1 } })],
+    ['did you mean "planOnly"?', vault => removeNode(vault, 'node2', { plan: true } as never)],
+    ['token: cannot be assigned', vault => Object.assign(vault, { token: 'other' }).sys.mounts.list()],
+    ['namespace: cannot be assigned', vault => Object.assign(vault, { namespace: 'team' }).sys.mounts.list()],
+  ])('is rejected before any request: %s', async (text, call) => {
     const { vault, sent } = open();
-    await expect(call(vault, { [key]: 1 } as never)).rejects.toMatchObject({
-      code: 'INVALID_INPUT',
-      where: expect.stringContaining(key),
-    });
-    expect(sent.filter(({ path }) => !path.includes('/ui/mounts/'))).toEqual([]);
-  },
-);
-
-it('the error for a misspelt option gives the correct spelling', async () => {
-  const writing = open()
-    .vault.kv('secret')
-    .write('app', {}, { CAS: 0 } as never);
-  await expect(writing).rejects.toThrow('CAS: has no effect; the option is called "cas"');
+    const error = await failure((async () => await call(vault))());
+    expect(error).toMatchObject({ code: 'INVALID_INPUT', message: expect.stringContaining(text) });
+    expect(sent).toEqual([]);
+  });
 });
 
-it('the check for unsupported options allows unrelated keys, dry_run: false, and request data named dry_run or wrap_ttl', async () => {
+it('the data of a request may have the name of an option', async () => {
   const { vault, sent } = open();
-  await vault
-    .kv('secret')
-    .write('app', { dry_run: true }, { requestId: 7, cases: 1, dry_run: false } as never);
+  await vault.kv('secret').write('app', { dry_run: true });
   await vault.write('plugin/sync', { dry_run: true, wrap_ttl: '1m' });
   await vault.send({ route: 'DELETE /plugin/sync', query: { dry_run: true } });
   expect(sent.map(({ method }) => method)).toEqual(['GET', 'POST', 'POST', 'DELETE']);
+});
+
+it("a client accepts the fake's clientOptions, also spread into other options", async () => {
+  const { clientOptions } = createFakeVault();
+  await new VaultClient(clientOptions).kv('secret').write('app', { a: 'b' });
+  const vault = new VaultClient({ ...clientOptions, timeoutMs: 1000 });
+  expect((await vault.kv('secret').get('app')).data).toEqual({ a: 'b' });
 });

@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { Secret } from '../../../src/core/secret.ts';
 import type { HeadersFunction } from '../../../src/http/request/dynamic-headers.ts';
+import type { CallOptions } from '../../../src/http/request/route.ts';
 import { failure } from '../../support/failure.ts';
 import { manualClock } from './manual-clock.ts';
 import { type Step, scriptedTransport } from './scripted-transport.ts';
@@ -73,7 +74,7 @@ describe('a function as "headers"', () => {
     expect(sent).toHaveLength(1);
   });
 
-  it.each([
+  it.each<[string, () => CallOptions]>([
     ['TIMEOUT', () => ({ timeoutMs: 1 })],
     ['ABORTED', () => ({ signal: AbortSignal.timeout(1) })],
   ])('that hangs ends with %s', async (code, options) => {

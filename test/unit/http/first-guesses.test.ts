@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { devNull } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { api } from '../../../src/api/index.ts';
-import { openSession, tokenMethod, VaultClient } from '../../../src/index.ts';
+import { VaultClient } from '../../../src/index.ts';
 import { failure } from '../../support/failure.ts';
 import { captureWarnings } from '../../support/process-warnings.ts';
 import { scriptedTransport } from './scripted-transport.ts';
@@ -36,9 +36,9 @@ it.each<[string, string, Guess]>([
   ['token', 'the token itself', vault => vault.auth.token.revoke({ token: other })],
   ['token', 'the token itself', vault => vault.sys.wrapping.unwrap({ token: other })],
   ['credentials', '{ role_id, secret_id }', vault => vault.auth.approle().login('role', 'secret')],
-  ['options', 'saveSnapshot', vault => vault.raft.snapshot('nightly.snap')],
-  ['options', 'saveSnapshot', vault => vault.raft.snapshot(stream())],
-  ['options', '{ role }', vault => vault.auth.token.create({}, 'ci')],
+  ['options', 'is a string', vault => vault.raft.snapshot('nightly.snap')],
+  ['options', 'is a stream', vault => vault.raft.snapshot(stream())],
+  ['options', 'role', vault => vault.auth.token.create({}, 'ci')],
   ['role_name', '"role"', vault => vault.auth.token.create({}, { role_name: 'ci' })],
   ['request.roleName', '"role"', vault => vault.auth.token.create({ roleName: 'ci' })],
   ['request.polices', '"policies"', vault => vault.auth.token.create({ polices: ['app'] })],
@@ -49,14 +49,12 @@ it.each<[string, string, Guess]>([
     'in the request',
     vault => vault.auth.approle().writeRole('ci', {}, { secret_id_ttl: 60 }),
   ],
-  ['token', 'withToken', vault => vault.auth.token.revokeSelf(other)],
-  ['token', 'withToken', vault => vault.list('secret/metadata', { token: other })],
-  ['token', 'withToken', vault => vault.kv('secret').get('app', { clientToken: other })],
-  ['namespace', 'withNamespace', async vault => vault.kv('secret', { namespace: 'team' })],
-  ['last argument.cas', 'options', vault => vault.kv('secret').write('app', {}, {}, { cas: 0 })],
+  ['options', 'is a string', vault => vault.auth.token.revokeSelf(other)],
+  ['fields.token', 'withToken', vault => vault.list('secret/metadata', { token: other })],
+  ['clientToken', 'not an option', vault => vault.kv('secret').get('app', { clientToken: other })],
   ['paths', 'array', vault => vault.sys.capabilities.self('secret/data/app')],
-  ['keyStore', 'initCluster', vault => vault.sys.init({}, { keyStore: {} })],
-  ['options.pgp_keys', 'in the request', vault => vault.sys.init({}, { pgp_keys: ['key'] })],
+  ['keyStore', 'not an option', vault => vault.sys.init({}, { keyStore: {} })],
+  ['pgp_keys', 'not an option', vault => vault.sys.init({}, { pgp_keys: ['key'] })],
   ['request.pgpKeys', '"pgp_keys"', vault => vault.sys.init({ pgpKeys: ['key'] })],
   [
     'request.secretIdTtl',
@@ -73,18 +71,22 @@ it.each<[string, string, Guess]>([
     '"allowed_policies"',
     vault => vault.auth.token.roles.write('ci', { allowedPolicies: ['a'] }),
   ],
-  ['version', '{ versions }', vault => vault.delete('secret/data/app', { version: 1 })],
-  ['versions', '{ versions }', vault => vault.delete('/v1/team/kv/metadata/app', { versions: [1] })],
-  ['version', '{ versions }', vault => vault.delete('secret/data/app', {}, { version: 1 })],
+  ['fields.version', '{ versions }', vault => vault.delete('secret/data/app', { version: 1 })],
+  ['fields.versions', '{ versions }', vault => vault.delete('/v1/team/kv/metadata/app', { versions: [1] })],
+  ['version', 'not an option', vault => vault.delete('secret/data/app', {}, { version: 1 })],
   ['fields', '{ versions }', vault => vault.delete('secret/data/app', [1])],
   [
-    'version',
+    'fields.version',
     '{ versions }',
     vault => Object(api(vault, 'kv2', 'secret')).delete('data/{+path}', { path: 'app', version: 1 }),
   ],
   ['namespace', 'withNamespace', vault => vault.delete('secret/data/app', { namespace: 'team' })],
-  ['token', 'withToken', vault => vault.auth.token.revoke(own, { token: other })],
-  ['token', 'withToken', vault => vault.send({ route: 'GET /sys/mounts', token: other })],
+  ['token', 'not an option', vault => vault.auth.token.revoke(own, { token: other })],
+  ['token', 'not an option', vault => vault.send({ route: 'GET /sys/mounts', token: other })],
+  ['options', 'increment', vault => vault.auth.token.renewSelf('1h')],
+  ['options', 'increment', vault => vault.sys.leases.renew('lease', 3600)],
+  ['ttl', 'not an option', vault => vault.auth.approle().writeRole('ci', {}, { ttl: '5m' })],
+  ['fields', 'must be an object', vault => vault.read('secret/data/app', 7)],
 ])('rejects %s before any request, and advises %s (case %#)', async (where, advice, guess) => {
   const { vault, sent } = open();
   const error = await failure(guess(vault));
@@ -93,23 +95,14 @@ it.each<[string, string, Guess]>([
 });
 
 it.each<[string, Guess]>([
-  ['{ increment: "1h" }', vault => vault.auth.token.renewSelf('1h')],
-  ['{ increment: "1h" }', vault => vault.sys.leases.renew('lease', 3600)],
   ['"token_policies"', vault => vault.auth.approle().writeRole('ci', { tokenPolicies: ['a'] })],
   ['"token_ttl"', vault => vault.auth.approle().writeRole('ci', { token_ttl: 60, tokenTtl: 60 })],
   ['"maxLeaseTtl"', vault => vault.sys.mounts.enable('kv', { type: 'kv', config: { maxLeaseTtl: '1h' } })],
   ['"options"', vault => vault.sys.mounts.enable('kv', { type: 'kv', version: 2 })],
   ['"config"', vault => vault.sys.mounts.enable('kv', { type: 'kv', max_lease_ttl: '1h' })],
   ['one level up', vault => vault.sys.mounts.tune('kv', { config: { max_lease_ttl: '1h' } })],
-  ['in place of options', vault => vault.auth.token.revokeSelf('SIGTERM')],
-  ['"ttl" has no effect', vault => vault.auth.approle().writeRole('ci', {}, { ttl: '5m' })],
-  ['"query"', vault => vault.send({ route: 'GET /secret/data/app', params: { version: 1 } })],
   ['revokeAccessor', vault => vault.auth.token.revoke('0123456789abcdefghijklmn')],
   ['"token_policies"', vault => vault.auth.approle().writeRole('ci', { token_policy: 'a' })],
-  ['withToken', vault => Object.assign(vault, { token: other }).sys.mounts.list()],
-  ['withToken', vault => Object.assign(vault, { token: other }).withReads('any').sys.mounts.list()],
-  ['withNamespace', vault => Object.assign(vault, { namespace: 'team' }).sys.mounts.list()],
-  ['the second argument', vault => vault.read('secret/data/app', 7)],
   ['withNamespace', vault => vault.delete('plugin/app', { namespace: 'team' })],
   ['"token_policies"', vault => vault.write('auth/jwt/role/ci', { policies: 'a', token_policies: ['b'] })],
   ['"token_period"', vault => vault.auth.token.roles.write('ci', { period: 60, token_period: '1h' })],
@@ -122,18 +115,8 @@ it.each<[string, Guess]>([
 });
 
 it.each<Guess>([
-  vault => vault.sys.mounts.list({ token: own, namespace: 'root' }),
-  vault => vault.auth.token.revoke(other, { token: other }),
-  vault => vault.sys.sealStatus({ token: other }),
-  vault => Promise.all(['a', 'b'].map(vault.sys.leases.renew, vault.sys.leases)),
-  vault => Promise.all(['a', 'b'].map(vault.auth.token.renewAccessor, vault.auth.token)),
-  vault => Promise.all([own, other].map(vault.auth.token.renew, vault.auth.token)),
-  vault => Promise.all([{}, {}].map(vault.auth.token.create, vault.auth.token)),
-  vault => Promise.all(['secret/data/a', 'secret/data/b'].map(vault.read, vault)),
-  vault => Promise.all(['secret/data/a', 'secret/data/b'].map(vault.delete, vault)),
   vault => vault.read('auth/token/lookup', { token: other }),
   vault => vault.sys.mounts.enable('kv', { type: 'kv', version: 2, options: { version: '2' } }),
-  vault => vault.withToken(Object.assign(vault, { token: own, namespace: '' }).token).sys.mounts.list(),
   vault => vault.delete('plugin/release', { version: 'v1.2.0' }),
   vault => vault.delete('sys/plugins/catalog/secret/data/a', { version: 'v1.2.0' }),
   vault => vault.delete('secret/data/app', { namespace: '' }),
@@ -147,36 +130,6 @@ it.each<Guess>([
   await guess(vault);
   expect(warnings).toEqual([]);
   expect(sent).not.toEqual([]);
-});
-
-it('a client has no "token" and no "namespace", so a program can tell it from its options', () => {
-  expect(['token', 'namespace'].filter(name => name in open().vault)).toEqual([]);
-});
-
-it('a subclass may keep a token for its own use', async () => {
-  class Broker extends VaultClient {
-    declare token: string;
-  }
-  const warnings = captureWarnings();
-  const broker = new Broker({ address: 'http://node1:8200', transport: scriptedTransport({ body: {} }) });
-  broker.token = other;
-  await broker.send({ route: 'GET /sys/mounts' });
-  expect([broker.token, warnings]).toEqual([other, []]);
-});
-
-it('a renewal warns of a number also after a map has passed that index', async () => {
-  const { leases } = Object(open().vault.sys);
-  await Promise.all(['a', 'b', 'c'].map(leases.renew, leases));
-  const warnings = captureWarnings();
-  await leases.renew('a', 2);
-  expect(warnings).toEqual([expect.stringContaining('increment')]);
-});
-
-it("a session's client rejects another token among the options, and takes its own", async () => {
-  await using session = await openSession(open().vault.withToken(undefined), tokenMethod(own));
-  const list = (token: string) => session.vault.sys.mounts.list({ token } as object);
-  await list(own);
-  expect(await failure(list(other))).toMatchObject({ where: 'token' });
 });
 
 it("a server's warning is emitted once, without the secrets of the request", async () => {

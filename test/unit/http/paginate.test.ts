@@ -92,8 +92,8 @@ function listThroughWrapper(isLimited: boolean): Promise<ListResponse> {
   return new VaultClient({ address, transport, retry: { attempts: 1 } }).list('kv');
 }
 
-it('a list is read without a limit if the transport throws for every limit', async () => {
-  expect((await listThroughWrapper(false)).data?.keys).toEqual(['db', 'mail']);
+it('a list fails if the transport throws', async () => {
+  await expect(listThroughWrapper(false)).rejects.toThrow('the circuit is open');
 });
 
 it('a list is not cut short if the transport throws after a policy has denied the complete list', async () => {

@@ -127,7 +127,7 @@ it('wrapping.wrap rejects conflicting ttl and wrapTtl, and sends nothing', async
   const transport = scriptedTransport();
   const { wrapping } = new VaultClient({ address, transport }).sys;
   const options = { ttl: '5m', wrapTtl: '1h' };
-  await expect(wrapping.wrap({ a: 1 }, options as never)).rejects.toThrow('wrapTtl: differs from "ttl"');
+  await expect(wrapping.wrap({ a: 1 }, options as never)).rejects.toThrow('wrapTtl: is not an option');
   expect(transport.sent).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { expect, expectTypeOf, test } from 'vitest';
+import { expect, expectTypeOf, test, vi } from 'vitest';
 import { Secret, VaultClient, type VaultClientOptions } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/index.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
@@ -34,7 +34,9 @@ test.each<[string, Parameters<typeof fromEnv>[1], object?]>([
   const environment = { ...shell };
   for (const name of names.split(' ').flatMap(one => [`BAO_${one}`, `VAULT_${one}`]))
     Object.defineProperty(environment, name, { get: () => expect.unreachable(`${name} was read`) });
-  expect(fromEnv(environment, options)).toEqual({ address, ...expected });
+  // A named CA replaces those of the system.
+  const trust = options?.tls?.ca === undefined && { systemCas: {} };
+  expect(fromEnv(environment, options)).toEqual({ address, ...trust, ...expected });
 });
 
 test('an option that is undefined leaves the result as it is', () => {
@@ -51,10 +53,12 @@ test('options without a variable are passed on, also from getters', () => {
     nodes: ['https://b.test'],
     reads: 'any',
     clock: new VirtualClock(),
-    random: () => 0,
-    onEvent() {},
   };
-  expect(fromEnv(shell, Object.create(own))).toEqual({ address, ...own });
+  const callbacks = { random: () => 0.25, onEvent: vi.fn() };
+  const { random, onEvent, ...rest } = fromEnv(shell, Object.create({ ...own, ...callbacks }));
+  expect(rest).toEqual({ address, systemCas: {}, ...own });
+  onEvent?.('event' as never);
+  expect([random?.(), callbacks.onEvent.mock.calls]).toEqual([0.25, [['event']]]);
 });
 
 test('tls and retry merge by field, and the result shows no secret', () => {
@@ -108,15 +112,11 @@ test.each<[unknown, string]>([
   [{ tls: { cert } }, 'tls.key: must be set too'],
   [{ tls: { ca }, fetch }, 'fetch: cannot be combined with "tls"'],
   [{ headers: new Headers({ a: 'b' }) }, 'headers: must be a plain object'],
-  [{ wrapTtl: '5m' }, 'wrapTtl: has no effect here'],
+  [{ wrapTtl: '5m' }, 'wrapTtl: is not an option'],
+  [{ ca }, 'ca: is not an option'],
+  [{ proxy: 'other.test' }, 'proxy: is not an option'],
 ])('an invalid option does not fall back on the environment (%#)', (options, message) => {
   expect(() => new VaultClient(fromEnv({ ...shell, VAULT_TOKEN: 't' }, options as never))).toThrow(message);
-});
-
-test("another client's option causes a warning, also behind a proxy", () => {
-  const warnings = captureWarnings();
-  fromEnv({ ...shell, HTTPS_PROXY: 'proxy.test' }, { ca, proxy: 'other.test' } as never);
-  expect(warnings).toEqual([expect.stringContaining('BAO_PROXY_ADDR'), expect.stringContaining('"tls.ca"')]);
 });
 
 test('a fetch replaces the TLS variables, with a warning if they name a CA', () => {
@@ -134,15 +134,10 @@ test('the password of an option wins over VAULT_HEADERS', async () => {
 });
 
 test('the options are typed, and the result keeps its type', () => {
-  const warnings = captureWarnings();
   // @ts-expect-error The option is misspelled.
-  fromEnv(shell, { timeoutMs: 1, adress: address });
+  expect(() => fromEnv(shell, { timeoutMs: 1, adress: address })).toThrow('"address"?');
   // @ts-expect-error The option is misspelled.
-  fromEnv(shell, { tls: { ca, serverName: 'a' } });
-  expect(warnings).toEqual([
-    expect.stringContaining('"address"?'),
-    expect.stringContaining('"tls.servername"?'),
-  ]);
+  expect(() => fromEnv(shell, { tls: { ca, serverName: 'a' } })).toThrow('"servername"?');
   const options = fromEnv(shell, { headers: { a: 'b' }, tls: { ca: Buffer.from(ca) } });
   expectTypeOf(options).toExtend<VaultClientOptions>();
   expectTypeOf<() => VaultClientOptions>().toExtend<typeof fromEnv>();

@@ -30,8 +30,8 @@ const keyFile = file('key.pem', keyPem);
 
 const address = { VAULT_ADDR: 'https://vault.example:8200' };
 
-test('fromEnv with only VAULT_ADDR returns only the address', () => {
-  expect(fromEnv(address)).toEqual({ address: 'https://vault.example:8200' });
+test('fromEnv with only VAULT_ADDR returns only the address, and trusts the CAs of the system', () => {
+  expect(fromEnv(address)).toEqual({ address: 'https://vault.example:8200', systemCas: {} });
   expect(new VaultClient(fromEnv(address)).nodes).toEqual(['https://vault.example:8200']);
 });
 

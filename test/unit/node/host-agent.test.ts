@@ -7,11 +7,10 @@ import { join } from 'node:path';
 import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
 import { inspect } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { AnyTlsOptions } from '../../../src/http/transport.ts';
+import type { TlsOptions } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 import { testFolder } from '../audit/logs.ts';
 import { loopback } from './loopback.ts';
 
@@ -40,7 +39,7 @@ function replaceAgent(module: typeof http | typeof https, agent: http.Agent, dro
 }
 
 /** `clients` has the name in the client certificate of each request that arrived. */
-async function serve(): Promise<{ clients: unknown[]; read(tls?: AnyTlsOptions): Promise<unknown> }> {
+async function serve(): Promise<{ clients: unknown[]; read(tls?: TlsOptions): Promise<unknown> }> {
   const clients: unknown[] = [];
   const { origin } = await loopback(
     (request, response) => {
@@ -170,21 +169,10 @@ describe('options in the style of other clients', () => {
     expect(() => new VaultClient({ address, tls: { ca } })).toThrow(/tls.ca: is empty.*undefined/);
   });
 
-  test.each<[object, string?]>([
-    [{ agent: {} }, '"fetch"'],
-    [{ dispatcher: {} }, '"fetch"'],
-    [{ proxy: 'http://proxy.example' }, 'nodeTransport({ proxy })'],
-    [{ ca: 'text' }, '"tls.ca"'],
-    [{ strictSSL: false }, 'tls.insecureSkipVerify'],
-    [{ tls: { rejectUnauthorized: false } }, 'tls.insecureSkipVerify'],
-    [{ tls: { pfx: 'bytes' } }, '"tls.cert"'],
-    [{ tls: { rejectUnauthorized: true } }],
-    [{ tls: { rejectUnauthorized: false, insecureSkipVerify: true } }],
-    [{ agent: 'my-tool', proxy: false, httpsAgent: null }],
-    [{ agent: {}, fetch }],
-  ])('%j causes one warning only if it is ignored and would matter', (options, ours = undefined) => {
-    const warnings = captureWarnings();
-    for (let count = 0; count < 2; count++) new VaultClient({ address, ...options });
-    expect(warnings).toEqual(ours ? [expect.stringContaining(ours)] : []);
-  });
+  test.each([{ agent: {} }, { proxy: 'http://proxy.example' }, { ca: 'text' }, { tls: { pfx: 'bytes' } }])(
+    '%j is rejected',
+    (options: object) => {
+      expect(() => new VaultClient({ address, ...options })).toThrow('is not an option of VaultClient');
+    },
+  );
 });

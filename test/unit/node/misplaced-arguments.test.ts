@@ -114,17 +114,6 @@ it.each([
     expect(shown(await failure(read())).includes(path.slice(1))).toBe(isShown);
 });
 
-it('write warns of a signal among its fields, and still succeeds', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementationOnce(() => {});
-  const fake = createFakeVault({ rootToken: 'root' });
-  await new VaultClient({ address: fake.url, transport: fake.transport, token: 'root' }).write('sys/rotate', {
-    signal,
-  });
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('third argument'), {
-    code: 'VAULT_LIFECYCLE_INPUT',
-  });
-});
-
 it('read sends a field that is only named signal', async () => {
   const fake = createFakeVault();
   const transport = vi.fn(fake.transport);

@@ -108,9 +108,9 @@ test.each([
       },
     },
   ],
-])('systemCas is undefined if its variables are %s', (_, environment) => {
+])('systemCas is empty if its variables are %s', (_, environment) => {
   const address = 'https://vault.test';
-  expect(fromEnv(environment, { address })).toStrictEqual({ address, systemCas: undefined });
+  expect(fromEnv(environment, { address })).toStrictEqual({ address, systemCas: {} });
 });
 
 test("an environment without variables trusts the system's store, and no CA of another environment", async () => {
@@ -120,7 +120,12 @@ test("an environment without variables trusts the system's store, and no CA of a
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv('SSL_CERT_FILE', bundle);
   const options = fromEnv({ VAULT_ADDR: inStore.origin });
-  for (const copy of [options, structuredClone(options), { ...fromEnv(inFile.environment), ...options }]) {
+  for (const copy of [
+    options,
+    structuredClone(options),
+    JSON.parse(JSON.stringify(options)),
+    { ...fromEnv(inFile.environment), ...options },
+  ]) {
     expect((await new VaultClient(copy).read('a')).data).toEqual({});
     await expect(new VaultClient({ ...copy, address: inFile.origin }).read('a')).rejects.toThrow(
       'not trusted',
@@ -134,20 +139,14 @@ test("a client of another copy of the package trusts the system's CAs", async ()
   expect((await vault.read('a')).data).toEqual({});
 });
 
-test('the systemCas of fromEnv causes no warning, and a flag in its place warns and adds no CA', async () => {
+test('fromEnv accepts its own systemCas, and a flag in its place is rejected', async () => {
   const { environment } = await serve();
-  replace(process, 'platform', 'darwin');
-  replace(tls, 'getCACertificates', () => [company.caPem]);
-  const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => emitWarning.mockRestore());
   const options = fromEnv(environment, fromEnv(environment));
   await new VaultClient(options).read('a');
-  expect(emitWarning).not.toHaveBeenCalled();
-  for (const systemCas of [false, null]) {
+  for (const systemCas of [true, false, null]) {
     const withFlag = { ...options, systemCas };
-    await expect(new VaultClient(withFlag).read('a')).rejects.toThrow('not trusted');
+    expect(() => new VaultClient(withFlag)).toThrow('systemCas: is not an option');
   }
-  expect(String(emitWarning.mock.lastCall)).toContain('"systemCas" has no effect');
 });
 
 test("an https address from an option gets the system's CAs, although VAULT_ADDR needs none", async () => {

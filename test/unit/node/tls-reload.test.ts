@@ -117,7 +117,7 @@ for (const options of [{}, { useNodeHttp: true }])
         for (const vault of clients) expect(await nameOf(vault)).toBe('second');
       });
 
-      test.each([{ minVersion: 'TLSv1.2' }, { insecureSkipVerify: 'false' }])(
+      test.each([{ servername: 'localhost' }, { insecureSkipVerify: false }])(
         'follows its files after %j is assigned to its tls, also through nodeTransport',
         async setting => {
           const { environment, write, serve } = await setUp();

@@ -88,7 +88,7 @@ const refreshes: Record<string, Open> = {
   ),
   'renew() of a certificate': certified('renew'),
   'check() of a watch': async (vault, signal, onChange) =>
-    (await watchSecret(vault, 'secret', 'app', onChange, { ...polls, signal })).check,
+    (await watchSecret(vault, { mount: 'secret', path: 'app', onChange }, { ...polls, signal })).check,
   'check() of a configuration': async (vault, signal, onChange) => {
     const schema = z.object({ n: z.number() });
     return (await loadConfig(vault, { from: 'secret/app', schema, watch: true, ...polls, signal, onChange }))

@@ -17,7 +17,7 @@ const handles: Record<string, (session: Session, listeners: Listeners) => Promis
     return () => handle.renew();
   },
   watchSecret: async (session, listeners) =>
-    (await watchSecret(session, 'secret', 'app', listeners.onChange, listeners)).check,
+    (await watchSecret(session, { mount: 'secret', path: 'app', ...listeners })).check,
   loadConfig: async (session, listeners) =>
     (
       await loadConfig(session, {

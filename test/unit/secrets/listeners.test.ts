@@ -4,7 +4,7 @@ import { kvOnFake } from './kv-on-fake.ts';
 
 it('a secret watch calls a listener until it unsubscribes', async () => {
   const { vault } = await kvOnFake('2');
-  const watch = await watchSecret(vault, 'kv', 'app', () => {});
+  const watch = await watchSecret(vault, { mount: 'kv', path: 'app', onChange() {} });
   const types: string[] = [];
   const unsubscribe = watch.onEvent(event => types.push(event.type));
   for (const a of [2, 3]) {

@@ -14,9 +14,13 @@ it('watchSecret keeps polling after an outage and after its listener throws, and
   const { fake, root, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const session = await openSession(vault, tokenMethod(fake.keys.root));
   const errors: unknown[] = [];
-  await watchSecret(session, 'secret', 'a', secret => Promise.reject(secret?.data), {
-    onError: error => errors.push(error),
-  });
+  await watchSecret(
+    session,
+    { mount: 'secret', path: 'a', onChange: secret => Promise.reject(secret?.data) },
+    {
+      onError: error => errors.push(error),
+    },
+  );
   for (const n of [1, 2]) await root.kv('secret').write('a', { n });
   fake.faults
     .on({ path: 'secret/*' })
@@ -35,8 +39,12 @@ it('watchSecret reports a deletion by delete_version_after, and no change after 
   await kv.writeMetadata('a', { delete_version_after: '1h' });
   await kv.write('a', { n: 1 });
   const seen: unknown[] = [];
-  const watch = await watchSecret(root, 'secret', 'a', secret => {
-    if (seen.push(secret?.data) === 2) watch.close();
+  const watch = await watchSecret(root, {
+    mount: 'secret',
+    path: 'a',
+    onChange: secret => {
+      if (seen.push(secret?.data) === 2) watch.close();
+    },
   });
   await watch.check();
   fake.clock.advance(3_700_000);
@@ -73,7 +81,7 @@ it('watchSecret on session.vault without onError warns once of an outage, and cl
   const clock = new VirtualClock();
   const { fake, vault } = hookedFake(undefined, { clock, retry: { attempts: 1 } });
   const session = await openSession(vault, tokenMethod(fake.keys.root));
-  const watch = await watchSecret(session.vault, 'secret', 'a', () => {});
+  const watch = await watchSecret(session.vault, { mount: 'secret', path: 'a', onChange() {} });
   fake.faults.on({ path: 'secret/*' }).respond(500, { errors: ['broken'] });
   await clock.advance(100_000);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('broken')]]);
@@ -88,7 +96,7 @@ it.each([{ intervalMs: Number.NaN }, { intervalMs: '5s' }, { timeoutMs: Number.N
     const secret = { mount: 'secret', path: 'a', onChange() {} };
     const error = { code: 'INVALID_INPUT', where: Object.keys(options)[0] };
     await expect(watchSecret(root, secret, options as never)).rejects.toMatchObject(error);
-    await expect(watchSecret(root, { ...secret, ...options })).rejects.toMatchObject(error);
+    await expect(watchSecret(root, { ...secret, ...(options as object) })).rejects.toMatchObject(error);
     expect(fake.requests.match({})).toEqual([]);
   },
 );
@@ -113,7 +121,11 @@ it('watchSecret ignores an older version from a lagging OpenBao 2.6 standby, unl
   cluster.lag('node2', Number.POSITIVE_INFINITY);
   await vault.kv('secret').write('a', { n: 2 });
   const seen: unknown[] = [];
-  await using _watch = await watchSecret(vault, 'secret', 'a', secret => seen.push(secret?.data));
+  await using _watch = await watchSecret(vault, {
+    mount: 'secret',
+    path: 'a',
+    onChange: secret => seen.push(secret?.data),
+  });
   for (const node of [standby, leader, standby]) {
     origin = node.url;
     await clock.advance(55_000);
@@ -136,7 +148,7 @@ it.each<[string, () => never | Response]>([
   const vault = new VaultClient({ address: fake.url, token: 'root', transport });
   await vault.kv('secret').write('a', { n: 1 });
   const onChange = vi.fn();
-  await using watch = await watchSecret(vault, 'secret', 'a', onChange);
+  await using watch = await watchSecret(vault, { mount: 'secret', path: 'a', onChange });
   await vault.kv('secret').delete('a');
   await watch.check();
   expect(onChange.mock.calls).toEqual([[undefined]]);
@@ -171,7 +183,7 @@ it.each([
   ['gcp', 'key/app'],
 ])('watchSecret rejects a mount of type %s before it reads %s', async (type, path) => {
   const { vault, counts } = mountOfType(type);
-  await expect(watchSecret(vault, 'team', path, () => {})).rejects.toThrow('LeaseSet');
+  await expect(watchSecret(vault, { mount: 'team', path, onChange() {} })).rejects.toThrow('LeaseSet');
   expect(counts.reads).toBe(0);
 });
 
@@ -195,7 +207,7 @@ it.each([
   ['gcp', 'impersonated-account/app/token'],
 ])('watchSecret follows what a mount of type %s returns without a lease at %s', async (type, path) => {
   const { vault, counts } = mountOfType(type);
-  await using watch = await watchSecret(vault, 'team', path, () => {});
+  await using watch = await watchSecret(vault, { mount: 'team', path, onChange() {} });
   await watch.check();
   expect([watch.current?.data, counts]).toEqual([{ n: 1 }, { lookups: 1, reads: 2 }]);
 });
@@ -205,11 +217,11 @@ it.each([
   ['some-plugin', 'token/app'],
 ])('watchSecret stops reading a mount of type %s once %s has returned a lease', async (type, path) => {
   const { vault, counts, response } = mountOfType(type);
-  await using watch = await watchSecret(vault, 'team', path, () => {});
+  await using watch = await watchSecret(vault, { mount: 'team', path, onChange() {} });
   response.lease_id = `team/${path}/1`;
   for (const _ of [1, 2]) await expect(watch.check()).rejects.toThrow('LeaseSet');
   expect(counts.reads).toBe(2);
-  await expect(watchSecret(vault, 'team', path, () => {})).rejects.toThrow('LeaseSet');
+  await expect(watchSecret(vault, { mount: 'team', path, onChange() {} })).rejects.toThrow('LeaseSet');
 });
 
 it.each([
@@ -221,7 +233,11 @@ it.each([
   const { vault, response } = mountOfType(type);
   response.data = { password: 'old', ttl: 60 };
   const seen: unknown[] = [];
-  await using watch = await watchSecret(vault, 'team', path, secret => seen.push(secret?.data.password));
+  await using watch = await watchSecret(vault, {
+    mount: 'team',
+    path,
+    onChange: secret => seen.push(secret?.data.password),
+  });
   for (const [ttl, password] of ['old', 'new', 'new'].entries()) {
     response.data = { password, ttl };
     await watch.check();
@@ -232,12 +248,16 @@ it.each([
 
 it('watchSecret rejects a dynamic role whose path begins in the mount', async () => {
   const { vault } = mountOfType('database');
-  await expect(watchSecret(vault, 'team/creds', 'app', () => {})).rejects.toThrow('LeaseSet');
+  await expect(watchSecret(vault, { mount: 'team/creds', path: 'app', onChange() {} })).rejects.toThrow(
+    'LeaseSet',
+  );
 });
 
 it.each([1, 2, 3])('watchSecret rejects a dynamic role after %i failed mount lookups', async failures => {
   const { vault, counts } = mountOfType('database', lookup => (lookup > failures ? 200 : 503));
-  await expect(watchSecret(vault, 'team', 'creds/app', () => {})).rejects.toThrow('LeaseSet');
+  await expect(watchSecret(vault, { mount: 'team', path: 'creds/app', onChange() {} })).rejects.toThrow(
+    'LeaseSet',
+  );
   expect(counts.reads).toBeLessThanOrEqual(1);
 });
 
@@ -248,7 +268,7 @@ it('watchSecret follows a secret that is named like a dynamic role if the mount 
     .on({ path: 'sys/internal/ui/mounts/*' })
     .respond(403, { errors: ['permission denied'] })
     .times(100);
-  await using watch = await watchSecret(vault, 'secret', 'creds/app', () => {});
+  await using watch = await watchSecret(vault, { mount: 'secret', path: 'creds/app', onChange() {} });
   expect(watch.current?.data).toEqual({ n: 1 });
 });
 
@@ -258,7 +278,11 @@ it.each([
 ])('watchSecret ignores the field generated only in a TOTP code: %s', async (type, count) => {
   const { vault, response } = mountOfType(type);
   const seen: unknown[] = [];
-  await using watch = await watchSecret(vault, 'team', 'code/app', secret => seen.push(secret));
+  await using watch = await watchSecret(vault, {
+    mount: 'team',
+    path: 'code/app',
+    onChange: secret => seen.push(secret),
+  });
   for (const generated of [1, 2]) {
     response.data = { code: '123456', generated };
     await watch.check();

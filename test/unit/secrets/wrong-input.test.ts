@@ -6,7 +6,6 @@ import { appRole, openSession, VaultError } from '../../../src/index.ts';
 import type { CallOptions } from '../../../src/routes.ts';
 import { validateLayers } from '../../../src/secrets/config/validate-layers.ts';
 import {
-  Kv2,
   LeaseSet,
   loadConfig,
   moveFolder,
@@ -15,6 +14,7 @@ import {
   readSubkeys,
   watchSecret,
 } from '../../../src/secrets/index.ts';
+import { Kv2 } from '../../../src/secrets/kv/kv2.ts';
 import { walkFolders } from '../../../src/secrets/kv/walk-folders.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -23,15 +23,20 @@ import { ScriptedServer } from '../session/scripted-server.ts';
 import { kvOnFake } from './kv-on-fake.ts';
 
 it.each<[string, (vault: VaultClient) => Promise<unknown>]>([
-  ['path: must not be empty', vault => watchSecret(vault, 'kv', '', () => {})],
-  ['onChange: must be a function', vault => watchSecret(vault, 'kv', 'app', undefined as never)],
+  ['path: must not be empty', vault => watchSecret(vault, { mount: 'kv', path: '', onChange() {} })],
+  ['onChange: must be a function', vault => watchSecret(vault, { mount: 'kv', path: 'app' } as never)],
   ['issue: must be a path or a function', vault => new LeaseSet(vault).issue({} as never)],
   ['data: must be an object', vault => vault.kv1('kv').write('app', 'text' as never)],
   ['patch: must be an object of settings', vault => patchMetadata(vault, 'kv', 'app', [] as never)],
   ['from: must be { mount, path }', vault => moveFolder(vault, { from: 'kv/a', to: 'kv/b' } as never)],
   [
     'signal: must be an AbortSignal',
-    vault => watchSecret(vault, 'kv', 'app', () => {}, { signal: new AbortController() as never }),
+    vault =>
+      watchSecret(
+        vault,
+        { mount: 'kv', path: 'app', onChange() {} },
+        { signal: new AbortController() as never },
+      ),
   ],
 ])('a KV or lease function rejects an invalid argument with the message "%s"', async (message, call) => {
   const { vault } = await kvOnFake('1');

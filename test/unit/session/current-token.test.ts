@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
-import { expect, expectTypeOf, it } from 'vitest';
-import { appRole, openSession, type Session } from '../../../src/index.ts';
+import { expect, it } from 'vitest';
+import { appRole, openSession } from '../../../src/index.ts';
 import { failure } from '../../support/failure.ts';
 import { slowFake } from '../secrets/slow-fake.ts';
 
@@ -29,10 +29,4 @@ it('currentToken throws the error of a rejected login, and can be aborted', asyn
   const token = failure(waiting.currentToken({ signal: controller.signal }));
   controller.abort();
   expect((await token).code).toBe('ABORTED');
-});
-
-it('currentToken is optional in the Session type, for implementations and mocks', () => {
-  type Earlier = Omit<Session, 'currentToken'>;
-  expectTypeOf<Earlier>().toExtend<Session>();
-  expectTypeOf<Earlier>().toExtend<Awaited<ReturnType<typeof openSession>>>();
 });

@@ -354,7 +354,7 @@ it('appRole cancels the delayed retry of a rejected secret_id from a function wh
 });
 
 it('login methods and openSession throw an error that names the invalid argument', async () => {
-  expect(() => userpass('alice' as never)).toThrow('takes an object of options');
+  expect(() => userpass('alice' as never)).toThrow('userpass takes { username, password');
   expect(() => userpass({ username: '', password: 'canary' })).toThrow(
     'username: must be a non-empty string',
   );

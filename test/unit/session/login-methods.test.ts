@@ -25,7 +25,7 @@ async function serverResponding(response: StandInResponse) {
 }
 
 it.each<[string, () => unknown]>([
-  ['jwt: takes an object of options', () => jwt(undefined as never)],
+  ['options: must be an object, but is undefined; jwt takes', () => jwt(undefined as never)],
   ['jwt: contains white space', () => jwt({ jwt: 'a.b.c\n' })],
   ['jwt: is missing; in a pod, pass serviceAccountToken()', () => kubernetes({ role: 'app' } as never)],
   ['username: must be a non-empty string', () => ldap({ username: '', password: 'x' })],

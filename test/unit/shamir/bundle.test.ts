@@ -22,17 +22,12 @@ describe('the ./shamir bundle', () => {
       'src/core/brand.ts',
       'src/core/check-number.ts',
       'src/core/errors.ts',
-      'src/core/global-state.ts',
       'src/core/properties-of.ts',
-      'src/core/secret.ts',
-      'src/core/warn-once.ts',
-      'src/core/warn.ts',
     ]);
   });
 
   it('uses no Node or network APIs', () => {
-    // `core/warn.ts` checks whether there is a process, and works without one.
-    const code = build(true).outputFiles[0]!.text.replace(/(?<=globalThis,|toStringTag\]===)"process"/g, '');
+    const code = build(true).outputFiles[0]!.text;
     for (const word of [
       'node:',
       'require',

@@ -1,23 +1,20 @@
 import { expect, it } from 'vitest';
 import { combine, diagnose, recover, reissue, split } from '../../../src/shamir/index.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 import { Dice } from './accidents.ts';
 
 const secret = Uint8Array.of(1, 2, 3);
-const scheme = { shares: 5, threshold: 3, x: 9 };
+const scheme = { shares: 5, threshold: 3 };
 
-it('one scheme serves every function without a warning, and so does map', () => {
-  const warnings = captureWarnings();
+it('the scheme of split also serves the functions that combine', () => {
   const shares = split(secret, scheme);
-  for (const use of [combine, diagnose, recover, reissue]) use(shares, scheme);
-  expect([shares, shares].map(combine as never)).toEqual([secret, secret]);
-  expect(warnings).toEqual([]);
+  expect(combine(shares, scheme)).toEqual(secret);
+  expect(recover(shares, scheme)).toMatchObject({ secret });
+  expect(diagnose(shares, scheme).status).toBe('consistent');
+  expect(reissue(shares, { ...scheme, x: 9 }).at(-1)).toBe(9);
 });
 
-it('combine warns of a threshold in place of its options', () => {
-  const warnings = captureWarnings();
-  combine(split(secret, scheme), 30 as never);
-  expect(warnings).toEqual([expect.stringContaining('such as { threshold }')]);
+it('combine rejects a threshold in place of its options', () => {
+  expect(() => combine(split(secret, scheme).slice(3), 3 as never)).toThrow('combine takes { threshold }');
 });
 
 it("split is not affected by another split inside the caller's source of randomness", () => {

@@ -107,7 +107,7 @@ it.each<Row>([
 it('init warns of stored_shares, and join of non_voter without retry', async () => {
   const warnings = captureWarnings();
   await sentBy(vault => vault.raft.join({ non_voter: true, retry: true }), '');
-  await sentBy(vault => vault.sys.init({ stored_shares: 1 }), '');
+  await sentBy(vault => vault.sys.init({ stored_shares: 1 } as never), '');
   await sentBy(vault => vault.raft.join({ non_voter: true }), '');
   expect(warnings.map(text => text.split('"')[1])).toEqual(['stored_shares', 'non_voter']);
 });

@@ -84,8 +84,8 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     run: async ({ vault }, call) =>
       (await secrets.watchSecret(vault, { ...secret, onChange() {} }, call)).close(),
   },
-  'SecretCache, empty': {
-    run: ({ vault }, call) => new secrets.SecretCache(vault).kv('secret').get('app/db', call),
+  'secretCache, empty': {
+    run: ({ vault }, call) => secrets.secretCache(vault).kv('secret').get('app/db', call),
   },
 
   findLeader: { needs: ['network', 'unsealed'], run: ({ vault }, call) => lifecycle.findLeader(vault, call) },

@@ -16,7 +16,7 @@ export const allowAll =
 /** A fake cluster of three voters and an uninitialized `node4`, on virtual time. */
 export class Site {
   readonly clock: VirtualClock = new VirtualClock(Date.now());
-  readonly fake: FakeCluster<FakeFlavor>;
+  readonly fake: FakeCluster;
   readonly shares: readonly string[];
   /** The client of the job. It sends `token` through `network`. */
   readonly vault: VaultClient;

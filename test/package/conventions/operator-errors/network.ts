@@ -5,7 +5,7 @@ import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { keyDecryptor, type SealedBlob } from '../../../../src/lifecycle/snapshot-reader/seals.ts';
 import { readFolder } from '../../../../src/secrets/index.ts';
 import { kmsKey } from '../../../../src/testing/cluster/kms.ts';
-import { createFakeCluster, type FakeCluster, type FakeFlavor } from '../../../../src/testing/index.ts';
+import { createFakeCluster, type FakeCluster } from '../../../../src/testing/index.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { MemoryStore } from '../../../unit/lifecycle/memory-store.ts';
 import { memoryStore } from '../../../unit/seal/memory-store.ts';
@@ -15,7 +15,7 @@ export const ids = ['node1', 'node2', 'node3'] as const;
 /** With auto-unseal, all clusters use one KMS key, as a staging copy requires. The shares are then recovery shares. */
 export type Seal = 'shamir' | 'awskms';
 
-type Fake = FakeCluster<FakeFlavor>;
+type Fake = FakeCluster;
 
 /** Three voters that node1 leads and an empty node4, with what their operator keeps. */
 export interface Site {

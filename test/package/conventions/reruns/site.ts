@@ -12,7 +12,7 @@ export interface Row {
   readonly advice: string;
   readonly cause: string;
   readonly only?: FakeFlavor;
-  readonly fake?: FakeClusterOptions<FakeFlavor>;
+  readonly fake?: FakeClusterOptions;
   /** The nodes are uninitialized, so the cluster is checked only after `finish`. */
   readonly isNew?: true;
   /** The cause itself stops the cluster, so it is checked only after `finish`. */
@@ -38,14 +38,14 @@ export const briefly = { timeoutMs: 20_000 } as const;
 
 /** A fake cluster, and the keys that its operator holds. */
 export class Site {
-  readonly fake: FakeCluster<FakeFlavor>;
+  readonly fake: FakeCluster;
   readonly stores: MemoryStore[] = [];
   shares: readonly string[] = [];
   token: string | undefined;
-  readonly #cluster: EmptyCluster<FakeFlavor>;
+  readonly #cluster: EmptyCluster;
   readonly #interceptors = new Map<RegExp, Interceptor>();
 
-  constructor(options: FakeClusterOptions<FakeFlavor>) {
+  constructor(options: FakeClusterOptions) {
     this.#cluster = emptyCluster({
       seed: 1,
       timing: { restoreMs: 0, leaseMs: 0, joinUnsealMs: 0 },

@@ -45,12 +45,12 @@ describe('backupBucket options', () => {
     ['partBytes', { partBytes: 65_536 }],
     ['tls', { tls: {} }],
     ['allowUnconditionalWrites', { allowUnconditionalWrites: 'false' }],
-    ['backupBucket', { objectLock: lock }],
+    ['objectLock', { objectLock: lock }],
     ['lock', { lock: true }],
     ['lock.mode', { lock: { ...lock, mode: 'strict' } }],
     ['lock.forMs', { lock: { ...lock, forMs: 30 } }],
     ['lock.forMs', { lock: { ...lock, forMs: Date.UTC(2030) } }],
-    ['encryption', { encryption: { type: 'aws:kms', kmsKeyId: 'a' } }],
+    ['encryption.kmsKeyId', { encryption: { type: 'aws:kms', kmsKeyId: 'a' } }],
     ['encryption.keyId', { encryption: { type: 'AES256', keyId: 'a' } }],
   ])('are validated, and the error points to "%s" as the invalid input (case %#)', (where, bad) => {
     expect(() => backupBucket({ ...newBucket().options, ...(bad as object) })).toThrow(
@@ -258,7 +258,7 @@ describe('aborting a bucket operation', () => {
     stop = new AbortController();
     const schedule = backupSchedule(vault, { store, everyMs: 60_000 });
     await expect.poll(() => stop.signal.aborted, { timeout: 60_000 }).toBe(true);
-    await schedule.stop();
+    await schedule.close();
   });
 });
 

@@ -1,8 +1,8 @@
 import { onTestFinished } from 'vitest';
 import {
-  type CertificateHandle,
   type CertificateOptions,
   certificate,
+  type RenewingCertificate,
 } from '../../../../src/engines/pki/index.ts';
 import { appRole, openSession, type Session, VaultClient } from '../../../../src/index.ts';
 import type { FakeVault } from '../../../../src/testing/index.ts';
@@ -17,7 +17,7 @@ interface OnFake {
   readonly root: VaultClient;
   readonly session: Session;
   /** A certificate of one hour for localhost. */
-  open(options?: Partial<CertificateOptions>): Promise<CertificateHandle>;
+  open(options?: Partial<CertificateOptions>): Promise<RenewingCertificate>;
 }
 
 export async function onFake(): Promise<OnFake> {

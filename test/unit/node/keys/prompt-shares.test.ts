@@ -2,8 +2,10 @@ import { createHash } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect, it, type TestContext } from 'vitest';
+import { readHolderList } from '../../../../src/node/keys/holder-list.ts';
 import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
 import { failure } from '../../../support/failure.ts';
+import { temporaryFile } from '../../../support/logins/temporary-file.ts';
 import { needsPosix, needsProgram } from '../../../support/needs-program.ts';
 import { runOnTerminal, type Session, type Step } from './terminal.ts';
 
@@ -123,4 +125,18 @@ it('promptShares accepts more shares than the threshold', async () => {
   for await (const { holder } of promptShares({ threshold: 2, holders, input, output })) taken.push(holder);
   expect(taken).toEqual(holders);
   expect(String(output.read())).toContain('Bob. Another key share can help to find a wrong one.\nCarol');
+});
+
+it('promptShares accepts the result of readHolderList, even if the file has further keys', async () => {
+  const list = {
+    cluster: 'prod',
+    threshold: 2,
+    holders: ['Alice', 'Bob'],
+    checks: {},
+    publicKeys: [],
+    set: 'a',
+  };
+  const read = await readHolderList(temporaryFile(JSON.stringify({ ...list, note: 'in the safe' })));
+  expect(read).toEqual(list);
+  expect(() => promptShares(read)).not.toThrow();
 });

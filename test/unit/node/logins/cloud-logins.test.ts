@@ -11,10 +11,7 @@ import { certificateOf, cloudIssuer } from '../../../support/logins/cloud-stand-
 import { loginContext } from '../../../support/logins/describe-login.ts';
 import { startHttpStandIn } from '../../../support/logins/http-stand-in.ts';
 import { temporaryFile } from '../../../support/logins/temporary-file.ts';
-import { allowWarnings } from '../../../support/process-warnings.ts';
-
-// Every method gets the stand-in addresses of all clouds, so that none can use a default address.
-allowWarnings(/"\w+Address" has no effect/);
+import { standInOptions } from './stand-in-options.ts';
 
 /** A cloud stand-in that serves these paths. The options in `at` replace every default address and the environment. */
 async function cloud(responses: Readonly<Record<string, unknown>> = {}, status = 200) {
@@ -23,15 +20,7 @@ async function cloud(responses: Readonly<Record<string, unknown>> = {}, status =
   );
   onTestFinished(async () => await server[Symbol.asyncDispose]());
   const { address, requests } = server;
-  const at = {
-    role: 'app',
-    environment: {},
-    metadataAddress: address,
-    containerAddress: address,
-    stsAddress: address,
-    iamAddress: address,
-    authorityAddress: address,
-  };
+  const at = standInOptions(address);
   return { address, requests, at, form: () => Object.fromEntries(new URLSearchParams(requests[0]?.body)) };
 }
 
@@ -113,7 +102,7 @@ describe('the AWS login', () => {
       sessionToken: 'session',
     });
     for (const source of [{ environment }, { credentials }]) {
-      const body = await sentBy(aws({ ...at, ...source, region: 'eu-west-1' }));
+      const body = await sentBy(aws({ ...at.aws, ...source, region: 'eu-west-1' }));
       expect(body).toMatchObject(signed);
       expect(body.iam_request_headers['authorization']).toContain('/eu-west-1/sts/');
       expect(JSON.stringify(body)).not.toContain('stays-here');
@@ -126,7 +115,7 @@ describe('the AWS login', () => {
       '/': '<SessionToken>\n session\n</SessionToken><SecretAccessKey>s</SecretAccessKey><AccessKeyId>AKID</AccessKeyId>',
     });
     const environment = { AWS_WEB_IDENTITY_TOKEN_FILE: temporaryFile('of-the-pod\n'), AWS_ROLE_ARN: 'arn' };
-    expect(await sentBy(aws({ ...at, environment }))).toMatchObject(signed);
+    expect(await sentBy(aws({ ...at.aws, environment }))).toMatchObject(signed);
     expect(form()).toMatchObject({
       Action: 'AssumeRoleWithWebIdentity',
       RoleArn: 'arn',
@@ -156,7 +145,7 @@ describe('the AWS login', () => {
       AWS_ENDPOINT_URL_STS: address,
       HTTPS_PROXY: address, // keeps a wrong choice on this machine
     };
-    expect(await sentBy(aws({ ...at, stsAddress: undefined, environment }))).toMatchObject({
+    expect(await sentBy(aws({ ...at.aws, stsAddress: undefined, environment }))).toMatchObject({
       iam_request_url: btoa('https://sts.amazonaws.com/'),
       iam_request_headers: { authorization: expect.stringContaining('/us-east-1/sts/') },
     });
@@ -172,7 +161,7 @@ describe('the AWS login', () => {
         AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: temporaryFile('pod'),
       },
     ]) {
-      expect(await sentBy(aws({ ...at, environment }))).toMatchObject(signed);
+      expect(await sentBy(aws({ ...at.aws, environment }))).toMatchObject(signed);
     }
     expect(requests.map(({ headers }) => headers.authorization)).toEqual([undefined, 'pod']);
   });
@@ -185,7 +174,7 @@ describe('the AWS login', () => {
       [`${roles}web`]: keys,
     });
     const proxy = await cloud();
-    expect(await sentBy(aws({ ...at, environment: { VAULT_PROXY_ADDR: proxy.address } }))).toMatchObject(
+    expect(await sentBy(aws({ ...at.aws, environment: { VAULT_PROXY_ADDR: proxy.address } }))).toMatchObject(
       signed,
     );
     expect(
@@ -202,7 +191,7 @@ describe('the AWS login', () => {
     'throws instead of falling back to the EC2 metadata service if the environment gives no usable keys: %o',
     async (environment, words) => {
       const { at, requests } = await cloud();
-      expect((await failure(sentBy(aws({ ...at, environment })))).message).toContain(words);
+      expect((await failure(sentBy(aws({ ...at.aws, environment })))).message).toContain(words);
       expect(requests).toEqual([]);
     },
   );
@@ -214,7 +203,7 @@ describe('the GCP login', () => {
     const environment = {
       GOOGLE_APPLICATION_CREDENTIALS: temporaryFile(Buffer.from(`\uFEFF${JSON.stringify(key)}`, 'utf16le')),
     };
-    const { jwt } = await sentBy(gcp({ ...(await cloud()).at, environment }));
+    const { jwt } = await sentBy(gcp({ ...(await cloud()).at.gcp, environment }));
     const [header, claims] = await verified(jwt, 'RSASSA-PKCS1-v1_5');
     expect(header).toEqual({ alg: 'RS256', kid: 'key-1', typ: 'JWT' });
     expect(claims).toMatchObject({ sub: 'app@example.com', aud: 'vault/app', exp: claims.iat + 600 });
@@ -224,7 +213,7 @@ describe('the GCP login', () => {
     const { at, requests } = await cloud({
       '/computeMetadata/v1/instance/service-accounts/default/identity': 'a.b.c',
     });
-    expect(await sentBy(gcp(at))).toEqual({ role: 'app', jwt: 'a.b.c' });
+    expect(await sentBy(gcp(at.gcp))).toEqual({ role: 'app', jwt: 'a.b.c' });
     expect(requests).toMatchObject([{ headers: { 'metadata-flavor': 'Google' } }]);
     expect(requests[0]?.url.search).toBe('?audience=http%3A%2F%2Fvault%2Fapp&format=full');
   });
@@ -234,7 +223,7 @@ describe('the GCP login', () => {
       '/computeMetadata/v1/instance/service-accounts/default/token': { access_token: 'hidden' },
       '/v1/projects/-/serviceAccounts/app%40example.com:signJwt': { signedJwt: 'a.b.c' },
     });
-    expect(await sentBy(gcp({ ...at, serviceAccount: 'app@example.com' }))).toEqual({
+    expect(await sentBy(gcp({ ...at.gcp, serviceAccount: 'app@example.com' }))).toEqual({
       role: 'app',
       jwt: 'a.b.c',
     });
@@ -242,16 +231,18 @@ describe('the GCP login', () => {
     const claims = JSON.parse(JSON.parse(requests[1]?.body ?? '').payload);
     expect(claims).toMatchObject({ sub: 'app@example.com', aud: 'vault/app', exp: claims.iat + 600 });
 
-    const error = await failure(sentBy(gcp({ ...at, serviceAccount: 'other@example.com' })));
+    const error = await failure(sentBy(gcp({ ...at.gcp, serviceAccount: 'other@example.com' })));
     expect(error.message).toContain('roles/iam.serviceAccountTokenCreator');
     expect(inspect(error)).not.toContain('hidden');
-    expect(() => gcp({ ...at, serviceAccount: 'default', keyFile: 'key.json' })).toThrow(
+    expect(() => gcp({ ...at.gcp, serviceAccount: 'default', keyFile: 'key.json' })).toThrow(
       'cannot be combined',
     );
   });
 
   it('rejects an invalid key file without quoting it', async () => {
-    const error = await failure(sentBy(gcp({ ...(await cloud()).at, keyFile: temporaryFile('{"hidden') })));
+    const error = await failure(
+      sentBy(gcp({ ...(await cloud()).at.gcp, keyFile: temporaryFile('{"hidden') })),
+    );
     expect(error.message).toBe('gcp: the key of a service account: expected JSON with "private_key"');
     expect(inspect(error)).not.toContain('hidden');
   });
@@ -271,7 +262,7 @@ describe('the Azure login', () => {
       '/metadata/identity/oauth2/token': token,
       '/metadata/instance/compute': machine,
     });
-    expect(await sentBy(azure({ ...at, clientId: 'client' }))).toEqual({
+    expect(await sentBy(azure({ ...at.azure, clientId: 'client' }))).toEqual({
       role: 'app',
       jwt: 'a.b.c',
       subscription_id: 's',
@@ -285,7 +276,7 @@ describe('the Azure login', () => {
   it('requests a token from App Service, unless "jwt" is set', async () => {
     const { at, address, requests } = await cloud({ '/msi': token });
     const options = {
-      ...at,
+      ...at.azure,
       environment: { IDENTITY_ENDPOINT: `${address}/msi`, IDENTITY_HEADER: 'h' },
       workload: { resource_id: 'r' },
     };
@@ -301,7 +292,7 @@ describe('the Azure login', () => {
       AZURE_CLIENT_ID: 'client',
       AZURE_TENANT_ID: 'tenant',
     };
-    expect(await sentBy(azure({ ...at, environment }))).toEqual({ role: 'app', jwt: 'a.b.c' });
+    expect(await sentBy(azure({ ...at.azure, environment }))).toEqual({ role: 'app', jwt: 'a.b.c' });
     expect(form()).toMatchObject({
       client_id: 'client',
       client_assertion: 'pod',
@@ -312,7 +303,9 @@ describe('the Azure login', () => {
   it('authenticates to Entra ID with a client assertion that it signs with the key in certificateFile', async () => {
     const pem = certificateOf(publicPem);
     const { at, address, form } = await cloud({ [tokenPath]: token });
-    await sentBy(azure({ ...at, ...application, certificateFile: temporaryFile(`${pem}\n${privatePem}`) }));
+    await sentBy(
+      azure({ ...at.azure, ...application, certificateFile: temporaryFile(`${pem}\n${privatePem}`) }),
+    );
     const [header, claims] = await verified(form()['client_assertion'] ?? '', 'RSA-PSS');
     const thumbprint = Buffer.from(new X509Certificate(pem).fingerprint256.replaceAll(':', ''), 'hex');
     expect(header).toEqual({ alg: 'PS256', typ: 'JWT', 'x5t#S256': thumbprint.toString('base64url') });
@@ -333,7 +326,7 @@ describe('the Azure login', () => {
       status,
     );
     const environment = { AZURE_FEDERATED_TOKEN_FILE: temporaryFile('hidden') };
-    const error = await failure(sentBy(azure({ ...at, ...application, environment })));
+    const error = await failure(sentBy(azure({ ...at.azure, ...application, environment })));
     expect(error).toMatchObject({
       code,
       message: expect.stringContaining(`responded with ${status} AADSTS70021`),

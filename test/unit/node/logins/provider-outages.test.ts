@@ -8,11 +8,8 @@ import { firstOf } from '../../../../src/session/methods/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { loginContext } from '../../../support/logins/describe-login.ts';
 import { temporaryFile } from '../../../support/logins/temporary-file.ts';
-import { allowWarnings } from '../../../support/process-warnings.ts';
 import { loopback } from '../loopback.ts';
-
-// Every method gets the stand-in addresses of all clouds, so that none can use a default address.
-allowWarnings(/"\w+Address" has no effect/);
+import { standInOptions } from './stand-in-options.ts';
 
 /** One server for all providers, whose first response is a failure, and for a Vault that accepts every login. */
 async function failingOnce(status: number | 'reset', body = '') {
@@ -23,22 +20,20 @@ async function failingOnce(status: number | 'reset', body = '') {
     else if (status === 'reset') socket.destroy();
     else response.writeHead(status).end(body);
   });
-  const at = {
-    role: 'app',
-    environment: {},
-    metadataAddress: origin,
-    stsAddress: origin,
-    containerAddress: origin,
-    authorityAddress: origin,
-  };
+  const at = standInOptions(origin);
   const file = temporaryFile('of-the-pod');
   const methods = {
-    gcp: gcp(at),
-    azure: azure(at),
-    entra: azure({ ...at, clientId: 'c', tenantId: 't', environment: { AZURE_FEDERATED_TOKEN_FILE: file } }),
-    ec2: aws(at),
-    ecs: aws({ ...at, environment: { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '/keys' } }),
-    sts: aws({ ...at, environment: { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: 'arn' } }),
+    gcp: gcp(at.gcp),
+    azure: azure(at.azure),
+    entra: azure({
+      ...at.azure,
+      clientId: 'c',
+      tenantId: 't',
+      environment: { AZURE_FEDERATED_TOKEN_FILE: file },
+    }),
+    ec2: aws(at.aws),
+    ecs: aws({ ...at.aws, environment: { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '/keys' } }),
+    sts: aws({ ...at.aws, environment: { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: 'arn' } }),
   };
   return { vault: new VaultClient({ address: origin }), methods, requestCount: () => requestCount };
 }

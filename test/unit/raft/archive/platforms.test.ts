@@ -52,10 +52,6 @@ it('verifySnapshot for Node honours options that are inherited from a prototype'
   expect(problems.map(({ code }) => code)).toEqual(['archive-sum']);
 });
 
-it('verifySnapshot for Node works as a callback of Array.map, which passes an index as the options', async () => {
-  expect(await Promise.all([bytes].map(archive.verifySnapshot as never))).toMatchObject([{ ok: true }]);
-});
-
 it("the hasher and crc32 options of verifySnapshot replace Node's implementations", async () => {
   const hasher = () => ({ update() {}, digest: () => new Uint8Array(32) });
   const { problems } = await archive.verifySnapshot(bytes, { hasher, crc32: () => 0 });

@@ -143,7 +143,7 @@ it('kubernetesKeyStore rejects invalid names and options synchronously', async (
     expect(() => kubernetesKeyStore('keys', { ...options, [name]: value })).toThrow(`${name}: `);
   // In a pod, either would put the keys into the pod's own namespace.
   expect(() => kubernetesKeyStore('keys', { ...options, nameSpace: 'safe' } as never)).toThrow(
-    'has no option "nameSpace"',
+    'nameSpace: is not an option',
   );
-  expect(() => kubernetesKeyStore('keys', 'safe' as never)).toThrow('takes an object with "namespace"');
+  expect(() => kubernetesKeyStore('keys', 'safe' as never)).toThrow('options: must be an object');
 });
