@@ -165,13 +165,15 @@ it('a KV v2 write throws INVALID_INPUT instead of overwriting if cas is at a nes
 it('api() accepts a mount path in place of its options object, and rejects wrapTtl as an unsupported option', async () => {
   expect((await api(root, 'kv2', mount).read('config')).data).toHaveProperty('max_versions');
   const options = { mount, wrapTtl: '1m' };
-  expect(() => api(root, 'kv2', options)).toThrow('options.wrapTtl');
+  expect(() => api(root, 'kv2', options)).toThrow('wrapTtl: is not an option');
 });
 
 it.each(['wrapTTL', 'wrap_ttl'])(
   'read rejects %s as a misspelling of wrapTtl, so that no response arrives unwrapped',
   async name => {
-    await expect(root.read(`${mount}/config`, {}, { [name]: '1m' })).rejects.toThrow('is called "wrapTtl"');
+    await expect(root.read(`${mount}/config`, {}, { [name]: '1m' } as object)).rejects.toThrow(
+      'did you mean "wrapTtl"',
+    );
     await expect(root.read(`${mount}/config`, { [name]: '1m' })).rejects.toThrow(`query.${name}`);
   },
 );

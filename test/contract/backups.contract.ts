@@ -122,7 +122,7 @@ describe('on a three-node cluster', () => {
     const schedule = backupSchedule(await standbyFirst(), plan);
     const taken = new Set<string>();
     for (let run = 0; run < 5; run++) taken.add((await schedule.runNow()).snapshot);
-    await schedule.stop();
+    await schedule.close();
     expect(taken.size).toBe(5);
     expect((await leader.kv(mount).read('backup')).data).toMatchObject({ state: 'free' });
   });
@@ -286,8 +286,8 @@ describe('backups', () => {
     await clock?.advance(1);
     const age = Math.max(one.ageMs() ?? 0, two.ageMs() ?? 0);
     expect(age).toBeGreaterThan(0);
-    await one.stop();
-    await two.stop();
+    await one.close();
+    await two.close();
     const { data } = await subject.root.kv('ops').read(lease.path);
     expect(data).toMatchObject({ state: 'free', fence: expect.any(Number) });
   });

@@ -6,7 +6,6 @@ import { demoteNode, promoteNode, removeNode } from '../../src/lifecycle/members
 import { joinNode } from '../../src/lifecycle/members/join-node.ts';
 import { QuorumAtRiskError } from '../../src/lifecycle/members/quorum-at-risk-error.ts';
 import { replaceNode } from '../../src/lifecycle/members/replace-node.ts';
-import type { ClusterEvent } from '../../src/lifecycle/watch/cluster-view.ts';
 import { watchCluster } from '../../src/lifecycle/watch/watch-cluster.ts';
 import type { WatchEvent } from '../../src/lifecycle/watch/watch-event.ts';
 import { failure } from './errors.ts';
@@ -230,64 +229,45 @@ describe('watchCluster', () => {
     const subject = await startReady({ nodes: 3 });
     try {
       const vault = subject.connect({ clock: subject.clock, token: subject.rootToken });
-      const events: ClusterEvent[] = [];
+      const events: WatchEvent[] = [];
       const stop = new AbortController();
       let polls = 0;
       const watching = (async () => {
-        const options = {
-          intervalMs: 500,
-          nodeTimeoutMs: 1000,
-          signal: stop.signal,
-          onView: () => {
-            polls += 1;
-          },
-        };
+        const onStatus = (): void => void polls++;
+        const options = { intervalMs: 500, nodeTimeoutMs: 1000, signal: stop.signal, onStatus };
         for await (const event of watchCluster(vault, options)) events.push(event);
       })();
-      const timed: WatchEvent[] = [];
-      const watchingProblems = (async () => {
-        for await (const event of watchCluster(vault, { format: 1, intervalMs: 500, signal: stop.signal }))
-          timed.push(event);
-      })();
-      const reported = async (phase: WatchEvent['phase'], key: string): Promise<void> => {
-        await subject.eventually(`format 1 reports: ${phase} ${key}`, async () => {
-          await new Promise(resolve => setImmediate(resolve));
-          return timed.some(event => event.phase === phase && event.key === key);
-        });
-      };
-      const waitForEvent = async (what: string, is: (event: ClusterEvent) => boolean): Promise<void> => {
-        await subject.eventually(`watchCluster reports that ${what}`, async () => {
+      const waitForEvent = async (what: string, is: (event: WatchEvent) => boolean): Promise<void> => {
+        await subject.eventually(`watchCluster reports ${what}`, async () => {
           await new Promise(resolve => setImmediate(resolve)); // This lets the watcher run.
           return events.some(is);
         });
       };
-      await waitForEvent('there is a leader', event => event.type === 'leader-changed');
-      const leader = await subject.active();
-      const became = (state: string) => (event: ClusterEvent) =>
-        event.type === 'node-state' && event.node === leader.address && event.to === state;
+      const reported = (phase: WatchEvent['phase'], key: string): Promise<void> =>
+        waitForEvent(`${phase} ${key}`, event => event.phase === phase && event.key === key);
       await reported('notice', 'leader-changed');
+      const leader = await subject.active();
+      const down = `node-down ${leader.address}`;
       await leader.kill();
-      await waitForEvent('the leader is unreachable', became('unreachable'));
+      await reported('begin', `${down} unreachable`);
       await waitForEvent(
-        'there is a new leader',
+        'a new leader',
         event => event.type === 'leader-changed' && event.to !== leader.address,
       );
-      await waitForEvent('a vote is lost', event => event.type === 'voter-lost' && event.id === leader.id);
-      await waitForEvent('the quorum is at risk', event => event.type === 'quorum-at-risk');
       await reported('begin', `voter-lost ${leader.id}`);
+      await reported('begin', 'quorum-at-risk');
       await leader.start();
-      await reported('end', `node-down ${leader.address} unreachable`);
-      await waitForEvent('the node is back and sealed', became('sealed'));
+      await reported('end', `${down} unreachable`);
+      await reported('begin', `${down} sealed`);
       await subject.unseal(leader);
-      await waitForEvent('it is a standby', became('standby'));
+      await reported('end', `${down} sealed`);
       await removeNode(vault, leader.id);
-      await waitForEvent('it was removed', became('removed'));
-      await reported('begin', `node-down ${leader.address} removed`);
+      await reported('begin', `${down} removed`);
       await reported('end', `voter-lost ${leader.id}`);
       const { cluster_id } = await subject.at(await subject.active()).sys.sealStatus();
-      expect(timed.at(-1)).toMatchObject({ format: 1, clusterId: cluster_id });
+      expect(events.at(-1)).toMatchObject({ format: 1, clusterId: cluster_id });
       stop.abort();
-      await Promise.all([watching, watchingProblems]);
+      await watching;
       expect(polls).toBeGreaterThan(3);
     } finally {
       await subject.stop();

@@ -10,12 +10,11 @@ import { sharedNode, unique } from './shared.ts';
 let site: Site;
 
 beforeAll(async () => {
-  const { root: vault, rootToken: token, transport, active } = await sharedNode();
+  const { root: vault } = await sharedNode();
   const prefix = unique('programs');
   await vault.sys.auth.enable(`${prefix}-approle`, { type: 'approle' });
   for (const type of mounts) await vault.sys.mounts.enable(`${prefix}-${type}`, { type });
-  const options = { address: (await active()).address, token, transport };
-  site = { sdk: { ...main, ...engines }, vault, options, prefix };
+  site = { sdk: { ...main, ...engines }, vault, prefix };
 });
 
 it.each(Object.entries(programs))('%s works, and its second run warns of nothing', async (_, program) => {

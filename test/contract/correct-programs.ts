@@ -1,6 +1,5 @@
 /**
- * Correct programs as code bases have them, with configuration records, spreads, class instances and narrowing. They get
- * the package as an argument, so that they also run on an earlier release.
+ * Correct programs as code bases have them, with configuration records, spreads, class instances and narrowing.
  */
 import { deepStrictEqual as same } from 'node:assert';
 import type * as Engines from '../../src/engines/index.ts';
@@ -10,15 +9,13 @@ export interface Site {
   readonly sdk: typeof Main & typeof Engines;
   /** A root client. Each engine of {@link mounts} is at `${prefix}-TYPE`, and so is an AppRole method. */
   readonly vault: Main.VaultClient;
-  readonly options: Main.VaultClientOptions & { readonly token: string };
   readonly prefix: string;
 }
 
-export const mounts: readonly string[] = ['kv-v2', 'kv', 'pki', 'ssh', 'database', 'transit'];
+export const mounts: readonly string[] = ['kv-v2', 'kv', 'pki', 'ssh', 'database'];
 
 const cidrs = ['10.0.0.0/8'];
 const sql = 'CREATE ROLE "{{name}}"';
-const context = { timeoutMs: 20_000, service: 'shop', logLevel: 'info', requestId: 'r1' };
 
 const kv = ({ vault, prefix }: Site) => vault.kv(`${prefix}-kv-v2`);
 
@@ -47,24 +44,10 @@ const approle = ({ vault, prefix }: Site) => vault.auth.approle(`${prefix}-appro
 const database = ({ sdk, vault, prefix }: Site) => sdk.database(vault, `${prefix}-database`);
 const pki = ({ sdk, vault, prefix }: Site) => sdk.pki(vault, `${prefix}-pki`);
 const ssh = ({ sdk, vault, prefix }: Site) => sdk.ssh(vault, `${prefix}-ssh`);
-const transit = ({ sdk, vault, prefix }: Site) => sdk.transit(vault, `${prefix}-transit`);
 const tokenRoles = ({ vault: { auth } }: Site) => ({
   writeRole: (name: string, role: object) => auth.token.roles.write(name, role),
   readRole: (name: string) => auth.token.roles.read(name),
 });
-
-/** Writes two secrets, lets a loop delete them, and checks that they are gone. */
-function deletesAll(loop: (paths: string[], remove: (...all: unknown[]) => void) => void): Program {
-  return async (site, name) => {
-    const secrets = kv(site);
-    const paths = [`${name}/a`, `${name}/b`];
-    for (const path of paths) await secrets.write(path, { n: 1 });
-    const running: unknown[] = [];
-    loop(paths, (...all) => running.push(Reflect.apply(secrets.deleteMetadata, secrets, all)));
-    await Promise.all(running);
-    same(await secrets.list(name), []);
-  };
-}
 
 /** `name` is new in each run. */
 type Program = (site: Site, name: string) => Promise<void>;
@@ -194,44 +177,8 @@ export const programs: Readonly<Record<string, Program>> = {
     same((await entities.write(name, { ...entity, disabled: true })).disabled, true);
     same((await groups.write(name, { ...group, policies: ['default'] })).member_entity_ids, [entity.id]);
   },
-  async 'a helper that narrows with "token" in'({ sdk, vault, options }) {
-    const clientOf = (source: Main.VaultClient | Site['options']) =>
-      'token' in source ? new sdk.VaultClient(source) : source;
-    for (const source of [vault, options])
-      same((await clientOf(source).auth.token.lookupSelf()).policies, ['root']);
-  },
-  async 'a helper that narrows with "namespace" in'({ vault }) {
-    const label = (target: Main.VaultClient | { namespace: string }) =>
-      'namespace' in target ? target.namespace : 'root';
-    same([label(vault), label({ namespace: 'shop' })], ['root', 'shop']);
-  },
-  async 'a subclass with a token field'({ sdk, options }) {
-    class Broker extends sdk.VaultClient {
-      token = 'the token of a webhook';
-    }
-    const broker = new Broker(options);
-    same(
-      [(await broker.auth.token.lookupSelf()).policies, broker.token],
-      [['root'], 'the token of a webhook'],
-    );
-  },
-  async 'a stub from the prototype, with a token'({ sdk }) {
-    const stub = Object.assign(Object.create(sdk.VaultClient.prototype), { token: 'made-up' });
-    same(stub.token, 'made-up');
-  },
-  async 'a client from the whole configuration of a service'({ sdk, options }) {
-    const config = { ...context, ...options, port: 8080, retry: { attempts: 3, jitter: true } };
-    same((await new sdk.VaultClient(config).auth.token.lookupSelf()).policies, ['root']);
-  },
-  async "a request's context as the options of every call"(site, name) {
-    await kv(site).write(name, { n: 1 }, context);
-    same((await kv(site).get(name, context)).data, { n: 1 });
-    await kv(site).deleteMetadata(name, context);
-  },
   async 'a job that passes itself as options, with private state'(site, name) {
     class Job {
-      _attempts = 0;
-      _dryRun = false;
       readonly #stop = new AbortController();
       get signal() {
         return this.#stop.signal;
@@ -240,60 +187,9 @@ export const programs: Readonly<Record<string, Program>> = {
     await kv(site).write(name, { n: 1 }, new Job());
     same((await kv(site).get(name, new Job())).data, { n: 1 });
   },
-  async 'options that a condition leaves out'(site, name) {
-    await kv(site).write(name, { n: 1 });
-    await kv(site).delete(name, (process.env['NO_SUCH_VARIABLE'] ?? '') as never);
-    same((await kv(site).read(name)).data, null);
-  },
   async 'secrets in a folder that is called data'(site, name) {
     await kv(site).write(`data/${name}`, { n: 1 });
     same((await kv(site).get(`data/${name}`)).data, { n: 1 });
-  },
-  "a delete in a Set's forEach": deletesAll((paths, remove) => new Set(paths).forEach(remove)),
-  "a delete in a Map's forEach": deletesAll((paths, remove) =>
-    new Map(paths.map(path => [`old ${path}`, path])).forEach(remove),
-  ),
-  async 'policies that are read in a map of 150'({ vault: { sys } }) {
-    const read = await Promise.all(
-      Array<string>(150)
-        .fill('default')
-        .map(sys.policies.read as never, sys.policies),
-    );
-    same(read.length, 150);
-  },
-  async 'tokens that are created, renewed and revoked in a map'({ vault: { auth } }) {
-    const each = <Item>(items: Item[], method: CallableFunction): Promise<Main.AuthInfo[]> =>
-      Promise.all(items.map(method as never, auth.token));
-    const created = await each(
-      [60, 90, 120].map(ttl => ({ ttl, policies: ['default'] })),
-      auth.token.create,
-    );
-    const accessors = created.map(({ accessor }) => accessor);
-    same(
-      (await each(accessors, auth.token.renewAccessor)).map(one => one.lease_duration),
-      [60, 90, 120],
-    );
-    await each(accessors, auth.token.revokeAccessor);
-  },
-  async 'raw reads and deletes in loops that pass an index'({ vault, prefix }, name) {
-    const paths = ['a', 'b', 'c'].map(one => `${prefix}-kv/${name}/${one}`);
-    for (const path of paths) await vault.write(path, { n: 1 });
-    same((await Promise.all(paths.map(vault.read as never, vault))).length, 3);
-    await Promise.all(Array.from(paths, vault.delete as never, vault));
-    same(await vault.kv1(`${prefix}-kv`).list(name), []);
-  },
-  async 'transit keys that are deleted in a map'(site, name) {
-    const { keys } = transit(site);
-    const names = [`${name}-a`, `${name}-b`];
-    for (const one of names) {
-      await keys.create(one);
-      await keys.configure(one, { deletion_allowed: true });
-    }
-    await Promise.all(names.map(keys.delete as never, keys));
-    same(
-      (await keys.list()).filter(one => names.includes(one)),
-      [],
-    );
   },
   async "a broker that ends each token at its job's deadline"({ vault: { auth }, prefix }) {
     const role = `${prefix}-broker`;

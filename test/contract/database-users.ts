@@ -1,4 +1,4 @@
-import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
+import type { Fake } from '../../src/testing/index.ts';
 import { type Postgres, postgresConnection, startPostgres } from '../servers/start-postgres.ts';
 import type { Subject } from './target.ts';
 
@@ -12,7 +12,7 @@ async function realUsers(): Promise<Users> {
 }
 
 /** The users of a new PostgreSQL, kept by the fake's callback. */
-function usersOf(fake: Fake<FakeFlavor>): Users {
+function usersOf(fake: Fake): Users {
   const connection = postgresConnection('127.0.0.1:0');
   const passwords = new Map(['vault', 'legacy'].map(name => [name, connection.password]));
   const stop = fake.onDatabaseUser(change => {

@@ -123,13 +123,11 @@ describe('the database engine', () => {
     expect(await renewAfter({ default_ttl: 9000, max_ttl: 10_000 })).toEqual([9000, []]);
   });
 
-  it('warns once of a ttl in credentials(), which only the role can set', async () => {
-    const warnings = captureWarnings();
-    await db.credentials('app', { timeoutMs: 60_000 });
-    expect(warnings).toEqual([]);
-    for (const ttl of ['5m', 60])
-      expect((await db.credentials('app', { ttl } as object)).lease_duration).toBe(3600);
-    expect(warnings).toEqual([expect.stringMatching(/"ttl" has no effect.*default_ttl/)]);
+  it('rejects a ttl in credentials(), which only the role can set', async () => {
+    await expect(db.credentials('app', { ttl: '5m' } as object)).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      where: 'ttl',
+    });
   });
 
   it("does not warn of the plugin's fields of a connection, which OpenBao stores but calls ignored", async () => {
@@ -324,7 +322,9 @@ describe('the database engine', () => {
 
   it('watchSecret rejects a dynamic role without reading it, and names LeaseSet', async () => {
     // A read of this role would fail with another error.
-    await expect(watchSecret(subject.root, mount, 'creds/unknown', () => {})).rejects.toMatchObject({
+    await expect(
+      watchSecret(subject.root, { mount, path: 'creds/unknown', onChange() {} }),
+    ).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       message: expect.stringMatching(/type database.*LeaseSet/),
     });
@@ -336,9 +336,11 @@ describe('the database engine', () => {
     const logins: unknown[] = [];
     await using watch = await watchSecret<DatabaseCredentials>(
       subject.connect({ token: subject.rootToken, clock: systemClock }),
-      mount,
-      'static-creds/legacy',
-      async secret => logins.push(secret && (await users.canLogIn(secret.data))),
+      {
+        mount,
+        path: 'static-creds/legacy',
+        onChange: async secret => logins.push(secret && (await users.canLogIn(secret.data))),
+      },
     );
     await subject.passTime(1500);
     await watch.check();

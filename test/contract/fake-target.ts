@@ -42,11 +42,7 @@ export function startFakes(flavor: FakeFlavor, options: StartOptions): Subject {
   return subjectOf(fake, nodes, fake.node('node1').fetch);
 }
 
-function subjectOf(
-  fake: Fake<FakeFlavor>,
-  nodes: readonly SubjectNode[],
-  fetch: typeof globalThis.fetch,
-): Subject {
+function subjectOf(fake: Fake, nodes: readonly SubjectNode[], fetch: typeof globalThis.fetch): Subject {
   let nowMs = fake.clock.now();
   // Clients wait in real time, as on a real server, but begin with the fake's date, which never repeats.
   const clock = { ...systemClock, nowMs: () => nowMs++ };

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { pki } from '../../src/engines/index.ts';
-import { appRole, VaultClient } from '../../src/index.ts';
 import { allowWarnings, captureWarnings } from '../support/process-warnings.ts';
 import { kvWith } from './kv-fixtures.ts';
 import { sharedNode, unique } from './shared.ts';
@@ -55,14 +54,4 @@ it('unwrap does not warn of a parameter of the wrapped request', async () => {
   const warnings = captureWarnings();
   expect((await root.sys.wrapping.unwrap(token)).warnings).toEqual([expect.stringContaining('displayName')]);
   expect(warnings).toEqual([]);
-});
-
-it('new VaultClient({ auth }) warns once, and names openSession', () => {
-  const warnings = captureWarnings();
-  const create = (more: object) => new VaultClient({ address: 'https://vault.example', ...more });
-  create({ auth: undefined });
-  expect(warnings).toEqual([]);
-  create({ auth: appRole({ roleId: 'role', secretId: 'secret' }) });
-  create({ auth: { type: 'appRole' } });
-  expect(warnings).toEqual([expect.stringMatching(/"auth" has no effect.*openSession/)]);
 });

@@ -74,7 +74,7 @@ describe.each([1, 2])('a folder in KV version %i', version => {
 
   it.each([1, 2])('is copied and moved to an engine of KV version %i', async other => {
     const [mount, target] = [await kvWith(version, { ...tree('a'), ...siblings }), await kvWith(other)];
-    const report = { done: Object.keys(tree('a')), skipped: [] };
+    const report = { done: Object.keys(tree('a')), skipped: [], nextSteps: [] };
     expect(await copyFolder(root, aToB(mount, target))).toEqual(report);
     expect(await contentOf(target)).toEqual(tree('b'));
     expect(await moveFolder(root, aToB(mount, target))).toEqual(report);
@@ -131,7 +131,11 @@ describe('moveFolder in KV version 2', () => {
     await kv.writeMetadata('a/x', settings);
     await kv.write('a/x', { n: 2 }, { cas: 1 });
     await kv.delete('a/gone');
-    expect(await moveFolder(root, aToB(mount))).toEqual({ done: ['a/x'], skipped: ['a/gone'] });
+    expect(await moveFolder(root, aToB(mount))).toEqual({
+      done: ['a/x'],
+      skipped: ['a/gone'],
+      nextSteps: [],
+    });
     await responseError('NOT_FOUND', kv.get('a/x', { version: 1 }));
     await kv.undelete('a/x', [1, 2]);
     expect((await kv.get('a/x', { version: 1 })).data).toEqual({ n: 1 });
@@ -227,6 +231,6 @@ describe('moveFolder', () => {
     await root.kv(mount).writeMetadata('a/db', labels);
     expect(await leftBy(purge())).toEqual({ 'a/db': 'INVALID_INPUT' });
     await root.kv(mount).writeMetadata('b/db', labels);
-    expect(await purge()).toEqual({ done: ['a/db'], skipped: [] });
+    expect(await purge()).toEqual({ done: ['a/db'], skipped: [], nextSteps: [] });
   });
 });

@@ -48,7 +48,13 @@ describe('the leak detector', () => {
 
   test('detects a secret in an event', () => {
     learnSecret('watched-event-secret');
-    watchEvent({ type: 'redirect', route: 'GET /x', from: 'http://a', to: 'http://watched-event-secret' });
+    watchEvent({
+      type: 'redirect',
+      at: new Date(0),
+      route: 'GET /x',
+      from: 'http://a',
+      to: 'http://watched-event-secret',
+    });
     expect(() => expectNothingLeaked()).toThrow('places that held a secret');
   });
 

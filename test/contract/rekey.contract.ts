@@ -7,15 +7,12 @@ import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
-import { allowWarnings } from '../support/process-warnings.ts';
 import { envelopeStore, memoryStore } from '../unit/seal/memory-store.ts';
 import { Gpg, skipWithoutGpg } from '../unit/testing/pgp/gpg.ts';
 import { failure } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, startReady } from './shared.ts';
 import type { SubjectNode } from './target.ts';
-
-allowWarnings(/^readKeyAges: "\w+" has no effect/);
 
 describe('rekeyCluster', () => {
   let subject: ReadySubject;
@@ -82,11 +79,12 @@ describe('rekeyCluster', () => {
 
   it('records the rekey date for readKeyAges, and reports the new shares as valid on a rerun', async () => {
     const store = memoryStore();
-    const plan = { ...scheme, shares, keyStore: store, datePolicy: 'key-shares' };
-    expect((await readKeyAges(root, plan)).shares.madeAt).toBeUndefined();
+    const datePolicy = 'key-shares';
+    const plan = { ...scheme, shares, keyStore: store, datePolicy };
+    expect((await readKeyAges(root, { datePolicy })).shares.madeAt).toBeUndefined();
     const sinceMs = subject.clock.nowMs();
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
-    const ages = await readKeyAges(root, plan);
+    const ages = await readKeyAges(root, { datePolicy });
     expect(ages.shares.madeAt?.getTime()).toBeGreaterThanOrEqual(sinceMs);
     expect(ages.encryptionKey.term).toBe(1);
     expect(ages.rootTokens).toEqual([]);

@@ -1,7 +1,7 @@
 // @module-tag heavy
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type MountRequest, Secret, type VaultClient } from '../../src/index.ts';
+import { Secret, type VaultClient } from '../../src/index.ts';
 import { bootstrapCluster } from '../../src/lifecycle/index.ts';
 import { copyFolder, patchMetadata } from '../../src/secrets/index.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
@@ -21,9 +21,9 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => subject?.stop());
 
-const engine = (more: Partial<MountRequest>) => root.sys.mounts.enable(unique('m'), { type: 'kv', ...more });
-const method = (more: Partial<MountRequest>) =>
-  root.sys.auth.enable(unique('m'), { type: 'userpass', ...more });
+// Some rows have fields that the request types forbid.
+const engine = (more: object) => root.sys.mounts.enable(unique('m'), { type: 'kv', ...more });
+const method = (more: object) => root.sys.auth.enable(unique('m'), { type: 'userpass', ...more });
 
 async function orphanOfRole(orphan: boolean): Promise<void> {
   await root.auth.token.roles.write('jobs', { orphan });

@@ -5,7 +5,6 @@ import type { VaultClient } from '../../src/client.ts';
 import {
   addNode,
   backupSchedule,
-  type ClusterEvent,
   type ClusterNode,
   findLeader,
   joinNode,
@@ -15,6 +14,7 @@ import {
   restoreSnapshot,
   saveSnapshot,
   takeBackup,
+  type WatchEvent,
   watchCluster,
 } from '../../src/lifecycle/index.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
@@ -66,7 +66,7 @@ describe('a cluster whose nodes are all sealed', () => {
       try {
         await schedule.runNow();
       } finally {
-        await schedule.stop();
+        await schedule.close();
       }
     },
   };
@@ -81,12 +81,16 @@ describe('a cluster whose nodes are all sealed', () => {
   });
 
   it('is reported by watchCluster in a "no-leader" event that lists all sealed nodes', async () => {
-    const events: ClusterEvent[] = [];
+    const events: WatchEvent[] = [];
     for await (const event of watchCluster(cluster())) {
       events.push(event);
       if (event.type === 'no-leader' && event.sealed !== undefined) break;
     }
-    expect(events.at(-1)).toEqual({ type: 'no-leader', sealed: members().map(node => node.address) });
+    expect(events.at(-1)).toMatchObject({
+      type: 'no-leader',
+      phase: 'begin',
+      sealed: members().map(node => node.address),
+    });
   });
 
   it('still throws SEALED while shares are being submitted, and reports the unseal progress', async () => {

@@ -68,7 +68,10 @@ async function behindBalancer(kvVersion: number, own?: ReadySubject) {
   const first = await copy();
   const seen: unknown[] = [];
   const intervalMs = 3_600_000;
-  const watch = await watchSecret(vault, mount, 'a', secret => seen.push(secret?.data['n'] ?? 'deleted'), {
+  const watch = await watchSecret(vault, {
+    mount,
+    path: 'a',
+    onChange: secret => seen.push(secret?.data['n'] ?? 'deleted'),
     intervalMs,
   });
   const config = await loadConfig(vault, { from: { path: `${mount}/a`, optional: true }, schema });
@@ -124,7 +127,12 @@ describe('watchSecret and loadConfig behind a load balancer', () => {
     await write(2);
     expect(await poll()).toEqual([[2], 2]);
     const beforeRestore = await copy();
-    const direct = await watchSecret(subject.root, mount, 'a', () => {}, { intervalMs: 3_600_000 });
+    const direct = await watchSecret(subject.root, {
+      mount,
+      path: 'a',
+      onChange() {},
+      intervalMs: 3_600_000,
+    });
     onTestFinished(direct.close);
     await root.raft.restore(snapshot);
     await subject.eventually('the snapshot is restored', async () => {

@@ -2,7 +2,7 @@ import { inject } from 'vitest';
 import type { VaultClient, VaultClientOptions } from '../../src/client.ts';
 import type { Clock } from '../../src/core/clock.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import type { Fake, FakeFlavor } from '../../src/testing/index.ts';
+import type { Fake } from '../../src/testing/index.ts';
 import { fakeFlavorOf, type Target, type TargetId, targets } from './target-ids.ts';
 
 /** One node of the system under test. */
@@ -44,7 +44,7 @@ export interface StartOptions {
 export interface Subject {
   readonly nodes: readonly SubjectNode[];
   /** The fake, if the target is one. Tests use it to simulate external systems, such as a database. */
-  readonly fake?: Fake<FakeFlavor>;
+  readonly fake?: Fake;
   /** A client of all nodes, without a token. */
   readonly vault: VaultClient;
   /** Creates a client whose traffic and events are checked for leaked secrets. */

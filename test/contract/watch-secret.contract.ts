@@ -17,9 +17,7 @@ async function watching(vault: VaultClient, mount: string, options?: WatchSecret
   const seen: unknown[] = [];
   const watch = await watchSecret<{ n: number }>(
     vault,
-    mount,
-    'a',
-    secret => seen.push(secret?.data.n ?? 'deleted'),
+    { mount, path: 'a', onChange: secret => seen.push(secret?.data.n ?? 'deleted') },
     { intervalMs: 3_600_000, ...options },
   );
   onTestFinished(watch.close);
@@ -37,7 +35,7 @@ describe('watchSecret', () => {
   it.each([1, 2, 'cubbyhole'])('follows a secret that is named like a dynamic role, in KV %s', async kind => {
     const mount = typeof kind === 'number' ? await kvWith(kind) : kind;
     const path = `creds/${unique('app')}`;
-    await using watch = await watchSecret(root, mount, path, () => {});
+    await using watch = await watchSecret(root, { mount, path, onChange() {} });
     await root.secrets(mount).write(path, { n: 1 });
     await watch.check();
     expect(watch.current?.data).toEqual({ n: 1 });

@@ -171,7 +171,7 @@ export const calls: Readonly<Record<CallName, Call>> = {
       const { bed, ids, shares, shape } = scene;
       const [from, to] =
         shape.kmsKey === undefined ? (['shamir', 'transit'] as const) : (['transit', 'shamir'] as const);
-      const { nextSteps = [], wrongShares } = await migrateSeal(
+      const { nextSteps, wrongShares } = await migrateSeal(
         ids.map(id => ({ id, vault: bed.connect([id]) })),
         {
           from,

@@ -52,7 +52,14 @@ describeOnServers('a bootstrap script', flavor => {
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
     showLogsIfThisTestFails(cluster);
-    const kills = ['keys done', 'join started', 'mounts done', 'approle progress', 'revoke-root started'];
+    const kills = [
+      'keys done',
+      'join started',
+      'mounts done',
+      'deliver progress',
+      'admin started',
+      'revoke-root started',
+    ];
     for (const step of kills) expect(await runScript(cluster, step), step).toMatchObject({ code: null });
     for (const run of ['the last run', 'one more']) {
       const { code, output } = await runScript(cluster);

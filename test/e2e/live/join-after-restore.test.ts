@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { addNode, restoreSnapshot, takeBackup } from '../../../src/lifecycle/index.ts';
 import { initAndUnseal, type ServerNode, startCluster } from '../../servers/index.ts';
@@ -6,7 +6,7 @@ import { describeOnServer, showLogsIfThisTestFails } from '../../servers/vitest/
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 
 describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor => {
-  it('is named in a warning by addNode while it still serves the mounts from before the restore', async () => {
+  it('is named in the next steps of addNode while it still serves the mounts from before the restore', async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 2, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const [first, second] = cluster.nodes as readonly [ServerNode, ServerNode];
@@ -17,9 +17,7 @@ describeOnServer('openbao-2.7.2', 'a node that joins after a restore', flavor =>
     const { snapshot } = await takeBackup(vault, store);
     const add = async (): Promise<{ stale: boolean; nextSteps: readonly string[] }> => {
       // As a non-voter, the node can restart while the leader keeps its quorum.
-      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-      await addNode(vault, node, { shares, nonVoter: true });
-      const nextSteps = warn.mock.calls.flat();
+      const { nextSteps } = await addNode(vault, node, { shares, nonVoter: true });
       const mounts = await node.vault.withToken(token).withReads('any').sys.mounts.list();
       return { stale: 'later/' in mounts, nextSteps };
     };

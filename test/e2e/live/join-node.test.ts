@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
 import { findLeader } from '../../../src/cluster/find-leader.ts';
@@ -163,13 +163,12 @@ for (const [older, newer] of [
       const vault = new VaultClient({ address: cluster.first.address, token });
       await vault.raft.autopilot.configure({ server_stabilization_time: '1s' });
       const node = { id: second.id, vault: new VaultClient({ address: second.address }) };
-      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
       if (product === 'openbao') {
         expect((await failure(addNode(vault, node, { shares }))).message).toMatch(/2\.6\.2.*2\.7\.2/);
         expect((await node.vault.sys.sealStatus()).initialized).toBe(false);
       } else {
-        await addNode(vault, node, { shares });
-        expect(warn.mock.calls).toEqual([[expect.stringMatching(/upgrade node2 .*1\.21\.4.*2\.0\.1/)]]);
+        const { nextSteps } = await addNode(vault, node, { shares });
+        expect(nextSteps).toEqual([expect.stringMatching(/upgrade node2 .*1\.21\.4.*2\.0\.1/)]);
       }
     }, 120_000);
   });

@@ -60,7 +60,15 @@ describeOnServers('migrateSeal on a single node', flavor => {
   it('migrates to transit and back, and reports a mistyped share', async () => {
     const steps: string[] = [];
     await migrateSeal([node], plan({}), { onProgress: ({ step }) => steps.push(step) });
-    expect(steps).toEqual(['shares-proven', 'restarting', 'unsealed', 'migrated', 'restarting', 'unsealed']);
+    expect(steps).toEqual([
+      'checking',
+      'shares-proven',
+      'restarting',
+      'unsealed',
+      'migrated',
+      'restarting',
+      'unsealed',
+    ]);
     expect(await node.vault.sys.sealStatus()).toMatchObject({
       type: 'transit',
       sealed: false,

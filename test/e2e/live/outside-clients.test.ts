@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { createFakeCluster, createFakeVault, type Flavor } from '../../../src/testing/index.ts';
+import { createFakeCluster, createFakeVault, type FakeFlavor } from '../../../src/testing/index.ts';
 import { notRun } from '../../support/needs-program.ts';
 
 const run = promisify(execFile);
@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'vault-lifecycle-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const clients: readonly { readonly id: string; readonly binary: string; readonly flavor: Flavor }[] = [
+const clients: readonly { readonly id: string; readonly binary: string; readonly flavor: FakeFlavor }[] = [
   { id: 'openbao-2.7.2', binary: 'bao', flavor: 'openbao-2.7' },
   { id: 'openbao-2.6.2', binary: 'bao', flavor: 'openbao-2.6' },
   { id: 'vault-1.21.4', binary: 'vault', flavor: 'vault-1.21' },

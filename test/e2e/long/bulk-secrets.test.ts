@@ -45,7 +45,10 @@ describeOnServers('bulk operations', flavor => {
     const names = Array.from({ length: 200 }, (_, at) => `${at % 10}/${at}`).sort();
     for (const name of names) await vault.kv('kv').write(`a/${name}`, { name });
     const [onChange, onError] = [vi.fn(), vi.fn()];
-    const watch = await watchSecret(impatient, 'kv', `b/${names.at(-1)}`, onChange, {
+    const watch = await watchSecret(impatient, {
+      mount: 'kv',
+      path: `b/${names.at(-1)}`,
+      onChange,
       intervalMs: 200,
       onError,
     });

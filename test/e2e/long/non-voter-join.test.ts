@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { findLeader } from '../../../src/cluster/find-leader.ts';
 import { addNode, demoteNode } from '../../../src/lifecycle/index.ts';
 import { describeOnServer, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
@@ -24,17 +24,13 @@ describeOnServer('openbao-2.7.2', 'addNode with nonVoter, for nodes that join by
     await expect.poll(members, { timeout: 30_000 }).toHaveLength(3);
 
     const nodeOf = (id: string) => ({ id, vault: cluster.vault.withNode(cluster.node(id).address) });
-    const warnings = async (id: string) => {
-      using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-      await addNode(vault, nodeOf(id), { nonVoter: true });
-      return warn.mock.calls.flat();
-    };
-    expect(await warnings('node2')).toEqual([expect.stringContaining('"demoteNode"')]);
-    expect(await warnings('node3')).toEqual([]);
+    const nextSteps = async (id: string) => (await addNode(vault, nodeOf(id), { nonVoter: true })).nextSteps;
+    expect(await nextSteps('node2')).toEqual([expect.stringContaining('"demoteNode"')]);
+    expect(await nextSteps('node3')).toEqual([]);
 
     await addNode(vault, nodeOf('node2'), {});
     await demoteNode(vault, 'node2');
-    expect(await warnings('node2')).toEqual([]);
+    expect(await nextSteps('node2')).toEqual([]);
     expect((await vault.raft.autopilot.state())?.non_voters?.toSorted()).toEqual(['node2', 'node3']);
   }, 240_000);
 });

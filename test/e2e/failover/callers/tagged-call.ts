@@ -1,4 +1,5 @@
 import type { VaultClient } from '../../../../src/client.ts';
+import type { CallOptions } from '../../../../src/routes.ts';
 import { callHeader } from '../requests.ts';
 import type { Call } from './call-until-recovered.ts';
 import { type CallerContext, describeError } from './caller.ts';
@@ -13,7 +14,8 @@ export async function taggedCall(
   id: string,
   signal?: AbortSignal,
 ): Promise<Call> {
-  const options = { signal, headers: { [callHeader]: id } };
+  // The header is an internal option, which the public type omits.
+  const options = { signal, headers: { [callHeader]: id } } as CallOptions;
   const startMs = timeline.nowMs();
   try {
     if (operation === 'read') await vault.read('secret/data/app', {}, options);

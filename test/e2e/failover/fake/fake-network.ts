@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../src/core/clock.ts';
 import type { TransportRequest, TransportResponse } from '../../../../src/http/transport.ts';
-import type { FakeCluster, FakeClusterNode, FakeFlavor } from '../../../../src/testing/index.ts';
+import type { FakeCluster, FakeClusterNode } from '../../../../src/testing/index.ts';
 import { isForwarded, requestedDelayMs } from '../requests.ts';
 import type { ForwardingLinks } from '../testbed.ts';
 import { responseOf } from './response-of.ts';
@@ -21,7 +21,7 @@ const jsonHeaders = { 'cache-control': 'no-store', 'content-type': 'application/
  * itself serves a request in an instant.
  */
 export class FakeNetwork implements ForwardingLinks {
-  readonly #fake: FakeCluster<FakeFlavor>;
+  readonly #fake: FakeCluster;
   readonly #clock: Clock;
   readonly #isVault: boolean;
   /** The requests that Vault standbys have forwarded to the frozen leader, and whose callers still wait. */
@@ -31,7 +31,7 @@ export class FakeNetwork implements ForwardingLinks {
     | undefined;
   #dropsResponses = false;
 
-  constructor(fake: FakeCluster<FakeFlavor>, clock: Clock) {
+  constructor(fake: FakeCluster, clock: Clock) {
     this.#fake = fake;
     this.#clock = clock;
     this.#isVault = fake.flavor.startsWith('vault');

@@ -35,7 +35,7 @@ async function join(ledger: Ledger, id: string, leaves: string | undefined, kill
     await start(ledger, id, { seal });
     model.members = [...model.members, id];
   }
-  const how = { ...patience, ...(seal === 'shamir' && { shares: sharesOf(ledger) }) };
+  const how = seal === 'shamir' ? { shares: sharesOf(ledger) } : {};
   const work = ({ vault, node }: Script): Promise<unknown> =>
     leaves === undefined
       ? model.product.addNode(vault, node(id), how)
