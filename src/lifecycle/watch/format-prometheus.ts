@@ -2,9 +2,8 @@ import type { AuditAlertStatus } from '../../audit/alert.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
-import type { NodeView } from './cluster-view.ts';
 import { severities } from './describe-problem.ts';
-import type { WatchStatus } from './watch-event.ts';
+import type { NodeView, WatchStatus } from './watch-event.ts';
 
 type Labels = Readonly<Record<string, string>>;
 type Sample = readonly [value: number | bigint | boolean | undefined, labels?: Labels];

@@ -47,7 +47,11 @@ const handles: Readonly<Record<string, readonly [name: string, Open]>> = {
     'schedule',
     vault =>
       closed(
-        backupSchedule(vault, { store: new MemoryStore(), everyMs: 3_600_000, signal: AbortSignal.abort() }),
+        backupSchedule(
+          vault,
+          { store: new MemoryStore(), everyMs: 3_600_000 },
+          { signal: AbortSignal.abort() },
+        ),
       ),
   ],
   OpenedSnapshot: ['snapshot', snapshot],

@@ -148,7 +148,6 @@ it.each([
   { sensitivePaths: ['https://vault.example/v1/a'] },
   { denials: 5 },
   { denials: { count: 0 } },
-  { signal: AbortSignal.abort() },
 ])('auditAlerts throws INVALID_INPUT for the options %j', options => {
   expect(() => auditAlerts([], options as never)).toThrow(expect.objectContaining({ code: 'INVALID_INPUT' }));
 });

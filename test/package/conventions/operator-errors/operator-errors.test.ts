@@ -9,7 +9,7 @@ import { procedures } from './procedures.ts';
 const others = {
   'change nothing': `assertCapabilities auditCluster findGoodBackup findLeader findRootTokens listBackups listFolder readFolder
     readKeyAges readSubkeys rehearseShares surveyCluster tokenEntries verifyBackup watchCluster`,
-  'get secrets for a service': `certificate certificateFiles httpsServer LeaseSet loadConfig openSession pgPool SecretCache
+  'get secrets for a service': `certificate certificateFiles httpsServer LeaseSet loadConfig openSession pgPool
     secretCache watchSecret`,
   'send single requests': 'patchMetadata sysKeys VaultClient',
   'are key stores': 'keyStores vaultKeyStore',

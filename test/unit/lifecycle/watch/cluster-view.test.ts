@@ -3,10 +3,9 @@ import {
   type ClusterView,
   compareViews,
   type Findings,
-  type NodeView,
   type WatchLimits,
 } from '../../../../src/lifecycle/watch/cluster-view.ts';
-import type { WatchProblem } from '../../../../src/lifecycle/watch/watch-event.ts';
+import type { NodeView, WatchProblem } from '../../../../src/lifecycle/watch/watch-event.ts';
 import type { AutopilotState } from '../../../../src/raft/routes.ts';
 
 const limits: WatchLimits = { lagEntries: 100, clockSkewSeconds: 5, snapshotAgeMs: 1000 };
