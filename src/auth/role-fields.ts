@@ -3,7 +3,6 @@ import type { AppRole, AppRoleRequest, TokenRole, TokenRoleRequest } from './rou
 
 const cidrNames = ['bound_cidrs', 'bound_cidr', 'bound_cidr_list', 'cidr_list', 'cidrs', 'allowed_cidrs'];
 
-/** The `strictNames` are right in other kinds of role, and for a secret ID. */
 export const appRoleFields: FieldList<AppRoleRequest, AppRole> = {
   fields: {
     role_id: value,
@@ -12,28 +11,25 @@ export const appRoleFields: FieldList<AppRoleRequest, AppRole> = {
       limit: true,
       wrongNames: [...cidrNames, 'secret_id_bound_cidr', 'secret_id_cidrs'],
     },
-    secret_id_num_uses: { limit: true, strictNames: ['secret_id_num_uses', 'num_uses', 'secret_id_uses'] },
+    secret_id_num_uses: { limit: true, wrongNames: ['num_uses', 'secret_id_uses'] },
     secret_id_ttl: {
       limit: true,
       wrongNames: ['secret_ttl', 'secret_id_max_ttl'],
-      strictNames: ['secret_id_ttl'],
     },
     local_secret_ids: value,
-    token_policies: { confusedWith: ['policy', 'token_policy', 'allowed_policies'] },
+    token_policies: { limit: true, wrongNames: ['policy', 'token_policy', 'allowed_policies'] },
     token_ttl: {
       limit: true,
-      wrongNames: ['default_ttl', 'default_lease_ttl', 'lease_ttl'],
-      strictNames: ['token_ttl', 'ttl'],
+      wrongNames: ['default_ttl', 'default_lease_ttl', 'lease_ttl', 'ttl'],
     },
     token_max_ttl: {
       limit: true,
       maximumOf: 'token_ttl',
-      wrongNames: ['max_lease_ttl', 'max_token_ttl'],
-      strictNames: ['token_max_ttl', 'max_ttl'],
+      wrongNames: ['max_lease_ttl', 'max_token_ttl', 'max_ttl'],
     },
     token_explicit_max_ttl: { limit: true, maximumOf: 'token_ttl', wrongNames: ['explicit_max_ttl'] },
     token_period: limit,
-    token_num_uses: { limit: true, strictNames: ['num_uses', 'secret_id_uses'] },
+    token_num_uses: { limit: true, wrongNames: ['num_uses', 'secret_id_uses'] },
     token_no_default_policy: { limit: true, wrongNames: ['no_default_policy'] },
     token_type: value,
     token_bound_cidrs: { limit: true, wrongNames: [...cidrNames, 'token_bound_cidr'] },
@@ -47,8 +43,7 @@ export const tokenRoleFields: FieldList<TokenRoleRequest, TokenRole> = {
   fields: {
     allowed_policies: {
       limit: true,
-      wrongNames: ['allowed_policy'],
-      confusedWith: ['token_policies', 'policies', 'token_policy', 'policy'],
+      wrongNames: ['allowed_policy', 'token_policies', 'policies', 'token_policy', 'policy'],
     },
     disallowed_policies: { limit: true, wrongNames: ['disallowed_policy', 'denied_policies'] },
     allowed_policies_glob: { limit: true, wrongNames: ['allowed_policies_globs', 'allowed_policy_glob'] },

@@ -2,11 +2,13 @@
  * Requests that their caller can do without. The caller names the failures that it expects, with one of the predicates
  * here, and gets `undefined` for those. Any other error is rethrown.
  */
+
 import { isVaultError, type VaultError, type VaultErrorCode } from '../core/errors.ts';
 import { propertiesOf } from '../core/properties-of.ts';
 import { isGatewayFailure, isUnmocked } from './errors/intermediary.ts';
 import { addedCheck } from './request/added-check.ts';
 import type { Call, Reply } from './request/call.ts';
+import type { CallOptions } from './request/route.ts';
 
 /** Returns a `catch` handler that ignores the expected failures, as in `request.catch(undefinedIf(isBlocked))`. */
 export function undefinedIf(isExpected: (error: unknown) => boolean): (error: unknown) => undefined {
@@ -69,6 +71,20 @@ export function readBeforeWrite<const Options extends object, Result>(
 ): Promise<Result | undefined> {
   const call = addedCheck({ ...options, repeat: 'unsent', fromLeader: true });
   return read(call).catch(undefinedIf(isFailureBeforeDeadline));
+}
+
+/**
+ * Returns the `data` that a safety check decides on, from the leader. It is `undefined` if nothing is stored, or if the token,
+ * a gateway or a mock does not allow the read. Any other failure stops the call.
+ */
+export async function readIfAllowed(
+  vault: { send(call: Call): Promise<Reply> },
+  call: Pick<Call, 'route' | 'params'>,
+  { signal, timeoutMs }: CallOptions,
+): Promise<Readonly<Record<string, unknown>> | undefined> {
+  const read = addedCheck({ ...call, signal, timeoutMs, fromLeader: true, repeat: 'safe', needs: ['data'] });
+  const reply = await vault.send(read).catch(undefinedIf(isBlocked));
+  return reply && propertiesOf(propertiesOf(reply.body).data);
 }
 
 const maxWarningLookupMs = 2000;

@@ -420,7 +420,11 @@ describe('rotateSecretId', () => {
     ['prints it', false, id => inspect(id)],
     ['logs and reveals it', true, id => [`stored ${id}`, id.reveal()]],
     ['only keeps the object', true, () => {}],
-    ['logs it and writes it to Vault', true, id => root.write('cubbyhole/rotated', { id, log: `${id}` })],
+    [
+      'logs it and writes it to Vault',
+      true,
+      id => root.write('cubbyhole/rotated', { id, log: `stored ${id}` }),
+    ],
   ])('with a store that %s, oldDestroyed is %s and the new secret ID works', async ([, isStored, use]) => {
     const role = unique('stored');
     await approle.writeRole(role, { role_id: role });

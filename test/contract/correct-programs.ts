@@ -195,6 +195,9 @@ export const programs: Readonly<Record<string, Program>> = {
     const role = `${prefix}-broker`;
     await auth.token.roles.write(role, { allowed_policies: ['default'], token_explicit_max_ttl: '8h' });
     for (const explicit_max_ttl of [1800, 1801, 1802])
-      same((await auth.token.create({ explicit_max_ttl }, { role })).lease_duration, explicit_max_ttl);
+      same(
+        (await auth.token.create({ explicit_max_ttl, renewable: false }, { role })).lease_duration,
+        explicit_max_ttl,
+      );
   },
 };

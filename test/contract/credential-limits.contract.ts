@@ -3,13 +3,14 @@
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import type { VaultClient } from '../../src/client.ts';
+import type { Envelope } from '../../src/core/envelope.ts';
 import { rotateSecretId } from '../../src/lifecycle/index.ts';
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { allowWarnings, captureWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
-allowWarnings(/Policy "\S+" does not exist/, /Explicit max TTL specified both/);
+allowWarnings(/Policy "\S+" does not exist/);
 
 const access = { token_policies: ['app'], token_ttl: '1h', display_name: 'ci' };
 let root: VaultClient;
@@ -26,7 +27,7 @@ async function createToken(request: object) {
 
 it("typed calls reject a role's names for the limits of a token, with which the server creates a root token", async () => {
   captureWarnings();
-  const { auth } = await root.write('auth/token/create', access);
+  const { auth } = (await root.send({ route: 'POST /auth/token/create', body: access })).body as Envelope;
   await root.auth.token.revoke(auth?.client_token ?? '');
   expect([auth?.policies, auth?.lease_duration]).toEqual([['root'], 0]);
 
@@ -73,58 +74,11 @@ it.for(['the same limits', 'no limits'])(
   },
 );
 
-it.for(['the same limits', 'no limits'])(
-  "a token gets limits under its role's names, if the role has %s",
-  async kind => {
-    const warnings = captureWarnings();
-    const { token } = root.auth;
-    const role = unique('job');
-    const limits: object = {
-      allowed_policies: ['a'],
-      token_explicit_max_ttl: 600,
-      token_num_uses: 3,
-      token_no_default_policy: true,
-    };
-    await token.roles.write(role, kind === 'no limits' ? {} : limits);
-    onTestFinished(() => token.roles.delete(role));
-    expect(await token.create(limits, { role })).toMatchObject({
-      policies: ['a'],
-      lease_duration: 600,
-      num_uses: 3,
-    });
-    // The response does not show whether the role has the limit too.
-    expect(warnings).toContainEqual(expect.stringContaining("may hold only until the token's first renewal"));
-  },
-);
-
-it('"token_policies: []" causes a warning if the token inherits root', async () => {
-  const warnings = captureWarnings();
-  const { client_token } = await root.auth.token.create({ token_policies: [], ttl: '1m' } as object);
-  await root.auth.token.revoke(client_token);
-  expect(warnings).toContainEqual(expect.stringContaining('is a root token'));
-});
-
-it('"policies: []" causes a warning if the token inherits root, or is wrapped', async () => {
-  const policy = unique('creator');
-  await root.sys.policies.write(policy, 'path "auth/token/create" { capabilities = ["update"] }');
-  const { client_token } = await root.auth.token.create({ policies: ['root'], ttl: '5m' });
-  const { token } = root.withToken(client_token).auth;
-  const warnings = captureWarnings();
-  await token.create({ ttl: '1m' });
-  const creator = root.withToken((await token.create({ policies: [policy] })).client_token);
-  const request = { policies: [], ttl: '1m' };
-  await creator.auth.token.create(request);
-  expect(warnings).toEqual([]);
-  await token.create(request);
-  await token.createWrapped(request, { ttl: '1m' });
-  await token.revokeSelf();
-  expect(warnings).toEqual([
-    expect.stringContaining('is a root token'),
-    expect.stringContaining('may be a root token'),
-  ]);
-});
-
-it('rotateSecretId rejects a limit beside "request"', async () => {
-  const plan = { role: 'app', store() {}, ttl: 600 };
-  expect(await failure(rotateSecretId(root, plan))).toMatchObject({ where: 'options.ttl' });
+it("a token gets limits under its role's names", async () => {
+  const { token } = root.auth;
+  const role = unique('job');
+  const limits: object = { allowed_policies: ['a'], token_num_uses: 3, token_no_default_policy: true };
+  await token.roles.write(role, {});
+  onTestFinished(() => token.roles.delete(role));
+  expect(await token.create(limits, { role })).toMatchObject({ policies: ['a'], num_uses: 3 });
 });

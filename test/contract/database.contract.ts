@@ -84,13 +84,11 @@ describe('the database engine', () => {
     await db.writeStaticRole('app-second', read);
     expect(await users.canLogIn(await db.staticCredentials('app-first'))).toBe(false);
     await db.writeStaticRole('app-second', { username, rotation_window: '2h' });
-    await db.writeStaticRole('app-second', { username, rotation_schedule: '0 0 * * *' });
-    const { rotation_schedule, rotation_window } = await db.readStaticRole('app-second');
+    const { rotation_window } = await db.readStaticRole('app-second');
     expect(rotation_window).toBeUndefined();
     expect(warnings).toEqual([
       expect.stringContaining('"app-second" has the same database user as "app-first"'),
       expect.stringContaining('"rotation_window" has no effect'),
-      ...(rotation_schedule ? [] : [expect.stringContaining('"rotation_schedule" has no effect on OpenBao')]),
     ]);
     for (const name of ['app-first', 'app-second']) await db.deleteStaticRole(name);
     await subject.root.sys.leases.revoke(lease_id);
@@ -258,11 +256,10 @@ describe('the database engine', () => {
     const write = (settings: object) =>
       db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', ...settings });
 
-    it.runIf(!isVault)('is rejected by OpenBao, and ignored beside a period', async () => {
-      await expect(write(daily)).rejects.toThrow('400 rotation_period is required');
-      await write({ ...daily, rotation_period: '1h' });
-      onTestFinished(() => db.deleteStaticRole('legacy'));
-      expect(await db.readStaticRole('legacy')).not.toHaveProperty('rotation_schedule');
+    it.runIf(!isVault)('is not sent to OpenBao, which would ignore it beside a period', async () => {
+      for (const settings of [daily, { ...daily, rotation_period: '1h' }])
+        await expect(write(settings)).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+      expect(await db.listStaticRoles()).not.toContain('legacy');
     });
 
     it.runIf(isVault).each([

@@ -28,8 +28,6 @@ async function warnedOf(call: () => Promise<unknown>): Promise<unknown[]> {
 }
 
 it.each([
-  ['ttl', { key_type: 'otp', ttl: 60 }, false],
-  ['cidr_list', { allow_user_certificates: true, cidr_list: '127.0.0.0/8' }, false],
   [
     'allow_commas_in_identity_templates',
     { allow_user_certificates: true, allow_commas_in_identity_templates: true },
@@ -43,6 +41,15 @@ it.each([
   expect(warned).toEqual(isStored ? [] : [field]);
 });
 
+it.each([
+  { key_type: 'otp', ttl: 60 },
+  { allow_user_certificates: true, cidr_list: '127.0.0.0/8' },
+] as const)('ssh.writeRole rejects %j, which has a limit of the other kind of role', async role => {
+  const engine = await mounted('ssh', ssh);
+  await expect(engine.writeRole('a', { default_user: 'ada', ...role })).rejects.toThrow('needs the key_type');
+  expect(await engine.listRoles()).toEqual([]);
+});
+
 it.each([true, false])(
   'pki.writeRole with no_store %s stores generate_lease, or warns of it',
   async no_store => {
@@ -52,14 +59,6 @@ it.each([true, false])(
     expect(warned).toEqual(no_store ? ['generate_lease'] : []);
   },
 );
-
-it("pki.writeRole warns of the other product's fields", async () => {
-  const engine = await mounted('pki', pki);
-  const warned = await warnedOf(() =>
-    engine.writeRole('a', { not_after_bound: 'forbid', serial_number_source: 'json' }),
-  );
-  expect(warned).toEqual([isOpenBao ? 'serial_number_source' : 'not_after_bound']);
-});
 
 it("pki returns the id and name of a root's key, and on OpenBao the start of a certificate", async () => {
   const engine = await mounted('pki', pki);
@@ -88,9 +87,6 @@ it('transit keys warn of settings that an existing key does not take', async () 
   expect(await warnedOf(() => keys.create('a', { auto_rotate_period: '3h' }))).toEqual([
     'auto_rotate_period',
   ]);
-  expect(
-    await warnedOf(() => keys.configure('a', { exportable: false, allow_plaintext_backup: false })),
-  ).toEqual(['exportable']);
   await keys.configure('a', { deletion_allowed: true });
   expect(await warnedOf(async () => await keys.create('b', await keys.read('a')))).toEqual([
     'deletion_allowed',

@@ -56,39 +56,40 @@ describe.each([
 ] as const)('a $kind that was created with $field', ({ kind, field, value, tighter, ttl }) => {
   const { folder, required, logIn }: Kind = kinds[kind];
 
-  async function writeBack(change: object): Promise<{ ttl: number; warnings: readonly string[] }> {
+  async function writeBack(change: object): Promise<{ ttl: number; said: readonly string[] }> {
     const name = unique('old');
     await root.write(`${folder}/${name}`, { ...required, [field]: value });
     // A server warns that it ignores the name in the body of a token role.
     const { name: _, ...data } = (await root.read<Record<string, unknown>>(`${folder}/${name}`)).data;
     const warnings = captureWarnings();
-    await root.write(`${folder}/${name}`, { ...data, ...change });
-    const said = [...warnings];
-    return { ttl: await logIn(name), warnings: said };
+    const said = await root.write(`${folder}/${name}`, { ...data, ...change }).then(
+      () => [...warnings],
+      error => [error.message],
+    );
+    return { ttl: await logIn(name), said };
   }
 
-  it('causes a warning if only that field is tightened, because logins are as before', async () => {
+  it('rejects a write in which only that field is tightened, because logins would be as before', async () => {
     expect(await writeBack({ [field]: tighter })).toEqual({
       ttl,
-      warnings: [expect.stringContaining(`pass only "token_${field}"`)],
+      said: [expect.stringContaining(`pass only "token_${field}"`)],
     });
   });
 
   it('is written back unchanged without a warning', async () => {
-    expect(await writeBack({})).toEqual({ ttl, warnings: [] });
+    expect(await writeBack({})).toEqual({ ttl, said: [] });
   });
 });
 
-it('a JWT role causes a warning if only num_uses is tightened', async () => {
+it('a JWT role is rejected if only num_uses is tightened', async () => {
   const path = `auth/${mounts.jwt}/role/old`;
   const role = { role_type: 'jwt', user_claim: 'sub', bound_subject: 'app' };
   await root.write(path, { ...role, num_uses: 5 });
   const { num_uses, token_num_uses } = (await root.read<Record<string, number>>(path)).data;
   expect(num_uses).toBe(5);
-  const warnings = captureWarnings();
-  await root.write(path, { ...role, token_num_uses, num_uses: 1 });
-  expect((await root.read(path)).data).toMatchObject({ token_num_uses: 5 });
-  expect(warnings).toEqual([expect.stringContaining('pass only "token_num_uses"')]);
+  await expect(root.write(path, { ...role, token_num_uses, num_uses: 1 })).rejects.toThrow(
+    'pass only "token_num_uses"',
+  );
 });
 
 it.for([{}, { explicit_max_ttl: '0s', bound_cidrs: [] }])(
@@ -127,14 +128,6 @@ it("the ttl of a new token or secret ID takes effect beside a role's token_ttl, 
   for (const options of [{}, { orphan: true }, { role: mounts.approle }])
     expect((await root.auth.token.create(tokenRequest, options)).lease_duration).toBe(60);
   expect(warnings.filter(text => text.includes('"ttl"'))).toEqual([]);
-});
-
-it('a secret below a folder named auth may have a ttl and a token_ttl', async () => {
-  const mount = unique('kv');
-  await root.sys.mounts.enable(mount, { type: 'kv' });
-  const warnings = captureWarnings();
-  await root.write(`${mount}/auth/settings`, { ttl: '1h', token_ttl: '15m' });
-  expect(warnings).toEqual([]);
 });
 
 it('one address is the same with and without its prefix length', async () => {

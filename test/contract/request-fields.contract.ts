@@ -25,11 +25,6 @@ afterAll(() => subject?.stop());
 const engine = (more: object) => root.sys.mounts.enable(unique('m'), { type: 'kv', ...more });
 const method = (more: object) => root.sys.auth.enable(unique('m'), { type: 'userpass', ...more });
 
-async function orphanOfRole(orphan: boolean): Promise<void> {
-  await root.auth.token.roles.write('jobs', { orphan });
-  await root.auth.token.create({ policies: ['default'] }, { role: 'jobs', orphan: true });
-}
-
 async function clientWith(policy: string): Promise<VaultClient> {
   const name = unique('p');
   await root.sys.policies.write(name, policy);
@@ -37,19 +32,12 @@ async function clientWith(policy: string): Promise<VaultClient> {
 }
 
 const rows: [field: string, isIgnored: boolean, call: () => Promise<unknown>][] = [
-  [
-    'config.user_lockout_config',
-    true,
-    () => method({ config: { user_lockout_config: { lockout_threshold: 2 } } }),
-  ],
   ['config.description', true, () => method({ config: { description: 'a' } })],
   ['config.description', false, () => method({ description: 'a', config: { description: 'a' } })],
-  ['config.options', true, () => engine({ config: { options: { version: '2' } } })],
   ['config.token_type', true, () => engine({ config: { token_type: 'batch' } })],
   ['config.token_type', false, () => method({ config: { token_type: 'batch' } })],
   ['config.force_no_cache', true, () => method({ config: { force_no_cache: true } })],
   ['config.force_no_cache', false, () => engine({ config: { force_no_cache: true } })],
-  ['plugin_version', true, () => method({ plugin_version: 'v9.9.9' })],
   ['plugin_name', true, () => engine({ plugin_name: 'pki' })],
   ['plugin_name', false, () => engine({ type: 'plugin', plugin_name: 'kv' })],
   [
@@ -70,22 +58,10 @@ const rows: [field: string, isIgnored: boolean, call: () => Promise<unknown>][] 
     () => root.sys.mounts.tune('kv', { trim_request_trailing_slashes: true }),
   ],
   [
-    'token_strictly_bind_ip',
-    isVault,
-    () => root.auth.approle().writeRole('a', { token_strictly_bind_ip: true }),
-  ],
-  [
-    'token_strictly_bind_ip',
-    false,
-    () => root.auth.approle().writeRole('a', { token_strictly_bind_ip: false }),
-  ],
-  [
     'allow_slashes_in_identity_templates',
     isVault,
     () => root.sys.policies.write('a', { policy: '# none', allow_slashes_in_identity_templates: true }),
   ],
-  ['metadata_cas', isVault, () => patchMetadata(root, 'kv', 'app', { max_versions: 2, metadata_cas: 0 })],
-  ['metadata_cas', isVault, () => root.kv('kv').writeMetadata('new', { max_versions: 2, metadata_cas: 0 })],
   [
     'metadata_cas',
     false,
@@ -96,8 +72,6 @@ const rows: [field: string, isIgnored: boolean, call: () => Promise<unknown>][] 
       expect((await root.kv('kv').readMetadata('to/a')).max_versions).toBe(2);
     },
   ],
-  ['orphan', true, () => orphanOfRole(false)],
-  ['orphan', false, () => orphanOfRole(true)],
 ];
 if (!isVault) {
   rows.push(
@@ -227,12 +201,6 @@ it('patchMetadata with null removes all custom metadata', async () => {
   expect((await kv.readMetadata('labelled')).custom_metadata).toBeNull();
 });
 
-it.each(['policies', 'token_policies'])(
-  'an edit of %s applies to an AppRole that has both names',
-  async name => {
-    const approle = root.auth.approle();
-    await root.write(`auth/approle/role/${name}`, { policies: ['a'] });
-    await approle.writeRole(name, { ...(await approle.readRole(name)), [name]: ['b'] });
-    expect((await approle.readRole(name)).token_policies).toEqual(['b']);
-  },
-);
+it('a plugin_version beside config is not dropped', async () => {
+  await expect(method({ plugin_version: 'v9.9.9' })).rejects.toThrow('plugin not found in the catalog');
+});

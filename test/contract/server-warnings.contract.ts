@@ -48,23 +48,6 @@ it('writeRole warns that a token_max_ttl above the maximum of the mount is trunc
   expect(warnings).toEqual([expect.stringMatching(/^approle\.writeRole: .*token_max_ttl/)]);
 });
 
-it('a copy of a role warns if its edited "policies" lose against "token_policies", and an edit of either does not', async () => {
-  const { root, mount, approle } = await withAppRole();
-  await root.write(`auth/${mount}/role/deploy`, { policies: 'admin' });
-  const warnings = captureWarnings();
-  const written = async (name: string, edit: object) => {
-    await approle.writeRole(name, { ...(await approle.readRole('deploy')), ...edit });
-    return (await approle.readRole(name)).token_policies;
-  };
-  expect(await written('same', {})).toEqual(['admin']);
-  expect(await written('deploy', { policies: ['one'] })).toEqual(['one']);
-  expect(await written('deploy', { token_policies: ['two'] })).toEqual(['two']);
-  expect(warnings).toEqual([]);
-
-  expect(await written('copy', { policies: ['three'] })).toEqual(['two']);
-  expect(warnings).toEqual([expect.stringContaining('"policies" has no effect')]);
-});
-
 it('autopilot.configure warns of each setting that servers take for "not set", but not of a read that is written back', async () => {
   const autopilot = await ownAutopilot();
   const before = await autopilot.configuration();
@@ -110,11 +93,10 @@ it('a broker whose tokens each have their own TTL is warned once, and still hear
   );
 });
 
-it('a token role warns of "token_policies", which does not limit its tokens', async () => {
-  const { token } = (await sharedNode()).root.auth;
-  const role = unique('role');
-  const warnings = captureWarnings();
-  await token.roles.write(role, { token_policies: ['default'], token_explicit_max_ttl: '1h' } as object);
-  expect(warnings).toEqual([expect.stringMatching(/"token_policies".*"allowed_policies"/)]);
-  expect((await token.create({ ttl: '1m' }, { role })).policies).toEqual(['root']);
+it('a token role rejects "token_policies", which would not limit its tokens', async () => {
+  const [{ roles }, role] = [(await sharedNode()).root.auth.token, unique('role')];
+  await expect(roles.write(role, { token_policies: ['default'] } as object)).rejects.toThrow(
+    '"allowed_policies"',
+  );
+  expect(await roles.list()).not.toContain(role);
 });

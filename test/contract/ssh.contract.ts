@@ -4,11 +4,9 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { isVaultError } from '../../src/core/errors.ts';
 import { type SshCaRequest, ssh } from '../../src/engines/ssh/index.ts';
 import { needsProgram } from '../support/needs-program.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
 import { workshop } from '../unit/node/certificates/tools.ts';
 import { failure, responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
-import { target } from './target.ts';
 
 // RSA keys and other programs take seconds on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
@@ -22,7 +20,15 @@ async function setUp(authority: SshCaRequest, keyType: string) {
   const engine = ssh(root, mount);
   const { run, read } = workshop();
   run(`ssh-keygen -t ${keyType} -N "" -f id`);
-  return { engine, run, read, ca: await engine.generateCa(authority), public_key: read('id.pub') };
+  return {
+    root,
+    mount,
+    engine,
+    run,
+    read,
+    ca: await engine.generateCa(authority),
+    public_key: read('id.pub'),
+  };
 }
 
 it.each([
@@ -109,28 +115,47 @@ it('an SSH role keeps its networks and port only if it is for one-time passwords
 const anyUser = { allowed_users: '*', default_user: 'deploy' };
 
 it.for([
-  { role: anyUser, principals: [], openbao: '(none)', vault: 'deploy' },
-  { role: anyUser, principals: ' , ', openbao: '(none)', vault: 'deploy' },
-  { role: anyUser, principals: ['ada'], openbao: 'ada', vault: 'ada' },
-  { role: anyUser, principals: undefined, openbao: 'deploy', vault: 'deploy' },
-  { role: { allowed_users: '*' }, principals: [], openbao: '(none)', vault: 'rejected' },
-  { role: { allowed_users: '*' }, principals: undefined, openbao: '(none)', vault: 'rejected' },
-  { role: { allowed_domains: '*' }, principals: [], openbao: '(none)', vault: 'rejected' },
-  { role: { allowed_users: 'deploy' }, principals: [], openbao: 'rejected', vault: 'rejected' },
-  { role: { ...anyUser, allowed_users: 'deploy' }, principals: [], openbao: 'rejected', vault: 'deploy' },
+  { role: anyUser, principals: [], outcome: 'INVALID_INPUT' },
+  { role: anyUser, principals: ' , ', outcome: 'INVALID_INPUT' },
+  { role: anyUser, principals: ['ada'], outcome: 'ada' },
+  { role: anyUser, principals: undefined, outcome: 'deploy' },
+  { role: { allowed_users: '*' }, principals: undefined, outcome: 'INVALID_REQUEST' },
+  { role: { allowed_domains: '*' }, principals: undefined, outcome: 'INVALID_REQUEST' },
+  { role: { allowed_users: 'deploy' }, principals: undefined, outcome: 'INVALID_REQUEST' },
+  { role: { allowed_users: '*', allow_empty_principals: true }, principals: undefined, outcome: '(none)' },
 ])(
-  'ssh.sign for $principals with the role $role gives $openbao on OpenBao and $vault on Vault, and warns only of an empty list',
-  async ({ role, principals, openbao, vault }) => {
-    const { engine, run, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+  'signing for $principals with the role $role gives $outcome, also on a raw path',
+  async ({ role, principals: valid_principals, outcome }) => {
+    const { root, mount, engine, run, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
     await engine.writeRole('any', { allow_user_certificates: true, allow_host_certificates: true, ...role });
-    const warnings = captureWarnings();
-    const cert_type = 'allowed_domains' in role ? 'host' : 'user';
-    const outcome = await engine.sign('any', { public_key, cert_type, valid_principals: principals }).then(
-      ({ signed_key }) => /Principals:\s+(\S+)/.exec(run('ssh-keygen -L -f cert', { cert: signed_key }))?.[1],
-      (error: unknown) => (isVaultError(error, 'INVALID_REQUEST') ? 'rejected' : error),
-    );
-    expect(outcome).toBe(target().line.startsWith('openbao') ? openbao : vault);
-    const isEmpty = principals !== undefined && openbao !== 'ada';
-    expect(warnings).toEqual(isEmpty ? [expect.stringContaining('"valid_principals" is empty')] : []);
+    const request = { public_key, cert_type: 'allowed_domains' in role ? 'host' : 'user' } as const;
+    const raw = { ...request, valid_principals: valid_principals?.toString() };
+    for (const sign of [
+      () => engine.sign('any', { ...request, valid_principals }),
+      async () => (await root.write<{ signed_key: string }>(`${mount}/sign/any`, raw)).data,
+    ]) {
+      const seen = await sign().then(
+        signed =>
+          /Principals:\s+(\S+)/.exec(run('ssh-keygen -L -f cert', { cert: `${signed?.signed_key}` }))?.[1],
+        (error: unknown) => (isVaultError(error) ? error.code : error),
+      );
+      expect(seen).toBe(outcome);
+    }
   },
 );
+
+it('ssh.writeRole rejects a write that would remove the lifetime and the forced command', async () => {
+  const { engine, run, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+  const users = { allow_user_certificates: true, allowed_users: 'ada' };
+  const limited = { ...users, max_ttl: '1h', default_critical_options: { 'force-command': 'uptime' } };
+  await engine.writeRole('ops', limited);
+  await engine.writeRole('ops', limited);
+  const { message } = await failure(engine.writeRole('ops', { ...users, allowed_users: 'ada,bob' }));
+  expect(message).toContain('omits max_ttl, default_critical_options,');
+
+  await engine.writeRole('ops', { ...(await engine.readRole('ops')), allowed_users: 'ada,bob' });
+  const request = { public_key, valid_principals: 'bob' };
+  const { signed_key } = await engine.sign('ops', request);
+  expect(run('ssh-keygen -L -f cert', { cert: signed_key })).toContain('force-command uptime');
+  await responseError('INVALID_REQUEST', engine.sign('ops', { ...request, ttl: '2h' }));
+});

@@ -1,8 +1,8 @@
 import { type Field, type FieldList, value } from '../../http/request/field-list.ts';
 import type { Entity, EntityRequest, Group, GroupRequest } from './identity-types.ts';
 
-const policies: Field = { confusedWith: ['token_policies', 'policy'] };
-const metadata: Field = { confusedWith: ['custom_metadata'] };
+const policies: Field = { wrongNames: ['token_policies', 'policy'] };
+const metadata: Field = { wrongNames: ['custom_metadata'] };
 
 const ofRecords = {
   id: null,
@@ -14,7 +14,7 @@ const ofRecords = {
 } as const;
 
 export const entityFields: FieldList<EntityRequest, Entity> = {
-  fields: { policies, metadata, disabled: { confusedWith: ['enabled'] } },
+  fields: { policies, metadata, disabled: { wrongNames: ['enabled'] } },
   others: {
     ...ofRecords,
     aliases: null,

@@ -1,5 +1,7 @@
 import { type LimitList, limit } from '../../http/request/field-list.ts';
-import type { PkiRoleInput } from './pki-types.ts';
+import { isRequested } from '../../http/response/unsupported-fields.ts';
+import { backdatesLess, type StoredLimits } from '../lost-limits.ts';
+import type { PkiRole, PkiRoleInput } from './pki-types.ts';
 
 export const roleLimits: LimitList<PkiRoleInput> = {
   fields: {
@@ -18,4 +20,33 @@ export const roleLimits: LimitList<PkiRoleInput> = {
     allowed_serial_numbers: limit,
     allowed_user_ids: limit,
   },
+};
+
+const isOff = (value: boolean): boolean => !value;
+const lacksAny =
+  (defaults: readonly string[]) =>
+  (values: readonly string[]): boolean =>
+    defaults.some(name => !values.some(value => value.toLowerCase() === name.toLowerCase()));
+
+export const storedLimits: StoredLimits<PkiRole> = {
+  ttl: isRequested,
+  max_ttl: isRequested,
+  not_after: isRequested,
+  not_before: isRequested,
+  not_before_duration: backdatesLess,
+  not_before_bound: bound => !['', 'permit'].includes(bound),
+  not_after_bound: bound => !['', 'permit'].includes(bound),
+  issuer_ref: issuer => !['', 'default'].includes(issuer),
+  allow_wildcard_certificates: isOff,
+  allow_localhost: isOff,
+  allow_ip_sans: isOff,
+  allowed_ip_sans_cidr: isRequested,
+  server_flag: isOff,
+  client_flag: isOff,
+  use_csr_common_name: isOff,
+  use_csr_sans: isOff,
+  serial_number_source: source => source === 'json',
+  key_bits: (bits, { key_type }) => bits > (key_type === 'ec' ? 256 : 2048),
+  key_usage: lacksAny(['DigitalSignature', 'KeyAgreement', 'KeyEncipherment']),
+  cn_validations: kinds => kinds.length === 1 && kinds[0] !== 'disabled',
 };

@@ -1,4 +1,6 @@
 import { type FieldList, limit, value } from '../../http/request/field-list.ts';
+import { isRequested } from '../../http/response/unsupported-fields.ts';
+import { backdatesLess, type StoredLimits } from '../lost-limits.ts';
 import type { SshRole, SshRoleInput } from './ssh-types.ts';
 
 export const roleFields: FieldList<SshRoleInput, SshRole> = {
@@ -35,4 +37,17 @@ export const roleFields: FieldList<SshRoleInput, SshRole> = {
     port: value,
   },
   others: {},
+};
+
+export const storedLimits: StoredLimits<SshRole> = {
+  ttl: isRequested,
+  max_ttl: isRequested,
+  not_before_duration: backdatesLess,
+  issuer_ref: issuer => !['', 'default'].includes(issuer),
+  default_critical_options: isRequested,
+  allowed_critical_options: isRequested,
+  allowed_user_key_lengths: isRequested,
+  exclude_cidr_list: isRequested,
+  // Without a list, a role of one-time passwords allows every user, and one of certificates none.
+  allowed_users: (users, { key_type }) => key_type === 'otp' && !['', '*'].includes(users),
 };

@@ -14,6 +14,8 @@ import {
 
 /** What a single call and a batch need to know about an endpoint. */
 export interface Operation<Value> {
+  /** Whether its result is meant for one `context` only. Values that were made without one must stay usable. */
+  readonly bindsContext?: true;
   readonly methodName: string;
   readonly options: OptionTable<CallOptions>;
   readonly route: string;
@@ -56,6 +58,7 @@ const isTrue = (result: unknown): boolean => result === true;
 
 export const encrypt: Operation<string> = {
   methodName: 'transit.encrypt',
+  bindsContext: true,
   options: encryptOptions,
   route: 'POST /{+transit}/encrypt/{name}',
   required: ['plaintext'],
@@ -89,6 +92,7 @@ export const rewrap: Operation<string> = {
 
 export const sign: Operation<string> = {
   methodName: 'transit.sign',
+  bindsContext: true,
   options: signOptions,
   route: 'POST /{+transit}/sign/{name}',
   required: ['input'],

@@ -29,26 +29,18 @@ export function checkRequest(
   }
   // These fields are not the ones that are sent.
   if (typeof fields.toJSON === 'function') return;
-  const isUnknown = (key: string): boolean =>
-    list.others ? !Object.hasOwn(list.fields, key) && !Object.hasOwn(list.others, key) : hasCapital(key);
-  const unknown = Object.entries(fields).filter(([key, value]) => value !== undefined && isUnknown(key));
-  for (const entry of unknown) {
+  const unlisted = Object.entries(fields).filter(
+    ([key, value]) =>
+      value !== undefined && !Object.hasOwn(list.fields, key) && !Object.hasOwn(list.others ?? {}, key),
+  );
+  for (const entry of unlisted) {
     const lost = lostLimit(list, fields, entry);
     if (lost !== undefined)
       throw new InvalidInputError(`request.${entry[0]}`, `has no effect here; use the field "${lost}"`);
   }
-  for (const [key] of unknown) {
-    if (!isReported(methodName, key))
+  for (const [key] of unlisted) {
+    if ((list.others || hasCapital(key)) && !isReported(methodName, key))
       warnOnce(warningKey(methodName, key), `${methodName}: ${problemWith(list, key)}`, 'INPUT', 'options');
-  }
-}
-
-/** Rejects a limit of the list that is among the options of the call instead of in the request. */
-export function checkMisplacedLimits(list: AnyList, request: unknown, options: object): void {
-  for (const entry of Object.entries(options)) {
-    const lost = lostLimit(list, propertiesOf(request), entry, true);
-    if (lost !== undefined)
-      throw new InvalidInputError(`options.${entry[0]}`, `has no effect here; pass "${lost}" in the request`);
   }
 }
 

@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../../core/errors.ts';
 import { Secret } from '../../core/secret.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
-import { warnIfPlaceholder } from './placeholder-warning.ts';
+import { warnIfPlaceholder } from './placeholder.ts';
 
 type HeaderValues = Readonly<Record<string, string>>;
 

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { InvalidInputError } from '../../core/errors.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
 import { parseAddress } from '../../http/request/build-url.ts';
-import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
+import { warnIfPlaceholder } from '../../http/request/placeholder.ts';
 import { encodingAdvice, type Userinfo, userinfoOf } from '../transport/userinfo.ts';
 import { type Environment, readSetting } from './environment.ts';
 

@@ -1,5 +1,5 @@
 import { reveal } from '../../core/secret.ts';
-import { warnIfPlaceholder } from '../../http/request/placeholder-warning.ts';
+import { warnIfPlaceholder } from '../../http/request/placeholder.ts';
 import type { AwsCredentials } from './aws-options.ts';
 
 export interface AwsRequest {

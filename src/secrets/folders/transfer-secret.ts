@@ -38,8 +38,9 @@ export async function transferSecret(
   let found = await readLive(to.kv, target, call);
   if (!isSame(found?.data, secret.data)) {
     if (found !== undefined && !overwrite) return 'conflict';
-    if (to.kv instanceof Kv2) await writeCopy({ kv: to.kv, path: target, before }, original, call);
-    else await to.kv.write(target, secret.data, call);
+    const copying = { ...call, isCopy: true };
+    if (to.kv instanceof Kv2) await writeCopy({ kv: to.kv, path: target, before }, original, copying);
+    else await to.kv.write(target, secret.data, copying);
     found = await readLive(to.kv, target, call);
   }
   if (found === undefined || !isSame(found.data, secret.data)) return 'conflict';

@@ -14,6 +14,11 @@ const folderSteps = {
   changelog: 'tests whether `copyFolder` or `moveFolder` has returned `nextSteps`',
 };
 
+const olderNames = {
+  reason: 'Servers ignore an older name beside the newer one, so an edit of it was lost.',
+  changelog: 'Use the name with `token_`',
+};
+
 const clusterEvents = {
   reason: 'Format 1 is the only format of `watchCluster`.',
   changelog: 'calls `watchCluster` without `format`, or with `onView`',
@@ -68,13 +73,20 @@ export const corrections: readonly {
   })),
 ];
 
-/** Fields that a method's result has gained since it was recorded for `behaviour/`. */
-export const addedFields: readonly {
+/** Fields that a method's result has gained or lost since it was recorded for `behaviour/`. */
+export const changedFields: readonly {
   readonly method: string;
   readonly fields: object;
   readonly reason: string;
   readonly changelog: string;
-}[] = [{ method: 'copyFolder', fields: { nextSteps: [] }, ...folderSteps }];
+}[] = [
+  { method: 'copyFolder', fields: { nextSteps: [] }, ...folderSteps },
+  {
+    method: 'vault.auth.token.roles.read',
+    fields: { period: undefined, explicit_max_ttl: undefined },
+    ...olderNames,
+  },
+];
 
 /**
  * Lines that need an upgrade step, or that no other build can be held to. They are replaced, so that the rest of their

@@ -9,7 +9,7 @@ import { heavy } from '../../support/heavy-tag.ts';
 import { notRun } from '../../support/needs-program.ts';
 import { lastRelease, root, writeFiles } from '../releases.ts';
 import { contractTestsOf } from './collect.ts';
-import { addedFields, corrections, indirectWording, replacements } from './corrections.ts';
+import { changedFields, corrections, indirectWording, replacements } from './corrections.ts';
 import type { Results } from './results-reporter.ts';
 import { wordingFields } from './wording.ts';
 
@@ -58,7 +58,7 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
 
 test(`the changelog tells users of each correction since ${lastRelease}`, () => {
   const [newer = ''] = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(`\n## ${lastRelease} `);
-  const unlisted = [...corrections, ...addedFields, ...replacements].filter(
+  const unlisted = [...corrections, ...changedFields, ...replacements].filter(
     ({ changelog }) => changelog !== false && !newer.replaceAll(/\s+/g, ' ').includes(changelog),
   );
   expect(unlisted).toEqual([]);

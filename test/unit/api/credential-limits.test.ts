@@ -50,7 +50,8 @@ test.for(Object.entries(calls))(
       message: 'request.ttlSeconds: has no effect here; use the field "ttl"',
     });
     expect(await failure(call({}, wrong))).toMatchObject({
-      message: 'options.ttlSeconds: has no effect here; pass "ttl" in the request',
+      code: 'INVALID_INPUT',
+      where: 'ttlSeconds',
     });
     for (const request of [{}, { ...wrong, ttl: 60 }])
       expect(await failure(call(request, {}))).toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -104,17 +105,6 @@ test.for<[keyof typeof calls, object, object]>([
 test('api sends max_ttl to a PKI role that is called "issue"', async () => {
   const write = api(vault, 'pki').write('roles/{name}', { name: 'issue', max_ttl: '1h' });
   expect(await failure(write)).toMatchObject({ code: 'PERMISSION_DENIED' });
-});
-
-test.for<[object, object]>([
-  [{ period: '24h' }, { ttl: '5m' }],
-  [{}, { policies: [] }],
-  [{}, { renewable: false }],
-  [{}, { bound_cidrs: ['10.0.0.0/8'] }],
-])('token.create rejects %j with the options %j', async ([request, options]) => {
-  expect(await failure(token.create(request, options))).toMatchObject({
-    where: `options.${Object.keys(options)}`,
-  });
 });
 
 test("a role's translated limit does not hide a stricter one that is misnamed", async () => {

@@ -119,7 +119,6 @@ it.for<[Name, object, object]>([
   ['database.writeConnection', { allowedRoles: ['a'] }, { authSource: 'admin' }],
   ['quotas.configure', { rateLimitExemptPaths: [] }, { rate_limit_exempt_paths: [] }],
   ['namespaces.create', { customMetadata: {} }, { custom_metadata: { costCenter: 'a' } }],
-  ['transit.encryptMany', { associatedData: 'a' }, { associated_data: 'a', rowId: 1, keyVersion: 1 }],
 ])('%s warns once of %j, and not of %j', async ([name, dropped, harmless]) => {
   const warnings = captureWarnings();
   const { vault } = accepting();

@@ -105,6 +105,12 @@ it.each<[Kind, object, string]>([
   ['token', { numUses: 1 }, 'token_num_uses'],
   ['database', { defaultTtl: '1h' }, 'default_ttl'],
   ['database', { maxLeaseTtl: '1h' }, 'max_ttl'],
+  ['approle', { ttl: '1h', token_ttl: 0 }, 'token_ttl'],
+  ['token', { token_policies: ['a'] }, 'allowed_policies'],
+  ['token', { policies: ['a'] }, 'allowed_policies'],
+  ['token', { tokenPolicies: ['a'] }, 'allowed_policies'],
+  ['approle', { bound_cidrs: cidrs }, 'secret_id_bound_cidrs'],
+  ['database', { ttl: '1h' }, 'default_ttl'],
   ['static', { rotationPeriod: '1h' }, 'rotation_period'],
   ['pki', { maxTtl: '1h', ttl: '1h' }, 'max_ttl'],
   ['pki', { allowedDomains: ['a.example'] }, 'allowed_domains'],
@@ -133,7 +139,6 @@ it.each<[Kind, object, string | undefined]>([
   ['approle', { ttl: '1h', secret_id_ttl: '1h' }, 'token_ttl'],
   ['approle', { ttl: 60, secret_id_ttl: '60m' }, 'token_ttl'],
   ['approle', { _version: 1 }, undefined],
-  ['approle', { ttl: '1h', token_ttl: 0 }, 'token_ttl'],
   ['approle', { num_uses: 1, token_num_uses: 5 }, 'secret_id_num_uses'],
   ['approle', { tokenPeriod: '1h', period: '1h' }, 'token_period'],
   ['approle', { boundCidrs: cidrs, token_bound_cidrs: [...cidrs, '::1/128'] }, 'secret_id_bound_cidrs'],
@@ -152,11 +157,6 @@ it.each<[Kind, object, string | undefined]>([
   ['pki', { gracePeriod: '1h' }, undefined],
   ['entity', { pgpKey: 'key' }, undefined],
   // A newer server may know a name in snake_case.
-  ['token', { token_policies: ['a'] }, 'allowed_policies'],
-  ['token', { policies: ['a'] }, 'allowed_policies'],
-  ['token', { tokenPolicies: ['a'] }, 'allowed_policies'],
-  ['approle', { bound_cidrs: cidrs }, 'secret_id_bound_cidrs'],
-  ['database', { ttl: '1h' }, 'default_ttl'],
   ['entity', { enabled: false }, 'disabled'],
   ['group', { member_emails: ['a'] }, undefined],
   ['static', { newer_field: 1 }, undefined],
@@ -165,7 +165,7 @@ it.each<[Kind, object, string | undefined]>([
   const { sent, written } = write(kind, request);
   await written;
   await write(kind, request).written;
-  expect(JSON.parse(String(sent[0]?.body))).toMatchObject(request);
+  expect(JSON.parse(String(sent.find(({ body }) => body)?.body))).toMatchObject(request);
   const quoted = warnings.map(text => [...text.matchAll(/"(\w+)"/g)].map(([, name]) => name));
   expect(quoted).toEqual([[Object.keys(request)[0], ...(field ? [field] : [])]]);
 });

@@ -45,8 +45,8 @@ it.each<[string, string, Guess]>([
   ['request.expiresIn', '"ttl"', vault => vault.auth.token.create({ expiresIn: '1m' })],
   ['request.max_ttl', '"token_max_ttl"', vault => vault.auth.approle().writeRole('ci', { max_ttl: '1h' })],
   [
-    'options.secret_id_ttl',
-    'in the request',
+    'secret_id_ttl',
+    'not an option',
     vault => vault.auth.approle().writeRole('ci', {}, { secret_id_ttl: 60 }),
   ],
   ['options', 'is a string', vault => vault.auth.token.revokeSelf(other)],
@@ -86,6 +86,32 @@ it.each<[string, string, Guess]>([
   ['options', 'increment', vault => vault.auth.token.renewSelf('1h')],
   ['options', 'increment', vault => vault.sys.leases.renew('lease', 3600)],
   ['ttl', 'not an option', vault => vault.auth.approle().writeRole('ci', {}, { ttl: '5m' })],
+  [
+    'request.tokenPolicies',
+    '"token_policies"',
+    vault => vault.auth.approle().writeRole('ci', { tokenPolicies: ['a'] }),
+  ],
+  [
+    'request.maxLeaseTtl',
+    '"max_lease_ttl"',
+    vault => vault.sys.mounts.enable('kv', { type: 'kv', config: { maxLeaseTtl: '1h' } }),
+  ],
+  ['request.version', '"options"', vault => vault.sys.mounts.enable('kv', { type: 'kv', version: 2 })],
+  [
+    'request.max_lease_ttl',
+    '"config"',
+    vault => vault.sys.mounts.enable('kv', { type: 'kv', max_lease_ttl: '1h' }),
+  ],
+  [
+    'request.config',
+    'one level up',
+    vault => vault.sys.mounts.tune('kv', { config: { max_lease_ttl: '1h' } }),
+  ],
+  [
+    'request.token_policy',
+    '"token_policies"',
+    vault => vault.auth.approle().writeRole('ci', { token_policy: 'a' }),
+  ],
   ['fields', 'must be an object', vault => vault.read('secret/data/app', 7)],
 ])('rejects %s before any request, and advises %s (case %#)', async (where, advice, guess) => {
   const { vault, sent } = open();
@@ -95,17 +121,9 @@ it.each<[string, string, Guess]>([
 });
 
 it.each<[string, Guess]>([
-  ['"token_policies"', vault => vault.auth.approle().writeRole('ci', { tokenPolicies: ['a'] })],
   ['"token_ttl"', vault => vault.auth.approle().writeRole('ci', { token_ttl: 60, tokenTtl: 60 })],
-  ['"maxLeaseTtl"', vault => vault.sys.mounts.enable('kv', { type: 'kv', config: { maxLeaseTtl: '1h' } })],
-  ['"options"', vault => vault.sys.mounts.enable('kv', { type: 'kv', version: 2 })],
-  ['"config"', vault => vault.sys.mounts.enable('kv', { type: 'kv', max_lease_ttl: '1h' })],
-  ['one level up', vault => vault.sys.mounts.tune('kv', { config: { max_lease_ttl: '1h' } })],
   ['revokeAccessor', vault => vault.auth.token.revoke('0123456789abcdefghijklmn')],
-  ['"token_policies"', vault => vault.auth.approle().writeRole('ci', { token_policy: 'a' })],
   ['withNamespace', vault => vault.delete('plugin/app', { namespace: 'team' })],
-  ['"token_policies"', vault => vault.write('auth/jwt/role/ci', { policies: 'a', token_policies: ['b'] })],
-  ['"token_period"', vault => vault.auth.token.roles.write('ci', { period: 60, token_period: '1h' })],
 ])('sends the request, and advises %s in one warning (case %#)', async (advice, guess) => {
   const { vault, sent } = open();
   const warnings = captureWarnings();

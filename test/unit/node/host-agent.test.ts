@@ -68,11 +68,11 @@ describe('under a host that replaces the agent', () => {
     expect(clients).toHaveLength(3);
   });
 
-  test('and disables verification, a client obeys that unless it has insecureSkipVerify: false', async () => {
+  test('and disables verification, a client verifies unless it has insecureSkipVerify', async () => {
     replaceAgent(https, new https.Agent({ rejectUnauthorized: false }));
     const { clients, read } = await serve();
-    await read();
-    await expect(read({ insecureSkipVerify: false })).rejects.toThrow('not trusted');
+    await expect(read()).rejects.toThrow('not trusted');
+    await read({ insecureSkipVerify: true });
     expect(clients).toHaveLength(1);
   });
 

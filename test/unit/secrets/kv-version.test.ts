@@ -130,8 +130,9 @@ describe.each<[string, (vault: VaultClient, fields: object) => Promise<void>]>([
   });
 
   it('is not retried with metadata_cas, which would conflict with its own change', async () => {
-    const { vault, paths } = scripted([v2], [networkError('ECONNRESET'), done], 2);
+    const health = { body: { initialized: true, version: '2.7.2' } };
+    const { vault, paths } = scripted([v2], [health, networkError('ECONNRESET'), done], 2);
     const { code } = await failure(change(vault, { metadata_cas: 1 }));
-    expect([code, paths().length]).toEqual(['NETWORK', 1]);
+    expect([code, paths().filter(path => path.includes('metadata')).length]).toEqual(['NETWORK', 1]);
   });
 });

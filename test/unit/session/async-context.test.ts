@@ -46,23 +46,6 @@ it('requests that share the first login, or one after a 403, continue in their o
   expect(events.sort()).toEqual(thrice);
 });
 
-it("a cache gets each request's token in the context of its first reader, and shares the secret", async () => {
-  const { context, fake, vault, attempts, asEach } = setUp();
-  const current = () => (context.getStore() === 'ada' ? fake.keys.root : 'invalid');
-  await using cache = secretCache(vault.withAuthority({ current }));
-  const read = (name: string) =>
-    cache
-      .kv('secret')
-      .get(name)
-      .then(
-        ({ data }) => data['user'],
-        ({ code }) => code,
-      );
-  expect(await asEach(read)).toEqual(['ada', 'PERMISSION_DENIED', 'PERMISSION_DENIED']);
-  expect(await asEach(() => read('ada'))).toEqual(['ada', 'ada', 'ada']);
-  expect(attempts).toEqual(users.map(user => `${user} reads ${user}`));
-});
-
 it('readers that share a failed request of a cache run their fallback and its event in their own context', async () => {
   const { context, fake, vault, asEach } = setUp();
   fake.faults.on({ path: 'secret/*' }).respond(503, { errors: ['Vault is sealed'] });

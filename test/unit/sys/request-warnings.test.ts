@@ -36,8 +36,6 @@ describe.each<Row>([
   ['audit.hash', (vault, input) => vault.sys.audit.hash('file', input)],
   ['token.create', (vault, id) => vault.auth.token.create({ id })],
   ['token.revoke', (vault, token) => vault.auth.token.revoke(token)],
-  ['withToken', (vault, token) => vault.withToken(token).auth.token.revokeSelf()],
-  ['unwrap', (vault, token) => vault.sys.wrapping.unwrap(token)],
   ['validateMfa', (vault, phone) => vault.auth.validateMfa(requirement, { phone })],
   ['approle.login', (vault, secretId) => vault.auth.approle().login({ roleId: 'r', secretId })],
   ['writeRole', (vault, role_id) => vault.auth.approle().writeRole('a', { role_id })],
@@ -54,12 +52,20 @@ describe.each<Row>([
     expect(warnings).toEqual([]);
   });
 
-  it('sends the text [secret], and warns once', async () => {
-    const warnings = captureWarnings();
+  it('rejects the text [secret]', async () => {
     for (const text of [secret.toString(), secret.toJSON()])
-      expect(await sentBy(call, text)).toContain('[secret]');
-    expect(warnings).toEqual([expect.stringContaining('pass the Secret itself')]);
+      await expect(sentBy(call, text)).rejects.toThrow('pass the Secret itself');
   });
+});
+
+it.each<Row>([
+  ['withToken', (vault, token) => vault.withToken(token).auth.token.revokeSelf()],
+  ['unwrap', (vault, token) => vault.sys.wrapping.unwrap(token)],
+])('%s sends a Secret as its token, and warns of the text [secret], which servers deny', async (_, call) => {
+  const warnings = captureWarnings();
+  expect(await sentBy(call, secret)).toContain(secret.reveal());
+  await sentBy(call, `${secret}`);
+  expect(warnings).toEqual([expect.stringContaining('pass the Secret itself')]);
 });
 
 it.each<Row>([
@@ -80,10 +86,8 @@ it.each<Row>([
     'a call of api with a mount',
     (vault, value) => api(vault, 'aws', 'cloud').write('config/root', { secret_key: `${value}` }),
   ],
-])('the text [secret] in %s causes a warning', async (_, call) => {
-  const warnings = captureWarnings();
-  await sentBy(call, secret);
-  expect(warnings).toEqual([expect.stringContaining('pass the Secret itself')]);
+])('the text [secret] in %s is rejected', async (_, call) => {
+  await expect(sentBy(call, secret)).rejects.toThrow('pass the Secret itself');
 });
 
 it.each<Row>([
@@ -98,10 +102,9 @@ it.each<Row>([
   ['wrapped data', (vault, password) => vault.write('sys/wrapping/wrap', { password })],
   ['metadata', (vault, value) => vault.auth.token.create({ meta: { password: `${value}` } })],
   ['a description', (vault, value) => vault.sys.mounts.tune('a', { description: `${value}` })],
-])('the text [secret] in %s causes no warning', async (_, call) => {
-  const warnings = captureWarnings();
-  expect(await sentBy(call, '[secret]')).toContain('[secret]');
-  expect(warnings).toEqual([]);
+])('the text [secret] in %s is sent only as part of a longer one', async (_, call) => {
+  await expect(sentBy(call, '[secret]')).rejects.toThrow('pass the Secret itself');
+  expect(await sentBy(call, 'logs show [secret]')).toContain('[secret]');
 });
 
 it('init warns of stored_shares, and join of non_voter without retry', async () => {

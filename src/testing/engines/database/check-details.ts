@@ -124,3 +124,27 @@ export function detailsProblem(plugin: string, details: JsonObject, facts: Facts
   const rules = plugin.startsWith('postgresql') ? postgresql : plugin.startsWith('mysql') ? mysql : others;
   return rules.map(rule => rule(details, facts)).find(Boolean) || undefined;
 }
+
+/** Returns why a driver cannot parse a password that is not percent-encoded. It finds out only when it connects. */
+export function unparsablePassword(plugin: string, details: JsonObject, facts: Facts): string | undefined {
+  const { connection_url, username, password } = details;
+  if (plugin.startsWith('mysql')) {
+    const filled = String(connection_url).replace(
+      '{{username}}:{{password}}',
+      () => `${username}:${password}`,
+    );
+    // The name of the database follows the last slash.
+    const [, network] = /^([^/@]*)\/[^/]*@tcp\([^/]*$/.exec(filled) ?? [];
+    return (
+      network &&
+      `error verifying - connection: unable to parse connectionURL: default addr for network '${network}' unknown`
+    );
+  }
+  const [, inUrl = ''] = /^postgres(?:ql)?:\/\/[^:/@]*:([^@]*)@/.exec(String(connection_url)) ?? [];
+  const [, port] = /^(\d*[^\d/#?][^/#?]*)[/#?]/.exec(inUrl) ?? [];
+  const [escaped] = /%(?![\da-f]{2}).{0,2}/i.exec(inUrl) ?? [];
+  const reason = port ? `invalid port ":${port}" after host` : escaped && `invalid URL escape "${escaped}"`;
+  return (
+    reason && (facts.openbao ? `cannot parse connection url: ${reason}` : 'unable to parse connection url')
+  );
+}

@@ -9,7 +9,7 @@ import { type Facts, vaultFlavors } from '../../wire/flavor.ts';
 import { type ErrorResponse, errorResponse, multiError } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { changeUser } from './change-user.ts';
-import { detailsProblem } from './check-details.ts';
+import { detailsProblem, unparsablePassword } from './check-details.ts';
 import { newPassword } from './new-password.ts';
 import { type Connection, connectionOf, Failure } from './records.ts';
 
@@ -107,7 +107,10 @@ function write(
   );
   const connection_details = { ...old?.connection_details, ...given };
   const url = String(connection_details['connection_url'] ?? '');
-  const problem = detailsProblem(plugin_name, connection_details, facts);
+  const verifies = input.verify_connection ?? true;
+  const problem =
+    detailsProblem(plugin_name, connection_details, facts) ??
+    (verifies ? unparsablePassword(plugin_name, connection_details, facts) : undefined);
   if (problem !== undefined) throw errorResponse(`error creating database object: ${problem}`);
   storage.put(`config/${name}`, {
     plugin_name,

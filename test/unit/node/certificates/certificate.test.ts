@@ -139,7 +139,7 @@ it('certificate(session.vault) closes with the session, and certificate() throws
 it('the fake Vault throws UNSUPPORTED_BY_FAKE for PKI and SSH routes and settings that it lacks', async () => {
   const { root, open } = await onFake();
   await root.sys.mounts.enable('ssh', { type: 'ssh' });
-  await pki(root).writeRole('web', { allowed_domains_template: true });
+  await pki(root).writeRole('web', { allowed_domains_template: true, ttl: 0 });
   for (const call of [
     open,
     () => root.write('pki/root/rotate/internal'),
