@@ -1,6 +1,6 @@
 import { createLimitedToken } from '../auth/limited-token.ts';
 import { allOlderNames, withoutOlderNames } from '../auth/older-names.ts';
-import { checkPrincipals } from '../auth/ssh-principals.ts';
+import { checkPrincipals, checkWrappedPrincipals } from '../auth/ssh-principals.ts';
 import { propertiesOf } from '../core/properties-of.ts';
 import { readIfAllowed } from '../http/ignore-failure.ts';
 import {
@@ -51,9 +51,12 @@ export async function sendLimitedWrite(
     if ('public_key' in fields || 'valid_principals' in fields) checkLimits(sshLimits, fields);
     return fields;
   });
+  const signerPath = `${mount}/roles/${signer}`;
+  if (options.wrapTtl !== undefined)
+    await checkWrappedPrincipals(vault, propertiesOf(fields), signerPath, options);
   const response = await send(fields);
   const { signed_key } = propertiesOf(propertiesOf(response).data);
-  await checkPrincipals(vault, signed_key, `${mount}/roles/${signer}`, options);
+  await checkPrincipals(vault, signed_key, signerPath, options);
   return response;
 }
 

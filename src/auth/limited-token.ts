@@ -42,11 +42,16 @@ export async function createLimitedToken<Response>(
   // A wrapped response does not show the token.
   const mayInherit = isWrapped && choosesPolicies(request) && (role !== undefined || !wantsOrphan);
   const inherited = mayInherit ? (await read('auth/token/lookup-self'))?.identity_policies : undefined;
-  const needsRole = lifetimes.length > 0 || (isWrapped && (wantsOrphan || inherited));
+  const needsRole = lifetimes.length > 0 || (isWrapped && (wantsOrphan || inherited || request.ttl));
   const stored = role !== undefined && needsRole ? await read(`${store}/roles/${role}`) : undefined;
 
   const orphan = role === undefined ? wantsOrphan : stored?.orphan;
-  const expected = { orphan, identity_policies: orphan === false ? inherited : undefined };
+  const isCapped = restricts('ttl', request.explicit_max_ttl ?? stored?.token_explicit_max_ttl);
+  const expected = {
+    orphan,
+    identity_policies: orphan === false ? inherited : undefined,
+    lease_duration: (!isCapped && stored?.token_period) || undefined,
+  };
   const foreseen =
     (stored?.renewable
       ? lostLifetime(lifetimes, name => isWithin(stored[`token_${name}`], request[name]))

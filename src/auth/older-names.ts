@@ -4,8 +4,18 @@ import { propertiesOf } from '../core/properties-of.ts';
 import { withoutFields } from '../core/without-fields.ts';
 import { restricts } from '../http/request/check-limits.ts';
 
+export type OlderName =
+  | 'policies'
+  | 'bound_cidrs'
+  | 'bound_cidr_list'
+  | 'period'
+  | 'ttl'
+  | 'max_ttl'
+  | 'explicit_max_ttl'
+  | 'num_uses';
+
 /** The older names of a role's settings, each with a function that gives equal settings the same value. */
-const olderNames = {
+const olderNames: Readonly<Record<OlderName, (value: unknown) => unknown>> = {
   policies: asSet,
   bound_cidrs: asNetworks,
   bound_cidr_list: asNetworks,
@@ -14,9 +24,7 @@ const olderNames = {
   max_ttl: asDuration,
   explicit_max_ttl: asDuration,
   num_uses: Number,
-} as const;
-
-export type OlderName = keyof typeof olderNames;
+};
 
 export const allOlderNames: readonly OlderName[] = Object.keys(olderNames) as OlderName[];
 

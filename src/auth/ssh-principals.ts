@@ -1,5 +1,5 @@
 import { fromBase64 } from '../core/bytes.ts';
-import { VaultError } from '../core/errors.ts';
+import { InvalidInputError, VaultError } from '../core/errors.ts';
 import { readIfAllowed } from '../http/ignore-failure.ts';
 import { productOfServer } from '../http/response/unsupported-fields.ts';
 import type { CallOptions, Requester } from '../routes.ts';
@@ -34,6 +34,27 @@ export async function checkPrincipals(
   throw new VaultError(
     'INVALID_REQUEST',
     `${options.where}: the certificate was discarded, because it names no principal, and may be valid for any user or host; pass "valid_principals". To get such a certificate, give the role "allow_empty_principals"${permission}`,
+  );
+}
+
+/** The same for a certificate that will be wrapped, and so must be judged by its request. */
+export async function checkWrappedPrincipals(
+  vault: Requester,
+  { valid_principals, cert_type }: Readonly<Record<string, unknown>>,
+  rolePath: string,
+  options: CallOptions,
+): Promise<void> {
+  if (valid_principals) return;
+  const role = await readIfAllowed(vault, { route: 'GET /{+path}', params: { path: rolePath } }, options);
+  if (
+    role?.['key_type'] !== 'ca' ||
+    role['allow_empty_principals'] ||
+    (role['default_user'] && cert_type !== 'host')
+  )
+    return;
+  throw new InvalidInputError(
+    'request.valid_principals',
+    'is missing, so the certificate may be valid for any user or host; name one, or give the role "allow_empty_principals"',
   );
 }
 

@@ -1,3 +1,4 @@
+import { isInstance } from './brand.ts';
 import { Secret } from './secret.ts';
 
 const number = /-?\d[\d.eE+-]*/g;
@@ -9,20 +10,42 @@ const isInteger = /^-?\d+$/;
 const nul = '\u0000';
 const quotedNul = '"\\u0000';
 
+/** A number that is written back with the digits that it was read with. */
+export class Digits {
+  static readonly vaultBrand: string = 'Digits';
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  static [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: `this` is the subclass on the right of `instanceof`.
+    return isInstance(this, value);
+  }
+}
+
+/** Returns whether a number would be written in another way than it was read, such as `1.10`. */
+export function changesText(digits: string): boolean {
+  return String(Number(digits)) !== digits;
+}
+
 /**
  * Parses JSON without losing 64-bit integers: an integer that a double cannot hold becomes a `bigint`. Other
  * values are parsed by `JSON.parse`, at native speed. Throws `SyntaxError`.
+ *
+ * @param keepsDigits - Picks other numbers that must not change. They become opaque values for {@link stringifyJson}.
  */
-export function parseJson(text: string): unknown {
-  if (!hasLongDigits(text)) return JSON.parse(text);
+export function parseJson(text: string, keepsDigits?: (digits: string) => boolean): unknown {
+  if (!keepsDigits && !hasLongDigits(text)) return JSON.parse(text);
   let found = false;
   const tagged = rewrite(text, {
     outside: part =>
       part.replace(number, digits => {
-        if (digits.length < 16 || !isInteger.test(digits) || Number.isSafeInteger(Number(digits)))
-          return digits;
+        const isBig = digits.length >= 16 && isInteger.test(digits) && !Number.isSafeInteger(Number(digits));
+        if (!isBig && !keepsDigits?.(digits)) return digits;
         found = true;
-        return `${quotedNul}i${digits}"`;
+        return `${quotedNul}${isBig ? 'i' : 'd'}${digits}"`;
       }),
     nulString: literal => `${quotedNul}s${literal.slice(1)}`,
   });
@@ -31,6 +54,7 @@ export function parseJson(text: string): unknown {
   if (!found) return plain;
   return JSON.parse(tagged, (_key, value: unknown) => {
     if (typeof value !== 'string' || !value.startsWith(nul)) return value;
+    if (value[1] === 'd') return new Digits(value.slice(2));
     return value[1] === 'i' ? BigInt(value.slice(2)) : value.slice(2);
   });
 }
@@ -45,9 +69,9 @@ export function stringifyJson(value: unknown): string {
     const value = serialized instanceof Secret ? serialized : this[key];
     const item = value instanceof Secret ? value.reveal() : serialized;
     if (typeof item === 'string' && item.startsWith(nul)) return `${nul}s${item}`;
-    if (typeof item !== 'bigint') return item;
+    if (typeof item !== 'bigint' && !(item instanceof Digits)) return item;
     found = true;
-    return `${nul}i${item}`;
+    return `${nul}i${item instanceof Digits ? item.text : item}`;
   });
   if (!found && !text?.includes(`${quotedNul}s`)) return text;
   return rewrite(text, {

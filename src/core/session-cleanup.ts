@@ -8,17 +8,9 @@ const key = Symbol.for('@org/vault-lifecycle/session-cleanups');
  * itself, because the session's client sends no more requests. It never throws, and gives up when `signal` is
  * aborted.
  *
- * @param onLeft - Called for each thing that was not revoked. An older copy of the package does not pass it.
+ * @param onLeft - Called for each thing that was not revoked.
  */
-type Cleanup = (token: string, signal: AbortSignal, onLeft?: OnLeft) => Promise<void>;
-
-export interface SessionCleanup extends Cleanup {
-  /**
-   * Runs instead if the session is about to revoke its tokens, and revokes only what would outlive them. A cleanup
-   * from an older copy of the package lacks it.
-   */
-  readonly beforeRevocation?: (accessor: string, ...rest: Parameters<Cleanup>) => Promise<void>;
-}
+export type SessionCleanup = (token: string, signal: AbortSignal, onLeft: OnLeft) => Promise<void>;
 
 export type OnLeft = (failure: Pick<VaultError, 'code' | 'message'>) => void;
 

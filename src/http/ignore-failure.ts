@@ -69,7 +69,7 @@ export function readBeforeWrite<const Options extends object, Result>(
   options: Options,
   read: (options: Options) => Promise<Result>,
 ): Promise<Result | undefined> {
-  const call = addedCheck({ ...options, repeat: 'unsent', fromLeader: true });
+  const call = addedCheck({ ...options, repeat: 'unsent', fromLeader: true, mayBeStale: true });
   return read(call).catch(undefinedIf(isFailureBeforeDeadline));
 }
 
@@ -82,7 +82,15 @@ export async function readIfAllowed(
   call: Pick<Call, 'route' | 'params'>,
   { signal, timeoutMs }: CallOptions,
 ): Promise<Readonly<Record<string, unknown>> | undefined> {
-  const read = addedCheck({ ...call, signal, timeoutMs, fromLeader: true, repeat: 'safe', needs: ['data'] });
+  const read = addedCheck({
+    ...call,
+    signal,
+    timeoutMs,
+    fromLeader: true,
+    mayBeStale: true,
+    repeat: 'safe',
+    needs: ['data'],
+  });
   const reply = await vault.send(read).catch(undefinedIf(isBlocked));
   return reply && propertiesOf(propertiesOf(reply.body).data);
 }

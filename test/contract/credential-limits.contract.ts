@@ -3,11 +3,11 @@
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { api } from '../../src/api/index.ts';
 import type { VaultClient } from '../../src/client.ts';
-import type { Envelope } from '../../src/core/envelope.ts';
 import { rotateSecretId } from '../../src/lifecycle/index.ts';
 import { mountLogin } from '../support/logins/describe-login.ts';
 import { allowWarnings, captureWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode, unique } from './shared.ts';
 
 allowWarnings(/Policy "\S+" does not exist/);
@@ -27,13 +27,16 @@ async function createToken(request: object) {
 
 it("typed calls reject a role's names for the limits of a token, with which the server creates a root token", async () => {
   captureWarnings();
-  const { auth } = (await root.send({ route: 'POST /auth/token/create', body: access })).body as Envelope;
+  const { auth } = await new RawClient(await sharedNode()).write('auth/token/create', access);
   await root.auth.token.revoke(auth?.client_token ?? '');
   expect([auth?.policies, auth?.lease_duration]).toEqual([['root'], 0]);
 
   const message = 'request.token_policies: has no effect here; use the field "policies"';
   expect(await failure(createToken(access))).toMatchObject({ message });
   expect(await failure(api(root, 'auth/token').write('create', access))).toMatchObject({ message });
+  expect(await failure(root.send({ route: 'POST /auth/token/create', body: access }))).toMatchObject({
+    message,
+  });
 });
 
 it.for<[string, object, string[], number]>([

@@ -75,22 +75,21 @@ describe('the database engine', () => {
     await db.deleteConnection('exposed');
   });
 
-  it('warns of a static role whose copy takes over its user, and of a schedule without effect', async () => {
+  it("rejects a static role that would take over the user of another, or the server's own", async () => {
     const { data, lease_id } = await db.credentials('app');
-    const { username } = data;
-    await db.writeStaticRole('app-first', { db_name: 'pg', username, rotation_period: '1h' });
+    const role = { db_name: 'pg', username: data.username, rotation_period: '1h' };
+    await db.writeStaticRole('app-first', role);
     const read = await db.readStaticRole('app-first');
+    await expect(db.writeStaticRole('app-second', read)).rejects.toThrow('the role "app-first"');
+    const own = { ...role, username: users.connection.username };
+    await expect(db.writeStaticRole('app-second', own)).rejects.toThrow("the connection's own user");
+    await db.writeStaticRole('app-first', read);
+    expect(await users.canLogIn(await db.staticCredentials('app-first'))).toBe(true);
+
     const warnings = captureWarnings();
-    await db.writeStaticRole('app-second', read);
-    expect(await users.canLogIn(await db.staticCredentials('app-first'))).toBe(false);
-    await db.writeStaticRole('app-second', { username, rotation_window: '2h' });
-    const { rotation_window } = await db.readStaticRole('app-second');
-    expect(rotation_window).toBeUndefined();
-    expect(warnings).toEqual([
-      expect.stringContaining('"app-second" has the same database user as "app-first"'),
-      expect.stringContaining('"rotation_window" has no effect'),
-    ]);
-    for (const name of ['app-first', 'app-second']) await db.deleteStaticRole(name);
+    await db.writeStaticRole('app-first', { username: data.username, rotation_window: '2h' });
+    expect(warnings).toEqual([expect.stringContaining('"rotation_window" has no effect')]);
+    await db.deleteStaticRole('app-first');
     await subject.root.sys.leases.revoke(lease_id);
   });
 

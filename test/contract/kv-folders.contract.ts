@@ -12,6 +12,7 @@ import {
 import { collect } from './collect.ts';
 import { failure, responseError } from './errors.ts';
 import { clientWithCapabilities, clientWithHook, kvWith } from './kv-fixtures.ts';
+import { RawClient } from './raw-client.ts';
 import { sharedNode } from './shared.ts';
 
 let root: VaultClient;
@@ -233,4 +234,36 @@ describe('moveFolder', () => {
     await root.kv(mount).writeMetadata('b/db', labels);
     expect(await purge()).toEqual({ done: ['a/db'], skipped: [], nextSteps: [] });
   });
+});
+
+it.for([
+  ['1234567890.1234567891', 1, 'moved'],
+  ['1.10', 1, 'moved'],
+  ['1234567890.1234567891', 2, 'left'],
+] as const)(
+  'moveFolder keeps the digits of %s for a target of version %i, and it is %s',
+  async ([digits, version, outcome]) => {
+    const [from, to, raw] = [await kvWith(1), await kvWith(version), new RawClient(await sharedNode())];
+    await raw.write(`${from}/a/x`, Buffer.from(`{"values":[${digits}]}`));
+    const moving = moveFolder(root, aToB(from, to));
+    expect(
+      await moving.then(
+        () => 'moved',
+        () => 'left',
+      ),
+    ).toBe(outcome);
+    const { fetch, nodes, rootToken } = await sharedNode();
+    const path = outcome === 'moved' ? `${to}/b/x` : `${from}/a/x`;
+    const response = await fetch(`${nodes[0]?.address}/v1/${path}`, {
+      headers: { 'X-Vault-Token': rootToken },
+    });
+    expect(await response.text()).toContain(`[${digits}]`);
+  },
+);
+
+it('moveFolder takes 1.10 to KV version 2, which stores its value', async () => {
+  const [from, to] = [await kvWith(1), await kvWith(2)];
+  await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from('{"rate":1.10}'));
+  await moveFolder(root, aToB(from, to));
+  expect(await contentOf(to)).toEqual({ 'b/x': { rate: 1.1 } });
 });

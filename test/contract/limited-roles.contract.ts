@@ -53,7 +53,6 @@ describe('a restriction that the server would ignore', () => {
     const settings = {
       token_ttl: '1m',
       token_strictly_bind_ip: false,
-      alias_metadata: { a: 'b' },
       owner: 'ada',
     };
     await roles.writeRole('app', settings);
@@ -228,6 +227,19 @@ describe('pki.writeRole', () => {
     captureWarnings();
     await ca.writeRole(role, { ...limited, serial_number_source: 'json-csr', not_after_bound: 'permit' });
     expect(await hoursOf(role, 'www.a.example')).toBe(1);
+  });
+
+  it("returns no certificate whose not_after the role's own has replaced", async () => {
+    const [ca, role] = [pki(root, mount), unique('web')];
+    const { expiration } = await ca
+      .writeRole(role, limited)
+      .then(() => ca.issue(role, { common_name: 'www.a.example' }));
+    const inDays = (days: number) =>
+      new Date((expiration + days * 86_400) * 1000).toISOString().replace('.000', '');
+    await ca.writeRole(role, { ...limited, max_ttl: 0, not_after: inDays(9) });
+    const request = { common_name: 'www.a.example', not_after: inDays(1) };
+    expect((await failure(ca.issue(role, request))).message).toContain('expires after "not_after"');
+    await ca.issue(role, { ...request, not_after: inDays(9) });
   });
 
   it('writes with a token that may not read the role', async () => {

@@ -168,6 +168,12 @@ describe('an error', () => {
     expect(error.message).toContain('failed to find accessor entry');
   });
 
+  it('of a login keeps words that are parts of the password', async () => {
+    const mount = await mountLogin(root, 'userpass', { 'users/ada': { password: 'right-password' } });
+    const error = await failure(root.write(`auth/${mount}/login/ada`, { password: 'pass@user:name@1' }));
+    expect(error.message).toContain('invalid username or password');
+  });
+
   const inUrl = (password: string) => ({
     plugin_name: 'postgresql-database-plugin',
     connection_url: `postgresql://vault:${password}@127.0.0.1:0/shop`,

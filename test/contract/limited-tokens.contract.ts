@@ -137,6 +137,12 @@ describe.for(ways)('%s', ([, create]) => {
     });
   });
 
+  it("rejects a ttl that the role's period would replace", async () => {
+    const role = await tokenRole({ token_period: '24h' });
+    expect((await leavesNoToken(() => create(root, { ttl: '5m' }, role))).message).toContain('"ttl"');
+    expect(await create(root, { ttl: '48h' }, role)).toMatchObject({ lease_duration: 86_400 });
+  });
+
   it('rejects no_parent for a role that creates children', async () => {
     const [child, orphan] = [await tokenRole({}), await tokenRole({ orphan: true })];
     const request = { policies: ['default'], no_parent: true };

@@ -1,6 +1,6 @@
 /** OpenBao revokes a token without its leases in child namespaces, so a closing session has to revoke those. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { appRole, openSession } from '../../src/index.ts';
+import { appRole, openSession, type VaultClient } from '../../src/index.ts';
 import { LeaseSet } from '../../src/secrets/index.ts';
 import { captureWarnings } from '../support/process-warnings.ts';
 import { startTestbed, type Testbed } from './dependents/testbed.ts';
@@ -29,7 +29,7 @@ describe.runIf(fact('hasNamespaces'))('session.close()', () => {
     const admin = subject.root.withNamespace(home);
     const name = unique('app');
     const paths = ['database/creds/app', '+/database/creds/app'];
-    if (revokesIn !== undefined) paths.push(`${revokesIn}/sys/leases/revoke`);
+    if (revokesIn !== undefined) paths.push(`${revokesIn}/sys/leases/*`);
     const rules = paths.map(path => `path "${path}" { capabilities = ["read", "update"] }`);
     await admin.sys.policies.write(name, rules.join('\n'));
     const roles = admin.auth.approle();
@@ -107,7 +107,7 @@ describe.runIf(fact('hasNamespaces'))('session.close()', () => {
   );
 
   it.for(['the same', 'another'])(
-    'reports a lease of a child namespace that it may not revoke, and lease.revoke() does not warn of an own one in %s set',
+    'rejects for a lease of a child namespace that it may not revoke, and lease.revoke() resolves for an own one in %s set',
     async which => {
       const { session, seen } = await logIn('');
       const leases = new LeaseSet(session);
@@ -115,13 +115,12 @@ describe.runIf(fact('hasNamespaces'))('session.close()', () => {
         'database/creds/app',
       );
       const left = await leases.issue<User>('team/database/creds/app');
-      await session.close();
+      await expect(session.close()).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
       await untilDropped(own.data);
       expect(testbed.users).toContain(left.data.username);
-      expect(seen).toEqual({ revocations: 1, failures: ['PERMISSION_DENIED'], warnings: [] });
+      expect(seen).toEqual({ revocations: 2, failures: ['PERMISSION_DENIED'], warnings: [] });
       await own.revoke();
-      await left.revoke();
-      expect(seen.warnings).toEqual([expect.stringContaining('team/database/creds/app may still work')]);
+      await expect(left.revoke()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
     },
   );
 
@@ -138,14 +137,31 @@ describe.runIf(fact('hasNamespaces'))('session.close()', () => {
     },
   );
 
-  it('leaves one-off credentials of a child namespace, and with "revoke: false" those of a LeaseSet too', async () => {
+  const oneOff = async (vault: VaultClient) => await vault.read<User>('team/database/creds/app');
+
+  it('revokes one-off credentials of a child namespace, unless it has "revoke: false"', async () => {
     const [first, second] = [await logIn('', 'team'), await logIn('', 'team')];
-    const own = await first.session.vault.read<User>('database/creds/app');
-    const oneOff = await first.session.vault.read<User>('team/database/creds/app');
-    const kept = await new LeaseSet(second.session).issue<User>('team/database/creds/app');
+    const [ended, kept] = [await oneOff(first.session.vault), await oneOff(second.session.vault)];
     await second.session.close({ revoke: false });
     await first.session.close();
-    await untilDropped(own.data);
-    for (const { data } of [oneOff, kept]) expect(testbed.users).toContain(data.username);
+    expect([ended, kept].map(({ data }) => testbed.users.has(data.username))).toEqual([false, true]);
+  });
+
+  it('need not revoke one-off credentials that were revoked, or whose token was replaced', async () => {
+    const { session, seen } = await logIn('', 'team');
+    const replaced = await oneOff(session.vault);
+    await session.login();
+    await untilDropped(replaced.data);
+    await session.vault.sys.leases.revoke((await oneOff(session.vault)).lease_id);
+    await session.close();
+    expect(seen).toEqual({ revocations: 2, failures: [], warnings: [] });
+  });
+
+  it("leaves another token's lease that it has only renewed", async () => {
+    const { session } = await logIn('', 'team');
+    const { data, lease_id } = await oneOff(testbed.subject.root);
+    await session.vault.sys.leases.renew(lease_id);
+    await session.close();
+    expect(testbed.users).toContain(data.username);
   });
 });

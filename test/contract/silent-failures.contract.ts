@@ -38,19 +38,25 @@ async function clientWith(grants: Record<string, string>, no_default_policy = fa
   const rules = Object.entries(grants).map(([path, may]) => `path "${path}" { capabilities = ["${may}"] }`);
   await root.sys.policies.write(name, rules.join('\n'));
   const { client_token } = await root.auth.token.create({ policies: [name], ttl: '2h', no_default_policy });
-  return root.withToken(client_token);
+  return subject.connect({ token: client_token, clock: subject.fake?.clock.forClient });
 }
+
+/** Lets the fake's time pass while a call waits. */
+const inTime = async <Value>(call: Promise<Value>): Promise<Value> => {
+  await subject.eventually('the call has ended', () => Promise.allSettled([call]));
+  return await call;
+};
 
 function needsDatabase(context: TestContext): void {
   if (target().flavor !== undefined && findPostgres() === undefined) notRun(context, 'PostgreSQL');
 }
 
 describe('lease.revoke', () => {
-  async function leased(context: TestContext, mayRevoke: boolean) {
+  async function leased(context: TestContext, grants: (path: string) => Record<string, string> = () => ({})) {
     needsDatabase(context);
     const { mount, users } = await issue.databaseRole(site);
     const path = `${mount}/creds/app`;
-    const vault = await clientWith({ [path]: 'read', ...(mayRevoke && { 'sys/leases/revoke': 'update' }) });
+    const vault = await clientWith({ [path]: 'read', ...grants(path) });
     const events: string[] = [];
     const leases = new LeaseSet(vault, { onEvent: ({ type }) => void events.push(type) });
     context.onTestFinished(() => leases.close());
@@ -59,16 +65,33 @@ describe('lease.revoke', () => {
     return { vault, leases, user, events, warnings: captureWarnings(), logsIn: () => users.canLogIn(data) };
   }
 
-  it('resolves, emits revoke-failed and warns if the server denies it, and the user still logs in', async context => {
-    const { user, events, warnings, logsIn } = await leased(context, false);
-    await user.revoke();
-    expect([await logsIn(), events.at(-1)]).toEqual([true, 'revoke-failed']);
-    expect(warnings).toEqual([expect.stringMatching(/may still work.*permission denied/)]);
-    expect(warnings[0]).not.toContain(user.data.password);
+  const mayRevoke = () => ({ 'sys/leases/revoke': 'update' });
+  const mayNotRenew = () => ({ 'sys/leases/renew': 'deny' });
+
+  it.for([
+    ['the default policy', () => ({})],
+    [
+      'a rule for the leases of its role',
+      (path: string) => ({ ...mayNotRenew(), [`sys/leases/revoke/${path}/*`]: 'update' }),
+    ],
+  ] as const)('and close() resolve under %s only when the user is gone', async ([, grants], context) => {
+    const [first, second] = [await leased(context, grants), await leased(context, grants)];
+    await inTime(first.user.revoke());
+    expect([await first.logsIn(), first.events.at(-1)]).toEqual([false, 'revoked']);
+    await inTime(second.leases.close());
+    expect([await second.logsIn(), second.events.at(-1)]).toEqual([false, 'revoked']);
+  });
+
+  it('throws if the token can neither revoke nor shorten the lease, and close() emits revoke-failed', async context => {
+    const [first, second] = [await leased(context, mayNotRenew), await leased(context, mayNotRenew)];
+    expect((await failure(first.user.revoke())).code).toBe('PERMISSION_DENIED');
+    await second.leases.close();
+    for (const { logsIn, events } of [first, second])
+      expect([await logsIn(), events.at(-1)]).toEqual([true, 'revoke-failed']);
   });
 
   it('is quiet if it works, and again, even once its token is invalid', async context => {
-    const { vault, user, warnings, logsIn } = await leased(context, true);
+    const { vault, user, warnings, logsIn } = await leased(context, mayRevoke);
     await user.revoke();
     expect(await logsIn()).toBe(false);
     await user.revoke();
@@ -78,7 +101,7 @@ describe('lease.revoke', () => {
   });
 
   it.for([true, false])(
-    'after session.close() with revoke: %s, warns only if the user still logs in',
+    'after session.close() with revoke: %s, throws only if the user still logs in',
     async (revoke, context) => {
       needsDatabase(context);
       const { mount, users } = await issue.databaseRole(site);
@@ -91,25 +114,22 @@ describe('lease.revoke', () => {
       );
       const user = await new LeaseSet(session).issue<{ username: string; password: string }>(path);
       const { data } = user;
-      const warnings = captureWarnings();
       await session.close({ revoke });
-      await user.revoke();
+      expect(
+        await user.revoke().then(
+          () => true,
+          () => false,
+        ),
+      ).toBe(revoke);
       await subject.eventually(
         'the server has revoked the leases',
         async () => (await users.canLogIn(data)) !== revoke,
       );
-      expect(warnings).toHaveLength(revoke ? 0 : 1);
     },
   );
 
-  it('is the only one to warn: close() just emits revoke-failed', async context => {
-    const { leases, events, warnings, logsIn } = await leased(context, false);
-    await leases.close();
-    expect([await logsIn(), events.at(-1), warnings]).toEqual([true, 'revoke-failed', []]);
-  });
-
   it('does not warn when a set discards credentials that arrive after close()', async context => {
-    const { leases, warnings, user } = await leased(context, false);
+    const { leases, warnings, user } = await leased(context);
     const late = failure(leases.issue(user.leaseId.replace(/\/[^/]+$/, '')));
     await leases.close({ revoke: false });
     expect([(await late).code, warnings]).toEqual(['SESSION_CLOSED', []]);
@@ -202,13 +222,22 @@ describe('rotateSecretId', () => {
 });
 
 describe('entities.write', () => {
-  it('warns if disabling a login name creates an entity, because the login still works', async () => {
-    const { api, role_id, secret_id, works } = await issue.secretId(site);
-    const { client_token } = await api.login({ role_id, secret_id });
-    const warnings = captureWarnings();
-    await identity(root).entities.write(role_id, { disabled: true });
-    expect([await issue.tokenWorks(root, client_token), await works()]).toEqual([true, true]);
-    expect(warnings).toEqual([expect.stringContaining('locks nobody out')]);
+  it('rejects a lockout by a login name, or without fields, which would leave the login working', async () => {
+    const { api, role_id, secret_id } = await issue.secretId(site);
+    const { entity_id: id } = await api.login({ role_id, secret_id });
+    const { entities } = identity(root);
+    const before = await entities.list();
+    for (const call of [
+      () => entities.write(role_id, { disabled: true }),
+      () => entities.write(role_id, { disabled: true, metadata: { reason: 'left' } }),
+      () => entities.write(unique('typo'), { disabled: true }),
+      () => entities.delete(role_id),
+    ])
+      expect((await failure(call)).message).toContain('nobody would be locked out');
+    const edited = { ...(await entities.read({ id })), disabled: true };
+    expect((await failure(entities.write(edited))).code).toBe('INVALID_INPUT');
+    await entities.delete(unique('never'));
+    expect(await entities.list()).toEqual(before);
   });
 
   it.for(['id', 'name'])('quietly disables an existing entity by its %s', async by => {

@@ -159,3 +159,20 @@ it('ssh.writeRole rejects a write that would remove the lifetime and the forced 
   expect(run('ssh-keygen -L -f cert', { cert: signed_key })).toContain('force-command uptime');
   await responseError('INVALID_REQUEST', engine.sign('ops', { ...request, ttl: '2h' }));
 });
+
+it('a wrapped signature needs a principal too', async () => {
+  const { root, mount, engine, public_key } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+  const sign = (role: string) => root.write(`${mount}/sign/${role}`, { public_key }, { wrapTtl: 60 });
+  await engine.writeRole('any', { allow_user_certificates: true, allowed_users: '*' });
+  await engine.writeRole('deploy', { allow_user_certificates: true, ...anyUser });
+  expect((await failure(sign('any'))).code).toBe('INVALID_INPUT');
+  expect((await sign('deploy')).wrap_info).toBeTruthy();
+});
+
+it('a second generateCa leaves the CA as it is, until that is deleted', async () => {
+  const { root, mount, engine, ca } = await setUp({ key_type: 'ed25519' }, 'ed25519');
+  expect((await failure(engine.generateCa({ key_type: 'ed25519' }))).code).toBe('INVALID_REQUEST');
+  expect(await engine.readCa()).toBe(ca);
+  await root.delete(`${mount}/config/ca`);
+  expect(await engine.generateCa({ key_type: 'ed25519' })).not.toBe(ca);
+});

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/properties-of.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { Endpoints } from '../endpoints.ts';
 import type { DatabaseStaticRole, DatabaseStaticRoleInput } from './database-types.ts';
@@ -29,6 +30,27 @@ export class StaticRoleUsers {
     const route = 'GET /{+database}/static-roles/{name}';
     const found = await this.#endpoints.check<DatabaseStaticRole>(route, { name: original }, options);
     return typeof found === 'object' && userOf(found) === userOf(role) ? original : undefined;
+  }
+
+  /** Returns whether a new role would change the password that the server itself connects with. */
+  async takesOverConnection(
+    name: string,
+    { db_name, username }: DatabaseStaticRoleInput,
+    options: CallOptions,
+  ): Promise<boolean> {
+    if (!db_name || !username) return false;
+    const connection = await this.#endpoints.readIfAllowed(
+      'GET /{+database}/config/{name}',
+      { name: db_name },
+      options,
+    );
+    const details = propertiesOf(connection?.['connection_details']);
+    const inUrl = /^(?:[\w+.-]+:\/\/)?([^\s:/@{]+):[^/]*@/.exec(String(details.connection_url))?.[1];
+    if ((inUrl ?? details.username) !== username) return false;
+    return (
+      (await this.#endpoints.readIfAllowed('GET /{+database}/static-roles/{name}', { name }, options)) ===
+      undefined
+    );
   }
 }
 

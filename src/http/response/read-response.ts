@@ -10,7 +10,7 @@ import { adviceOnGateway } from '../errors/gateway-limits.ts';
 import { isGatewayFailure, isRejectionStatus, type Received } from '../errors/intermediary.ts';
 import { protocolProblem } from '../errors/protocol-problem.ts';
 import { quoteIntermediary } from '../errors/quote.ts';
-import { allStrings, redact } from '../errors/redact.ts';
+import { allStrings, passwordsIn, redact } from '../errors/redact.ts';
 import { suspectInput } from '../errors/suspect-input.ts';
 import { pulledStream } from '../pulled-stream.ts';
 import type { Call, Reply } from '../request/call.ts';
@@ -110,11 +110,13 @@ function redacted(texts: string[], call: Call, { headers, dynamic }: Sent, { res
   const credentials = Object.values(dynamic ?? {}).flatMap(value => [value, ...value.split(/[\s;=]+/)]);
   // Only the credentials of the address are added, because other values can be words of the server's message.
   const { password, Authorization = '' } = response.addedHeaders ?? {};
+  // Elsewhere, as in a login, parts of a password could only match the server's own words.
+  const passwords = /\/config\//.test(describeRequest(call)) ? passwordsIn(call.body) : [];
   return redact(
     texts,
     { ...(password !== undefined && { password, Authorization }), ...headers },
     call.body,
-    [...credentialParameters(call), ...credentials],
+    [...credentialParameters(call), ...credentials, ...passwords],
   );
 }
 

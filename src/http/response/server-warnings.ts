@@ -1,4 +1,3 @@
-import { isAccessor } from '../../core/is-accessor.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { warnOnce } from '../../core/warn-once.ts';
 import type { Call } from '../request/call.ts';
@@ -20,7 +19,7 @@ const routine: readonly RegExp[] = [
   /^Read access to this endpoint should be controlled/,
   // A root CA cannot have these URLs before it exists.
   /^This mount hasn't configured any authority information access/,
-  // A token role that was read has both names. `shadowed-fields.ts` reports a value that is lost.
+  // A token role that was read has both names. `older-names.ts` rejects a value that would be lost.
   /^Both '\w+' and deprecated '\w+' value supplied/,
   // A PKI role may be written before its issuer, and may ask for leases.
   /^Issuing Certificate was set to default, but no default/,
@@ -30,6 +29,8 @@ const routine: readonly RegExp[] = [
   /^certificate with serial \S+ already expired/,
   // A URL with its password is a supported form, for a connection whose password is never rotated.
   /^Password found in connection_url/,
+  // Revoking a token twice is correct, and `revokeAccessor` rejects a value that cannot be an accessor.
+  /^No token found/,
   // A minimum version of 0 allows every version of a transit key, as 1 does.
   /transit key numbering starts at 1/,
   // Deleting a namespace is idempotent, and a root token unlocks one without its key.
@@ -49,13 +50,11 @@ const numbers = /(?<![\w-])\d[\d.hms]*\b/g;
 export function emitServerWarnings(call: Call, warnings: readonly string[]): void {
   const { methodName, returnsWarnings, body } = call;
   if (methodName === undefined || returnsWarnings) return;
-  const { ttl, lease, period, accessor } = propertiesOf(body);
+  const { ttl, lease, period } = propertiesOf(body);
   for (const text of warnings) {
     if (routine.some(pattern => pattern.test(text))) continue;
     // Every renewal near the maximum is capped, and so is the mount's default TTL under a role with a lower maximum.
     if (capped.test(text) && !(ttl || lease || period)) continue;
-    // Revoking a token twice is correct, but a value that cannot be an accessor has revoked nothing.
-    if (text.startsWith('No token found') && isAccessor(accessor)) continue;
     const message = `${methodName}: the server warns: ${text}`;
     const key = message.replace(numbers, '0');
     // A server quotes the names in a warning, such as that of each tenant's policy.

@@ -9,6 +9,8 @@ export interface NodeInfo {
    * it in requests.
    */
   readonly obeysIndex: boolean;
+  /** True for OpenBao 2.5 and 2.6, whose standbys serve requests themselves all the same. */
+  readonly ignoresIndex: boolean;
 }
 
 /** All that a client knows about one address. Only {@link observe} changes it. ARCHITECTURE.md lists its states. */

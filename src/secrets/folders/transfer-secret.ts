@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { isSame } from '../../core/json.ts';
+import { changesText, isSame } from '../../core/json.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { Kv2 } from '../kv/kv2.ts';
@@ -26,7 +26,9 @@ export async function transferSecret(
   path: string,
   onDifference: (text: string) => void,
 ): Promise<'done' | 'skipped' | 'conflict' | 'changed'> {
-  const { from, to, overwrite, source, call } = transfer;
+  const { from, to, overwrite, source } = transfer;
+  // KV version 1 stores the text of a number.
+  const call = { ...transfer.call, keepsDigits: to.kv instanceof Kv2 ? losesPrecision : changesText };
   const secret = await readLive(from.kv, path, call);
   if (secret === undefined) return 'skipped';
   const metadata = await metadataOf(from, path, call);
@@ -53,7 +55,12 @@ export async function transferSecret(
       'would remove custom_metadata that the target lacks; copy or clear it, or move without "purge"',
     );
   for (const text of differencesOf(original, copy)) onDifference(text);
-  return source === 'keep' ? 'done' : await removeOriginal(transfer, path, secret, metadata);
+  return source === 'keep' ? 'done' : await removeOriginal({ ...transfer, call }, path, secret, metadata);
+}
+
+/** KV version 2 rounds such a number, so its copy differs, and the original stays. */
+function losesPrecision(digits: string): boolean {
+  return changesText(digits) && digits.replace(/e.*|\D/gi, '').replace(/^0+|(?<!0)0+$/g, '').length > 15;
 }
 
 async function metadataOf({ kv }: Folder, path: string, call: CallOptions): Promise<Kv2Metadata | undefined> {

@@ -1,9 +1,10 @@
 import { isVaultError } from '../../core/errors.ts';
 import { sessionOf } from '../../core/session-link.ts';
 import { isInvalidTokenError } from '../../renewal/classify-failure.ts';
+import { isInvalidLeaseError } from '../../renewal/end-lease.ts';
 import { CallerFallback } from '../caller-fallback.ts';
 import type { LeaseClient } from './lease.ts';
-import { isInvalidLeaseError, lookUpLease } from './lease-requests.ts';
+import { lookUpLease } from './lease-requests.ts';
 
 /** One check of whether a lease was revoked, which concurrent calls of `ready({ verify: true })` share. */
 export class LeaseVerification {

@@ -22,7 +22,7 @@ export class Poller {
    * Reads from the active node, because a stale response from a standby would look like a reverted change.
    */
   readonly vault: Requester;
-  readonly call: CallOptions & { readonly signal: AbortSignal };
+  readonly call: CallOptions & { readonly signal: AbortSignal; readonly mayBeStale: true };
   readonly report: WatchReport;
   readonly #where: string;
   readonly #intervalMs: number;
@@ -48,7 +48,8 @@ export class Poller {
     this.#where = where;
     this.#callers = new CallerFallback(this.client);
     this.vault = this.client.withReads('leader');
-    this.call = { signal: this.#own.signal, timeoutMs };
+    // Where only a standby can be reached, a later poll sees the change.
+    this.call = { signal: this.#own.signal, timeoutMs, mayBeStale: true };
     this.report = new WatchReport(where, this.client.clock, options);
   }
 

@@ -1,3 +1,4 @@
+import { Digits } from '../../core/json.ts';
 import type { Json, JsonObject } from './json.ts';
 
 /**
@@ -30,6 +31,7 @@ export function writeGoJson(value: Json): string {
       return value ? 'true' : 'false';
   }
   if (value === null) return 'null';
+  if (value instanceof Digits) return value.text;
   if (Array.isArray(value)) {
     let text = '';
     for (const item of value as readonly Json[])

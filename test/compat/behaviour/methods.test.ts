@@ -15,15 +15,17 @@ const recorded: readonly RecordedCall[] = readKept(lastRelease, 'methods');
 /** The client sends these by itself, so a release may add, drop or reorder them. */
 const probes = ['/v1/sys/health', '/v1/sys/leader', '/v1/sys/seal-status', '/v1/auth/token/lookup-self'];
 
+const pathOf = (request: unknown): string => Object(request).path.replace('?standbyok=true', '');
+
 const requestsOf = ({ exchanges }: RecordedCall): unknown[] =>
-  exchanges.map(({ request }) => request).filter(request => !probes.includes(Object(request).path));
+  exchanges.map(({ request }) => request).filter(request => !probes.includes(pathOf(request)));
 
 /** A mock that matches by method and path, and has a handler only for what the last release sent. */
 function mockOf({ exchanges }: RecordedCall): Transport {
   const handlers = [...exchanges];
   return sent => {
-    const index = handlers.findIndex(({ request }) =>
-      ['method', 'path'].every(name => Object(request)[name] === Object(sent)[name]),
+    const index = handlers.findIndex(
+      ({ request }) => Object(request).method === sent.method && pathOf(request) === pathOf(sent),
     );
     const [handler] = index < 0 ? [] : handlers.splice(index, 1);
     return scriptedTransport(handler?.response ?? networkError('ERR_NOCK_NO_MATCH'))(sent);

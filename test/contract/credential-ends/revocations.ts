@@ -57,10 +57,10 @@ export const revocations: readonly Revocation[] = [
     one => one.token,
     {
       'an unknown token': ['nothing', unknownToken],
-      'its accessor': ['a warning', one => one.accessor],
-      'a hash': ['a warning', hash],
-      quotes: ['a warning', () => `"${unknownToken()}"`],
-      'a newline': ['a warning', () => `${unknownToken()}\n`],
+      'its accessor': ['an error', one => one.accessor],
+      'a hash': ['an error', hash],
+      quotes: ['an error', () => `"${unknownToken()}"`],
+      'a newline': ['an error', () => `${unknownToken()}\n`],
     },
   ),
   rows(
@@ -70,10 +70,11 @@ export const revocations: readonly Revocation[] = [
     one => one.accessor,
     {
       'an unknown accessor': ['nothing', () => 'a'.repeat(24)],
+      'its token': ['an error', one => one.token],
       'a hash': ['an error', hash],
-      quotes: ['a warning', one => `"${one.accessor}"`],
-      'a newline': ['a warning', one => `${one.accessor}\n`],
-      "a secret ID's accessor": ['a warning', () => crypto.randomUUID()],
+      quotes: ['an error', one => `"${one.accessor}"`],
+      'a newline': ['an error', one => `${one.accessor}\n`],
+      "a secret ID's accessor": ['an error', () => crypto.randomUUID()],
     },
   ),
   rows(

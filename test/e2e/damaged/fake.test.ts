@@ -11,7 +11,8 @@ allowWarnings(expectedWarnings);
 describe.for(['openbao-2.7', 'vault-2.0'] as const)(
   'on the fake of %s, every call works, names the state or stops if',
   flavor => {
+    // A row mostly waits for the deadlines of probes, which are in real time.
     for (const state of statesOf(flavor === 'vault-2.0' ? 'vault' : 'openbao'))
-      it(state.name, () => runRow(state, async shape => fakeTestbed(flavor, shape)));
+      it.concurrent(state.name, () => runRow(state, async shape => fakeTestbed(flavor, shape)));
   },
 );

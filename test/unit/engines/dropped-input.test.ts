@@ -128,14 +128,11 @@ it.for<[Name, object, object]>([
   expect(warnings).toEqual([expect.stringMatching(`^${name}: .*"${Object.keys(dropped)[0]}" has no effect`)]);
 });
 
-it('entities.write warns if a changed read is its only argument', async () => {
-  const warnings = captureWarnings();
+it('entities.write rejects a changed read as its only argument', async () => {
   const { entities } = identity(accepting().vault);
   const read = { id: 'a', creation_time: '', policies: ['a'] };
   await entities.write(read, { policies: ['b'] });
-  expect(warnings).toEqual([]);
-  await entities.write(read);
-  expect(warnings).toEqual([expect.stringContaining('as the second argument')]);
+  await expect(entities.write(read)).rejects.toThrow('as the second');
 });
 
 it("a server's warning is emitted only if the result has no place for it", async () => {

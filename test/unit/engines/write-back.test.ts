@@ -118,16 +118,13 @@ describe('database.writeConnection', () => {
   });
 });
 
-it('plugins.register warns that an entry that was read has lost its env', async () => {
+it('plugins.register rejects an entry that was read, which would lose its env', async () => {
   const entry = { name: 'own', command: 'own', sha256: 'a'.repeat(64) };
   const catalog = plugins(scripted({ body: { data: { ...entry, args: null, builtin: false } } }).vault);
   const read = { ...(await catalog.read({ type: 'secret', name: 'own' })), type: 'secret' } as const;
-  const warnings = captureWarnings();
   await catalog.register({ ...entry, type: 'secret' });
   await catalog.register({ ...read, env: [] });
-  expect(warnings).toEqual([]);
-  await catalog.register(read);
-  expect(warnings).toEqual([expect.stringContaining('"env"')]);
+  await expect(catalog.register(read)).rejects.toMatchObject({ where: 'env' });
 });
 
 it('database.writeConnection compares an edit with the leader, and not with a stale standby', async () => {

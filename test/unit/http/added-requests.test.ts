@@ -125,6 +125,7 @@ describe.each([
   test('a read throws SEALED after a single mocked "Vault is sealed" response', async () => {
     const transport = scriptedTransport(
       { status: 204 },
+      unhandled,
       { status: 503, body: { errors: ['Vault is sealed'] } },
       unhandled,
     );

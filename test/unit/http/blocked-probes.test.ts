@@ -42,7 +42,7 @@ test.each([
     await cluster.clock.advance(60_000);
     await vault.read('kv/a').catch(() => {});
   }
-  cluster.override = ({ path }) => (path === '/v1/sys/health' ? forbidden : undefined);
+  cluster.override = ({ path }) => (path.startsWith('/v1/sys/health') ? forbidden : undefined);
   if (!rejectsAll) {
     await cluster.clock.advance(30_000);
     await vault.read('kv/a'); // This read sends the probe, but does not wait for it.

@@ -57,7 +57,11 @@ it('the data of a request may have the name of an option', async () => {
   await vault.kv('secret').write('app', { dry_run: true });
   await vault.write('plugin/sync', { dry_run: true, wrap_ttl: '1m' });
   await vault.send({ route: 'DELETE /plugin/sync', query: { dry_run: true } });
-  expect(sent.map(({ method }) => method)).toEqual(['GET', 'POST', 'POST', 'DELETE']);
+  expect(sent.filter(({ path }) => !path.includes('/sys/')).map(({ method }) => method)).toEqual([
+    'POST',
+    'POST',
+    'DELETE',
+  ]);
 });
 
 it("a client accepts the fake's clientOptions, also spread into other options", async () => {

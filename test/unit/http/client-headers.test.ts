@@ -45,7 +45,7 @@ describe('a function as "headers"', () => {
     );
     await vault.withNamespace('team').read('kv/a');
     expect(sent.map(({ path, headers }) => `${path} ${headers['gate']}`)).toEqual([
-      '/v1/sys/health v2',
+      '/v1/sys/health?standbyok=true v2',
       '/v1/kv/a v1',
       '/v1/kv/a v3',
     ]);

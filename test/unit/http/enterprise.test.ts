@@ -12,7 +12,7 @@ function enterprise({ allowsForwarding = false } = {}) {
   const writes: number[] = [];
   const transport = scriptedTransport(({ origin, method, path, headers }) => {
     const performance_standby = origin === standby;
-    if (path === '/v1/sys/health')
+    if (path.startsWith('/v1/sys/health'))
       return {
         status: performance_standby ? 473 : 200,
         body: { performance_standby, version: '1.21.0+ent', enterprise: true },

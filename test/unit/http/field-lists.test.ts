@@ -175,7 +175,7 @@ it('a static role sends the password of Vault Enterprise without a warning', asy
   const role = { db_name: 'shop', username: 'app', password: 'initial' };
   const { sent, written } = write('static', role);
   await written;
-  expect([JSON.parse(String(sent[0]?.body)), warnings]).toEqual([role, []]);
+  expect([JSON.parse(String(sent.at(-1)?.body)), warnings]).toEqual([role, []]);
 });
 
 it('a PKI role leaves an unknown field in snake_case to the warning of the server', async () => {

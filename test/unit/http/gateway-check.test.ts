@@ -25,7 +25,7 @@ describe('the check of whether a gateway has sent a response', () => {
 
   test.each([500, 600_000])('skips the queue, and has its own limits (timeoutMs: %i)', async timeoutMs => {
     const transport = scriptedTransport(empty);
-    await expect(connect(transport, { timeoutMs }).delete('cubbyhole/a')).rejects.toThrow();
+    await expect(connect(transport, { timeoutMs }).write('cubbyhole/a')).rejects.toThrow();
     expect(transport.sent[1]).toMatchObject({
       path: '/v1/sys/seal-status',
       headers: { 'X-Vault-Request': 'true' },
@@ -45,7 +45,7 @@ describe('the check of whether a gateway has sent a response', () => {
 
   test('leaves the response to the caller if the check fails', async () => {
     const vault = connect(scriptedTransport(empty, networkError('ECONNRESET')));
-    await expect(vault.delete('cubbyhole/a')).resolves.not.toThrow();
+    await expect(vault.write('cubbyhole/a')).resolves.not.toThrow();
   });
 
   test('reports no success if the caller aborts it', async () => {
@@ -54,7 +54,7 @@ describe('the check of whether a gateway has sent a response', () => {
       controller.abort();
       return controller.signal.reason;
     };
-    const deleting = connect(scriptedTransport(empty, abort)).delete('cubbyhole/a', undefined, {
+    const deleting = connect(scriptedTransport(empty, abort)).write('cubbyhole/a', undefined, {
       signal: controller.signal,
     });
     await expect(deleting).rejects.toMatchObject({ code: 'ABORTED' });

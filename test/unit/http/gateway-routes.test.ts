@@ -67,9 +67,9 @@ describe.each(withoutRoute)('with %s for a missing route,', (_, own) => {
       const { vault, direct, gateway, sent, get } = await behind(own);
       gateway.routes = ({ path }) => allowed.test(path);
       await get();
-      await expect(vault.delete('cubbyhole/a')).rejects.toMatchObject(atOnce);
+      await expect(vault.write('cubbyhole/a')).rejects.toMatchObject(atOnce);
       expect(sent.splice(0).filter(({ headers }) => 'X-Vault-Token' in headers)).toHaveLength(2);
-      await expect(vault.delete('cubbyhole/a')).rejects.toMatchObject(atOnce);
+      await expect(vault.write('cubbyhole/a')).rejects.toMatchObject(atOnce);
       expect(sent).toHaveLength(1);
 
       const twin = await behind(own);
@@ -146,9 +146,9 @@ test('a single 404 does not fail the later successes of a gateway that rewrites 
   const { vault, gateway, sent, get } = await behind(traefik);
   await get();
   gateway.routes = () => sent.length !== 2;
-  await expect(vault.delete('cubbyhole/a')).rejects.toMatchObject({ code: 'PROTOCOL' });
+  await expect(vault.write('cubbyhole/a')).rejects.toMatchObject({ code: 'PROTOCOL' });
   gateway.rewrites = true;
-  await expect(vault.delete('cubbyhole/a')).resolves.toBeDefined();
+  await expect(vault.write('cubbyhole/a', { b: 1 })).resolves.toBeDefined();
 });
 
 test("Caddy's empty 200 is no success if it also denies sys/", async () => {
@@ -199,7 +199,7 @@ describe('a stub', () => {
 
   test.each([{}, { body: {} }, { body: { ok: true } }])('may reply %j to everything', async reply => {
     const { vault, sent } = open(reply);
-    await vault.auth.token.revoke('other');
+    await vault.auth.token.revokeSelf();
     expect(sent).toHaveLength(1);
   });
 

@@ -141,7 +141,7 @@ describe('the headers option of a client', () => {
       .withNamespace('team')
       .send({ route: 'GET /kv/a', headers: { 'X-Team': 'b' } });
     expect(sent).toMatchObject([
-      { path: '/v1/sys/health', headers: { Authorization: 'Bearer CANARY', 'x-team': 'a' } },
+      { path: '/v1/sys/health?standbyok=true', headers: { Authorization: 'Bearer CANARY', 'x-team': 'a' } },
       { headers: { Authorization: 'Bearer CANARY', 'X-Team': 'b', 'X-Vault-Token': 'example' } },
     ]);
     expect(sent[1]?.headers).not.toHaveProperty('x-team');
@@ -191,7 +191,7 @@ describe.each(['application/json; charset=utf-8', 'Application/JSON;charset=UTF-
 
     test.each([204, 200])('an empty %i needs no probe', async status => {
       const { vault, sent } = open([{ status, headers }]);
-      await vault.delete('kv/app');
+      await vault.write('kv/app');
       expect(sent).toHaveLength(1);
     });
 

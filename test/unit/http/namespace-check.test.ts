@@ -8,7 +8,7 @@ const community = { version: '1.21.0', performance_standby: false, enterprise: f
 
 function open(health: ScriptedResponse | Error) {
   const transport = scriptedTransport(({ path }) =>
-    path === '/v1/sys/health' ? health : { body: { data: {} } },
+    path.startsWith('/v1/sys/health') ? health : { body: { data: {} } },
   );
   const vault = new VaultClient({ address: 'http://node1:8200', transport, clock: manualClock() });
   return {
@@ -34,10 +34,10 @@ test.each([
       message: expect.stringMatching(/has no namespaces and would use the root instead; nothing was sent/),
     });
   }
-  expect(paths()).toEqual(['/sys/health']);
+  expect(paths()).toEqual(['/sys/health?standbyok=true']);
   await vault.kv1('kv').read('a');
   await team.withNamespace('').kv1('kv').read('a');
-  expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
+  expect(paths()).toEqual(['/sys/health?standbyok=true', '/kv/a', '/kv/a']);
 });
 
 test.each([
@@ -49,7 +49,7 @@ test.each([
   const { team, paths } = open(health);
   await team.kv1('kv').write('a', {});
   await team.withNamespace('other').kv1('kv').read('a');
-  expect(paths()).toEqual(['/sys/health', '/kv/a', '/kv/a']);
+  expect(paths()).toEqual(['/sys/health?standbyok=true', '/kv/a', '/kv/a']);
 });
 
 function inNamespace(...steps: readonly (ScriptedResponse | Error)[]) {

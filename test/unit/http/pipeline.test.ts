@@ -381,7 +381,7 @@ describe('retries', () => {
     ]) {
       const { send, sent } = open([reset]);
       await expect(send({ route: route as string })).rejects.toThrow();
-      expect(sent).toHaveLength(times as number);
+      expect(sent.filter(({ path }) => path.startsWith('/v1/x'))).toHaveLength(times as number);
     }
   });
 

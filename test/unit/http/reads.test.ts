@@ -61,7 +61,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
       [one, 'GET /kv/a'],
       [one, 'GET /sys/leader'],
       [one, 'POST /kv/a'],
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /kv/a', 'a 7'],
       [one, 'POST /kv/b', 'a 7'],
     ]);
@@ -74,7 +74,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     sent();
     await vault.kv1('kv').read('a');
     expect(sent()).toEqual([
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /kv/a', 'a 10'],
     ]);
   });
@@ -94,7 +94,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
     expect(sent().slice(1)).toEqual([
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /kv/a', 'a 900'],
       [one, 'GET /kv/a', 'a 30'],
     ]);
@@ -133,7 +133,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
     expect(sent().slice(1)).toEqual([
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /kv/a', 'old 5'],
       [one, 'GET /kv/a'],
     ]);
@@ -142,7 +142,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
   test('the client looks up the cluster ID of a new node, and sends the index only to nodes of the same cluster', async () => {
     const { vault, sent } = open(({ origin, path }) => {
       const cluster = origin === one ? 'a' : 'b';
-      return path === '/v1/sys/health'
+      return path.startsWith('/v1/sys/health')
         ? { body: { cluster_id: cluster, version: '2.7.2' } }
         : indexed(5, cluster);
     });
@@ -152,10 +152,10 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
     await other.kv1('kv').read('a');
     await vault.withNodes([two, one]).kv1('kv').read('a');
     expect(sent().slice(1)).toEqual([
-      [three, 'GET /sys/health'],
+      [three, 'GET /sys/health?standbyok=true'],
       [three, 'GET /kv/a'],
       [three, 'GET /kv/a'],
-      [two, 'GET /sys/health'],
+      [two, 'GET /sys/health?standbyok=true'],
       [two, 'GET /kv/a', 'a 5'],
     ]);
   });
@@ -200,7 +200,7 @@ describe('read-your-writes with a server that returns X-Vault-Index', () => {
       [one, 'GET /kv/a'],
       [one, 'GET /sys/seal-status'],
       [one, expect.stringMatching(/ \/sys\/step-down$/)],
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /kv/a', 'a 7'],
     ]);
   });
@@ -343,16 +343,20 @@ describe('read-your-writes with a server that returns no X-Vault-Index', () => {
     await vault.kv1('kv').read('a');
     expect(sent()).toEqual([
       [one, 'POST /kv/a'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /kv/a'],
     ]);
   });
 
-  test("reads stay at the current node if the active node is not among the client's nodes", async () => {
+  test("reads stay at the current node if the active node is not among the client's nodes, and nothing shows that it serves them itself", async () => {
     const { vault, sent } = open(older({ active: 'http://node4:8200' }));
     await vault.kv1('kv').write('a', {});
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
-    expect(sent().slice(1)).toEqual([...leaderProbes, [one, 'GET /kv/a'], [one, 'GET /kv/a']]);
+    expect(sent().slice(-2)).toEqual([
+      [one, 'GET /kv/a'],
+      [one, 'GET /kv/a'],
+    ]);
   });
 });
 
@@ -443,13 +447,13 @@ describe('withReads', () => {
 
   test("('leader') has the active node serve every read, even behind a load balancer", async () => {
     const { vault, sent } = open(
-      ({ path }) => (path === '/v1/sys/health' ? { body: { cluster_id: 'a' } } : indexed(7)),
+      ({ path }) => (path.startsWith('/v1/sys/health') ? { body: { cluster_id: 'a' } } : indexed(7)),
       { nodes: [], reads: 'leader' },
     );
     await vault.kv1('kv').read('a');
     await vault.kv1('kv').read('a');
     expect(sent()).toEqual([
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /sys/seal-status'],
       [one, 'GET /kv/a', `a ${furthest}`],
       [one, 'GET /kv/a', `a ${furthest}`],
@@ -474,7 +478,7 @@ describe('withReads', () => {
     const respond = older({ active: two });
     const { vault, sent } = open(request => {
       if (request.path === '/v1/sys/seal-status') return sealStatus;
-      return request.path === '/v1/sys/health' ? { body: health } : respond(request);
+      return request.path.startsWith('/v1/sys/health') ? { body: health } : respond(request);
     });
     await vault.withReads('leader').kv1('kv').read('a');
     expect(sent().at(-1)?.slice(0, 2)).toEqual([two, 'GET /kv/a']);
@@ -502,7 +506,7 @@ describe('withReads', () => {
     const { vault, sent } = open(() => ({ body }), { reads: 'leader' });
     await vault.kv1('kv').read('a');
     expect(sent()).toEqual([
-      [one, 'GET /sys/health'],
+      [one, 'GET /sys/health?standbyok=true'],
       [one, 'GET /sys/seal-status'],
       [one, 'GET /kv/a'],
     ]);

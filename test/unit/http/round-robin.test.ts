@@ -20,7 +20,7 @@ function roundRobin(health: object) {
   const transport = scriptedTransport(({ path }) => {
     const failure = failing.get(count++ % 3);
     if (failure !== undefined) return failure;
-    if (path === '/v1/sys/health') return { body: { cluster_id: 'a', ...health } };
+    if (path.startsWith('/v1/sys/health')) return { body: { cluster_id: 'a', ...health } };
     if (path === '/v1/sys/seal-status') return { body: { storage_type: 'raft' } };
     return { body: { request_id: 'id', data: { found: true } } };
   });
@@ -39,7 +39,7 @@ function roundRobin(health: object) {
 
 describe("a read with reads: 'leader' behind a round-robin load balancer", () => {
   describe.each([
-    ['OpenBao 2.6', { version: '2.6.2' }, 'X-Vault-Index'],
+    ['OpenBao', { version: '2.7.2' }, 'X-Vault-Index'],
     ['Vault Enterprise', { version: '2.0.1+ent', performance_standby: false }, 'X-Vault-Forward'],
   ])('in front of %s', (_, health, header) => {
     test.each(Object.entries(failures))(
@@ -64,7 +64,7 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
     await vault.read('kv/a');
     sent.length = 0;
     await vault.read('kv/a');
-    expect(sent[0]?.path).toBe('/v1/sys/health');
+    expect(sent[0]?.path).toBe('/v1/sys/health?standbyok=true');
   });
 
   test('queries the server version before a retry if no node has reported it yet', async () => {
@@ -72,10 +72,9 @@ describe("a read with reads: 'leader' behind a round-robin load balancer", () =>
     const transport = scriptedTransport(
       ({ path }) =>
         responses.shift() ?? {
-          body:
-            path === '/v1/sys/health'
-              ? { cluster_id: 'a', version: '2.7.2' }
-              : { request_id: 'id', data: {} },
+          body: path.startsWith('/v1/sys/health')
+            ? { cluster_id: 'a', version: '2.7.2' }
+            : { request_id: 'id', data: {} },
         },
     );
     await new VaultClient({
@@ -95,7 +94,7 @@ describe("a read with reads: 'leader' at a single address, when probes fail", ()
     const failing: boolean[] = [];
     const transport = scriptedTransport(({ path }) => {
       if (failing.shift()) return failures['is down'];
-      if (path === '/v1/sys/health') return { body: { cluster_id: 'a', ...health } };
+      if (path.startsWith('/v1/sys/health')) return { body: { cluster_id: 'a', ...health } };
       if (path === '/v1/sys/seal-status') return { body: { storage_type } };
       return { body: { request_id: 'id', data: {} } };
     });

@@ -53,7 +53,7 @@ describe('a write to a namespace, which needs a sys/health check for namespace s
 
   test('is sent if one node blocks sys/health and the probe of the other fails', async () => {
     const { vault, sent } = open(
-      [({ origin, path }) => (path !== '/v1/sys/health' ? ok : origin === one ? reset : blocked)],
+      [({ origin, path }) => (!path.startsWith('/v1/sys/health') ? ok : origin === one ? reset : blocked)],
       one,
       [two],
     );

@@ -122,7 +122,7 @@ export function scriptedCluster(product: 'vault' | 'openbao' = 'vault'): Scripte
       return {
         body: { ha_enabled: true, is_self: state === 'active', leader_address, ...ofProduct },
       };
-    if (path === '/v1/sys/health') return { body: { version: '2.7.2', ...ofProduct } };
+    if (path.startsWith('/v1/sys/health')) return { body: { version: '2.7.2', ...ofProduct } };
     const mayForward = !('X-Vault-No-Request-Forwarding' in headers) && !path.includes('snapshot');
     if (
       state === 'standby' &&

@@ -166,7 +166,7 @@ describe('after a hedge has failed,', () => {
 
 test('a rate-limited sys/health is not probed for every read', async () => {
   const cluster = scriptedCluster('openbao');
-  cluster.override = ({ path }) => (path === '/v1/sys/health' ? rateLimited : undefined);
+  cluster.override = ({ path }) => (path.startsWith('/v1/sys/health') ? rateLimited : undefined);
   const vault = cluster.client({ address: two });
   await write(vault);
   for (let count = 0; count < 120; count++) await outcome(cluster, read(vault));

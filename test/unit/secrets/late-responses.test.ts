@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
 import { failure } from '../../support/failure.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { networkError, type Step, scriptedTransport } from '../http/scripted-transport.ts';
 import { openCluster } from '../seal/open-cluster.ts';
@@ -57,12 +56,10 @@ it('lease.onChange rejects a listener that is not a function', async () => {
 });
 
 it('a second lease.revoke() retries a revocation that failed', async () => {
-  const { leases, sent } = leasesOf(issued, { status: 403, body: { errors: [] } }, { status: 204 });
+  const { leases, sent } = leasesOf(issued, { status: 400, body: { errors: [] } }, { status: 204 });
   const lease = await leases.issue('db/creds/app');
-  const warnings = captureWarnings();
+  await expect(lease.revoke()).rejects.toMatchObject({ status: 400 });
   await lease.revoke();
-  await lease.revoke();
-  expect(warnings).toEqual([expect.stringContaining('may still work')]);
   expect(sent.filter(({ path }) => path.includes('/revoke'))).toHaveLength(2);
 });
 

@@ -66,7 +66,11 @@ it.each([
   onTestFinished(() => context.disable());
   const fake = createFakeVault({ seed: 1 });
   fake.stubEngine('database', () => ({ data: {}, lease: { ttl: '1h' } }));
-  fake.seed({ policies: { app: 'path "database/*" { capabilities = ["read"] }' } });
+  fake.seed({
+    policies: {
+      app: 'path "database/*" { capabilities = ["read"] }\npath "sys/leases/renew" { capabilities = ["deny"] }',
+    },
+  });
   const root = new VaultClient({ address: fake.url, transport: fake.transport, token: fake.keys.root });
   const newTenant = async () => (await root.auth.token.create({ policies: ['app'] })).client_token;
   const events: string[] = [];

@@ -37,16 +37,30 @@ describe("a failed revocation is repeated with the caller's token", () => {
   ])('only if that can help (status %i, tokens of callers: %s)', async (status, hasCallerTokens, count) => {
     const { leases, sent } = await leased([rejection(status)], hasCallerTokens);
     await leases.close();
-    expect(sent).toHaveLength(count);
+    expect(sent.filter(({ path }) => path === '/v1/sys/leases/revoke')).toHaveLength(count);
   });
 
   it('only until close() gives up', async () => {
-    const { clock, leases, sent } = await leased([rejection(403), hang], true);
+    const { clock, leases, sent } = await leased([rejection(403), rejection(403), hang], true);
     const closing = leases.close();
     await clock.advance(120_000);
-    expect(sent[1]?.signal?.aborted).toBe(true);
+    expect(sent[2]?.signal?.aborted).toBe(true);
     await closing;
   });
+});
+
+it('close() waits for shortened leases side by side, and reports none as revoked that a lookup still finds', async () => {
+  const respond: Step = ({ path }) => {
+    if (path.includes('/revoke')) return rejection(403);
+    if (path.endsWith('/renew')) return { body: { lease_id: 'a', lease_duration: 1 } };
+    return path.endsWith('/lookup') ? { body: { data: { ttl: 0 } } } : issued;
+  };
+  const { clock, leases, events } = await leased([respond]);
+  for (let count = 1; count < 40; count++) await leases.issue('database/creds/app');
+  const closing = leases.close();
+  await clock.advance(6000);
+  expect(events.filter(text => text !== 'issued')).toEqual(Array(40).fill('revoke-failed TIMEOUT'));
+  await closing;
 });
 
 it('a lease reports a hanging renewal once, as a timeout, and retries it', async () => {

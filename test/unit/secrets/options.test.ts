@@ -22,8 +22,8 @@ const copy: Call = (vault, plan) => copyFolder(vault, { from, to, ...(plan as ob
 
 it.each<[string, Call]>([
   [
-    'kv.writeMetadata: the field "maxVersions" has no effect',
-    vault => vault.kv('kv').writeMetadata('app', { maxVersions: 2 } as never),
+    'kv.writeMetadata: the field "customMetadata" has no effect',
+    vault => vault.kv('kv').writeMetadata('app', { customMetadata: {} } as never),
   ],
   [
     'patchMetadata: the field "customMetadata" has no effect',

@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import { database } from '../../../src/engines/index.ts';
 import { appRole, openSession } from '../../../src/index.ts';
 import { LeaseSet } from '../../../src/secrets/index.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
@@ -31,16 +30,14 @@ async function serverWith(namespace: string, rules = '') {
   return { events, logIn: () => openSession(vault, appRole({ roleId: 'app', secretId: 'app' })) };
 }
 
-it("lease.revoke() warns after its set's session has closed, if another session's token has issued the lease", async () => {
-  const warnings = captureWarnings();
+it("lease.revoke() throws after its set's session has closed, if another session's token has issued the lease", async () => {
   const { events, logIn } = await serverWith('');
   const closing = await logIn();
   await using issuer = await logIn();
   const lease = await new LeaseSet(closing).issue(database(issuer).leased('app'));
   await closing.close();
-  await lease.revoke();
+  await expect(lease.revoke()).rejects.toMatchObject({ code: 'SESSION_CLOSED' });
   expect(events).toEqual(['create']);
-  expect(warnings).toContainEqual(expect.stringContaining('may still work'));
 });
 
 it('session.close() waits for credentials of a child namespace that are being issued, and revokes them', async () => {

@@ -1,3 +1,4 @@
+import { changesText, parseJson } from '../../../core/json.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, Engine } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
@@ -39,6 +40,16 @@ function scan(call: Call, path: string): LogicalResponse {
   return { data: { keys: scanKeys(call.storage, folderOf(path)) }, ...ignoring(call) };
 }
 
+/** The secrets that have a number such as `1.10`, with its digits, which servers store. */
+const withDigits = new WeakMap<JsonObject, JsonObject>();
+
+function keepDigits({ data, body }: Call['request']): void {
+  try {
+    const text = new TextDecoder().decode(body);
+    if (/\d[.eE]/.test(text)) withDigits.set(data, parseJson(text, changesText) as JsonObject);
+  } catch {} // A form has no numbers.
+}
+
 const routes = endpoints({
   'GET /{+kv1}/{+path}': {
     fields: {},
@@ -46,7 +57,11 @@ const routes = endpoints({
     run(call) {
       const secret = call.storage.get<JsonObject>(call.params.path);
       if (secret === undefined) return { status: 404 };
-      return { data: secret, leaseDuration: leaseDuration(secret, call), ...ignoring(call) };
+      return {
+        data: withDigits.get(secret) ?? secret,
+        leaseDuration: leaseDuration(secret, call),
+        ...ignoring(call),
+      };
     },
   },
   'POST /{+kv1}/{+path}': {
@@ -55,6 +70,7 @@ const routes = endpoints({
     exists: ({ storage, params }) => storage.get(params.path) !== undefined,
     run({ storage, params, request }) {
       if (Object.keys(request.data).length === 0) throw errorResponse('missing data fields');
+      keepDigits(request);
       storage.put(params.path, request.data);
       return undefined;
     },

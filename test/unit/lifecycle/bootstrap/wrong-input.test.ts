@@ -83,7 +83,6 @@ it.each<[string, object]>([
   ['storedShares', { init: { ...init, storedShares: 0 } }],
   ['minQuorum', { autopilot: { minQuorum: 3, max_trailing_logs: 500 } }],
   ['sealWrap', { mounts: { secret: { type: 'kv', sealWrap: true } } }],
-  ['maxLeaseTtl', { mounts: { secret: { type: 'kv', config: { maxLeaseTtl: '1h' } } } }],
   ['tokenType', { appRoles: { approle: { app: { tokenType: 'batch' } } } }],
 ])('bootstrapCluster warns once of the field %s, before any request', async (name, plan) => {
   const warnings = captureWarnings();
@@ -92,6 +91,17 @@ it.each<[string, object]>([
   await running;
   expect(warnings).toEqual([expect.stringContaining(name)]);
 });
+
+it.each([{ config: { maxLeaseTtl: '1h' } }, { version: 2 }])(
+  'bootstrapCluster rejects a mount with %j before the init',
+  async mount => {
+    const running = emptyServers({ nodes: 2 }).run({ mounts: { secret: { type: 'kv', ...mount } } });
+    await expect(running).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      where: expect.stringMatching(/^mounts\.secret\./),
+    });
+  },
+);
 
 it('bootstrapCluster saves once to a store that is also onKeys', async () => {
   const save = vi.fn(async () => {});

@@ -273,7 +273,7 @@ it('recoverSecrets rejects an invalid plan before any request', async () => {
     await expect(recoverSecrets(offline, backup, { ...db, ...change })).rejects.toThrow(message);
 });
 
-it('recoverSecrets blames a lagging standby, not a conflict, if it cannot read back what it wrote', async () => {
+it('recoverSecrets writes nothing through a standby that it cannot make forward its reads', async () => {
   const cluster = createFakeCluster({ flavor: 'openbao-2.6' });
   const { keys: shares, rootToken: token } = cluster.initAndUnseal();
   cluster.elect('node1');
@@ -293,9 +293,7 @@ it('recoverSecrets blames a lagging standby, not a conflict, if it cannot read b
   cluster.lag('node2', Number.POSITIVE_INFINITY);
   captureWarnings();
   expect(await failure(recoverSecrets(at('node2'), backup, db))).toMatchObject({
-    left: [
-      { reason: 'failed', error: { message: expect.stringContaining('may be a standby that is behind') } },
-    ],
+    left: [{ reason: 'failed', error: { message: expect.stringContaining('reaches a standby of OpenBao') } }],
   });
 });
 
