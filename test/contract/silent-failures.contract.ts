@@ -38,7 +38,7 @@ async function clientWith(grants: Record<string, string>, no_default_policy = fa
   const rules = Object.entries(grants).map(([path, may]) => `path "${path}" { capabilities = ["${may}"] }`);
   await root.sys.policies.write(name, rules.join('\n'));
   const { client_token } = await root.auth.token.create({ policies: [name], ttl: '2h', no_default_policy });
-  return subject.connect({ token: client_token, clock: subject.fake?.clock.forClient });
+  return root.withToken(client_token);
 }
 
 /** Lets the fake's time pass while a call waits. */
