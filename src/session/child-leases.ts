@@ -16,7 +16,7 @@ const concurrency = 8;
 
 /** The leases that a session's tokens have got in child namespaces. OpenBao before 2.7.3 does not revoke them with a token. */
 export class ChildLeases {
-  readonly #leases = new Map<string, { readonly owner: SessionToken; endMs: number }>();
+  readonly #leases = new Map<string, { readonly owner: SessionToken; endMs: number; isEnding?: boolean }>();
   readonly #vault: LeaseEnder;
   readonly #emit: (event: UntimedSessionEvent) => void;
   /** Expired leases are forgotten when there are this many. */
@@ -47,16 +47,22 @@ export class ChildLeases {
   }
 
   /**
-   * Revokes the leases of one token, or else ends all. A lease that is left causes an event, and is kept for the next call.
+   * Revokes the leases of one token, or else ends all that no such call has taken. Those that are left cause an event.
    *
-   * @param sender - The token that sends the requests.
+   * @param sender - The token that sends the requests. Without its text, the session has no valid one.
    * @returns The error for the caller of `close`, if a revocation was denied.
    */
-  async end(sender: SessionToken, signal: AbortSignal, only?: SessionToken): Promise<VaultError | undefined> {
+  async end(
+    sender: { readonly text?: string; readonly accessor: string },
+    signal: AbortSignal,
+    only?: SessionToken,
+  ): Promise<VaultError | undefined> {
     this.#forgetExpired();
-    const queue = [...this.#leases].filter(([, { owner }]) => owner === (only ?? owner));
+    const queue = [...this.#leases].filter(([, { owner, isEnding }]) => (only ? owner === only : !isEnding));
+    for (const [, lease] of queue) lease.isEnding ||= only === undefined;
     if (queue.length === 0 || (await this.#areRevokedWithToken(signal))) return undefined;
-    const failures: VaultError[] = [];
+    const noToken = new VaultError('SESSION_CLOSED', 'it had no valid token to revoke them');
+    const failures = sender.text === undefined ? queue.splice(0).map(() => noToken) : [];
     const endings: Promise<void>[] = [];
     const work = async (): Promise<void> => {
       for (let next = queue.pop(); next !== undefined; next = queue.pop()) {

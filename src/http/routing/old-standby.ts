@@ -16,6 +16,9 @@ const maxProbes = 3;
 /** An address that follows the active node reaches its predecessor until the load balancer's health check notices. */
 const handoverMs = 10_000;
 
+/** `unknown` is the result of a probe that may work next time, and `other` that of one which shows no such node. */
+type Reached = 'active' | 'serving standby' | 'other' | 'unknown';
+
 /** What is known about the nodes behind one address. */
 export class OldStandbyCheck {
   /** The number of the client's changes that a read at this address is known to see. */
@@ -23,7 +26,7 @@ export class OldStandbyCheck {
   readonly #node: NodeState;
   readonly #prober: Prober;
   #pending: Promise<void> | undefined;
-  #reaches: 'active' | 'forwarding standby' | 'serving standby' | undefined;
+  #reaches: Reached = 'unknown';
   #hasReachedStandby = false;
   #handoverEndMs = -Infinity;
 
@@ -36,6 +39,7 @@ export class OldStandbyCheck {
   run(changes: number): Promise<void> {
     this.#pending ??= this.#find().then(reaches => {
       this.#pending = undefined;
+      if (reaches === 'unknown' && this.#reaches === 'serving standby') return;
       if (reaches === 'serving standby' && this.#reaches === 'active')
         this.#handoverEndMs = this.#prober.clock.monotonicMs() + handoverMs;
       this.#reaches = reaches;
@@ -44,7 +48,7 @@ export class OldStandbyCheck {
     return this.#pending;
   }
 
-  /** Throws if the last probes have found such a standby. A probe that failed is no reason to. */
+  /** Throws if the last probes with a result have found such a standby. */
   rejectStandby(exchange: Exchange): void {
     if (this.#reaches !== 'serving standby') return;
     const [risk, forReads] = exchange.isRead
@@ -56,13 +60,13 @@ export class OldStandbyCheck {
     throw new RequestFailedError(code, message, { ...exchange, unsent: true, retryable });
   }
 
-  async #find(): Promise<'active' | 'forwarding standby' | 'serving standby' | undefined> {
+  async #find(): Promise<Reached> {
     const isSteady = this.#reaches === 'active' && !this.#hasReachedStandby;
     for (let left = isSteady ? 1 : maxProbes; left > 0; left--) {
       const health = await this.#probe<{ readonly standby?: boolean }>(healthProbe);
       const info = health.hasResult ? infoOf(health) : undefined;
       if (info !== undefined) observe(this.#node, { is: 'info', info });
-      if (!info?.ignoresIndex) return undefined;
+      if (!info?.ignoresIndex) return health.hasResult ? 'other' : 'unknown';
       if (health.body?.standby) return await this.#kindOfStandby();
     }
     return 'active';
@@ -72,19 +76,19 @@ export class OldStandbyCheck {
    * Only a standby that serves requests itself refuses to pass this path on, which also shows through a proxy that follows
    * redirects. The token is one that no node knows, so that a proxy does not add its own.
    */
-  async #kindOfStandby(): Promise<'forwarding standby' | 'serving standby' | undefined> {
+  async #kindOfStandby(): Promise<Reached> {
     this.#hasReachedStandby = true;
     const headers = { [noForwarding]: 'true' };
     for (let left = maxProbes; left > 0; left--) {
-      const { error } = await this.#probe(
+      const { error, isPending } = await this.#probe(
         addedCheck({ route: 'GET /sys/host-info', headers, token: 'none' }),
       );
       if (error?.message.includes('cannot forward local-only request')) return 'serving standby';
-      if (error?.code === 'REDIRECT_REFUSED') return 'forwarding standby';
-      // The active node denies it, if a load balancer has chosen that one.
+      if (isPending || error?.retryable) return 'unknown';
+      // A standby that forwards redirects it. The active node denies it, if a load balancer has chosen that one.
       if (error?.code !== 'PERMISSION_DENIED') break;
     }
-    return undefined;
+    return 'other';
   }
 
   async #probe<Body>(request: Omit<ProbeRequest, 'origin'>): Promise<Probe<Body>> {
