@@ -33,6 +33,7 @@ export type {
   KeyStatus,
   Leader,
   LeaseInfo,
+  MountConfigRequest,
   MountInfo,
   MountRequest,
   MountSettings,

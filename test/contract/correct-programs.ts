@@ -191,6 +191,9 @@ export const programs: Readonly<Record<string, Program>> = {
     await kv(site).write(`data/${name}`, { n: 1 });
     same((await kv(site).get(`data/${name}`)).data, { n: 1 });
   },
+  async 'a helper that narrows with "token" or "namespace" in'({ vault }) {
+    same(['token' in vault, 'namespace' in vault], [false, false]);
+  },
   async "a broker that ends each token at its job's deadline"({ vault: { auth }, prefix }) {
     const role = `${prefix}-broker`;
     await auth.token.roles.write(role, { allowed_policies: ['default'], token_explicit_max_ttl: '8h' });

@@ -79,6 +79,7 @@ describe('the database engine', () => {
     const { data, lease_id } = await db.credentials('app');
     const role = { db_name: 'pg', username: data.username, rotation_period: '1h' };
     await db.writeStaticRole('app-first', role);
+    await expect(db.writeStaticRole('app-second', role)).rejects.toThrow('the role "app-first"');
     const read = await db.readStaticRole('app-first');
     await expect(db.writeStaticRole('app-second', read)).rejects.toThrow('the role "app-first"');
     const own = { ...role, username: users.connection.username };

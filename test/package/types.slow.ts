@@ -43,7 +43,7 @@ export const logIn = write<'login/{username}'>;
 const paths = `
 import type { VaultClient } from '@org/vault-lifecycle';
 declare const vault: VaultClient, wrap: boolean, signal: AbortSignal;
-declare const either: { wrapTtl: string } | { timeoutMs: number };
+declare const either: { wrapTtl?: string; timeoutMs?: number };
 export async function main(): Promise<string> {
   await vault.read('kv/app', {}, either);
   await vault.read('kv/app', {}, wrap ? { wrapTtl: '5m' } : { signal });

@@ -4,7 +4,7 @@ import type { Endpoints } from '../endpoints.ts';
 import type { DatabaseStaticRole, DatabaseStaticRoleInput } from './database-types.ts';
 
 /**
- * The database users of the static roles that a program has read from one mount. Servers let a copy of a role take
+ * The database users of the static roles that a program has read or written in one mount. Servers let a copy of a role take
  * over its user, and the original then returns a password that no longer works.
  */
 export class StaticRoleUsers {
@@ -15,11 +15,11 @@ export class StaticRoleUsers {
     this.#endpoints = endpoints;
   }
 
-  remember(name: string, role: DatabaseStaticRole): void {
+  remember(name: string, role: DatabaseStaticRoleInput): void {
     this.#roleNames.set(userOf(role), name);
   }
 
-  /** Returns the role that `role` was copied from, if that still has the same user. */
+  /** Returns another known role that still has the same user. */
   async originalOf(
     name: string,
     role: DatabaseStaticRoleInput,

@@ -10,8 +10,8 @@ import { type NodeState, observe } from './node-state.ts';
 import { longWaitMs, type Probe, type ProbeRequest, type Prober } from './probe.ts';
 import { noForwarding } from './target.ts';
 
-/** A load balancer that takes turns among its nodes reaches a standby within this many requests. */
-const maxProbes = 3;
+/** A load balancer that takes turns among its nodes reaches a standby within this many requests, and one that picks them at random almost always does. */
+const maxProbes = 6;
 
 /** An address that follows the active node reaches its predecessor until the load balancer's health check notices. */
 const handoverMs = 10_000;
@@ -27,7 +27,6 @@ export class OldStandbyCheck {
   readonly #prober: Prober;
   #pending: Promise<void> | undefined;
   #reaches: Reached = 'unknown';
-  #hasReachedStandby = false;
   #handoverEndMs = -Infinity;
 
   constructor(node: NodeState, prober: Prober) {
@@ -61,8 +60,7 @@ export class OldStandbyCheck {
   }
 
   async #find(): Promise<Reached> {
-    const isSteady = this.#reaches === 'active' && !this.#hasReachedStandby;
-    for (let left = isSteady ? 1 : maxProbes; left > 0; left--) {
+    for (let left = this.#reaches === 'active' ? 1 : maxProbes; left > 0; left--) {
       const health = await this.#probe<{ readonly standby?: boolean }>(healthProbe);
       const info = health.hasResult ? infoOf(health) : undefined;
       if (info !== undefined) observe(this.#node, { is: 'info', info });
@@ -77,7 +75,6 @@ export class OldStandbyCheck {
    * redirects. The token is one that no node knows, so that a proxy does not add its own.
    */
   async #kindOfStandby(): Promise<Reached> {
-    this.#hasReachedStandby = true;
     const headers = { [noForwarding]: 'true' };
     for (let left = maxProbes; left > 0; left--) {
       const { error, isPending } = await this.#probe(

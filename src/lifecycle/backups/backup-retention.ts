@@ -114,6 +114,7 @@ function keptOf(
 export function checkRetention(retention: BackupRetention): void {
   for (const rule of Object.keys(propertiesOf(retention)) as Rule[]) {
     const count = retention[rule];
+    if (count === undefined) continue;
     if (!rules.includes(rule))
       throw new InvalidInputError(
         `keep.${rule}`,

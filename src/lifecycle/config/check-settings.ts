@@ -6,7 +6,9 @@ import { InvalidInputError } from '../../core/errors.ts';
  */
 export function checkKeys(where: string, value: unknown, known: readonly string[]): void {
   if (typeof value !== 'object' || value === null) throw new InvalidInputError(where, 'must be an object');
-  const unknown = Object.keys(value).find(key => !known.includes(key));
+  const unknown = Object.keys(value).find(
+    key => !known.includes(key) && Reflect.get(value, key) !== undefined,
+  );
   if (unknown !== undefined) {
     throw new InvalidInputError(where, `has no setting ${JSON.stringify(unknown)}; use ${known.join(', ')}`);
   }

@@ -35,15 +35,6 @@ export function checkPlan(plan: RecoverSecretsOptions): Paths {
       'must name a secret, or a folder with a slash at its end; "" is the whole engine',
     );
   const { to = {} } = plan;
-  if (
-    typeof to !== 'object' ||
-    to === null ||
-    Object.keys(to).some(name => name !== 'mount' && name !== 'path')
-  )
-    throw new InvalidInputError(
-      'to',
-      'must be { mount, path }; the client in the first argument chooses cluster and namespace',
-    );
   const mount = asFolder('mount', plan.mount);
   const toMount = asFolder('to.mount', to.mount ?? mount);
   // With a different target, the source path is never sent, so it may be a name that the client would reject.

@@ -1,6 +1,7 @@
 import { CredentialsError } from '../../auth/credentials-error.ts';
 import { MfaRequiredError } from '../../auth/mfa.ts';
 import { annotateError } from '../../core/annotate-error.ts';
+import { checkTimeLimit } from '../../core/check-number.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { classifyLogin, withheldFor } from '../../renewal/classify-failure.ts';
 import { never } from '../../renewal/state.ts';
@@ -31,6 +32,7 @@ export function firstOf(...methods: readonly AuthMethod[]): AuthMethod {
   if (methods.length === 0) throw new InvalidInputError('methods', 'must name at least one');
   if (methods.some(method => method === undefined || method === null || Array.isArray(method)))
     throw new InvalidInputError('methods', 'must each be a login method, as in firstOf(first, second)');
+  for (const { loginMs } of methods) if (loginMs !== undefined) checkTimeLimit('method.loginMs', loginMs);
   const name = `firstOf(${methods.map(method => method.name).join(', ')})`;
   const loginMs = methods.reduce((sum, method) => sum + (method.loginMs ?? 0), 0);
   // An interactive method that has failed for good must not prompt the user again on every retry.

@@ -1,4 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 
 /**
  * Returns the callback URL that an identity provider would redirect the browser to, after a user has followed
@@ -11,6 +12,7 @@ import { InvalidInputError } from '../../core/errors.ts';
  * ```
  */
 export function oidcRedirect(link: string, claims: Readonly<Record<string, unknown>>): string {
+  rejectExtra('oidcRedirect', arguments[2]);
   const {
     redirect_uri = '',
     state = '',

@@ -1,7 +1,9 @@
 import { durationMs } from '../../core/duration.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { readArgument } from '../../core/options/read-options.ts';
+import { isPlain } from '../../core/options/form.ts';
+import { readArgument, sharedOptions } from '../../core/options/read-options.ts';
 import type { OptionTable } from '../../core/options/table.ts';
+import { withoutFields } from '../../core/without-fields.ts';
 
 /** A constraint on an argument: the end of the error message, and the check. */
 export interface Rule {
@@ -27,12 +29,12 @@ export function checkArgument(where: string, value: unknown, rule: Rule): void {
  * @returns A copy without the options that are `undefined`, so that it can be spread over defaults.
  */
 export function checkMembers<T extends object>(where: string, given: T, rules: Rules<T>): T {
-  return read(where, where, given, objectOf(rules)) as T;
+  const shared = [...sharedOptions].filter(name => !(name in rules));
+  return read(where, where, isPlain(given) ? withoutFields(given, shared) : given, objectOf(rules)) as T;
 }
 
 /**
- * Throws for a key that is not among `names`, as the client does. The fake's calls do not accept the client's shared
- * options, because an `onEvent` or `signal` would have no effect.
+ * Throws for a key that is not among `names`, as the client does.
  */
 export function checkKeys(call: string, where: string, given: object, names: readonly string[]): object {
   const table: OptionTable<object> = Object.fromEntries(names.map(name => [name, 'value']));

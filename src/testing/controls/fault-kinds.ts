@@ -1,4 +1,5 @@
 import { stringifyJson } from '../../core/json.ts';
+import { rejectExtra } from '../../core/options/read-options.ts';
 import type { WireResponse } from '../wire/message.ts';
 import {
   aFunction,
@@ -41,6 +42,7 @@ export interface FaultKinds {
 export function faultKinds(set: (effect: Effect) => Fault): FaultKinds {
   return {
     respond(status, body, headers = {}) {
+      rejectExtra('faults.respond', arguments[3]);
       checkArgument('faults.respond status', status, finalStatus);
       checkArgument('faults.respond body', body, writable);
       checkArgument('faults.respond headers', headers, headerFields);
@@ -50,17 +52,20 @@ export function faultKinds(set: (effect: Effect) => Fault): FaultKinds {
       });
     },
     delay(by, jitter = 0) {
+      rejectExtra('faults.delay', arguments[2]);
       checkArgument('faults.delay by', by, aStep);
       checkArgument('faults.delay jitter', jitter, aStep);
       return set({ kind: 'delay', ms: stepMs(by), jitterMs: stepMs(jitter) });
     },
     reset(phase) {
+      rejectExtra('faults.reset', arguments[1]);
       checkArgument('faults.reset', phase, aResetPhase);
       if (typeof phase === 'object') checkKeys('faults.reset', 'faults.reset', phase, ['midBody']);
       return set({ kind: 'reset', phase });
     },
     hang: () => set({ kind: 'hang' }),
     corrupt(change) {
+      rejectExtra('faults.corrupt', arguments[1]);
       checkArgument('faults.corrupt', change, aFunction);
       return set({ kind: 'corrupt', change });
     },

@@ -24,9 +24,76 @@ const clusterEvents = {
   changelog: 'calls `watchCluster` without `format`, or with `onView`',
 };
 
+/** For a line of the changelog, the tests of the warnings that it replaces, each with a part of its failure. */
+const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[] = [
+  ['stores the text `[secret]`', [/a store that logs it and writes it to Vault/, 'how a Secret prints']],
+  [
+    'for a token whose role lacks it',
+    [/a broker that ends each token|credential-(?:ends|limits).*\brole/, 'a renewal would replace'],
+    [/under its role's names, if the role has the same limits/, 'to deep equally contain'],
+    [/"orphan" causes a warning/, 'only its role'],
+  ],
+  ['creates a token with `policies: []`', [/policies: \[\]" causes a warning/, 'is empty']],
+  [
+    'creates a child token with `policies`',
+    [/identity-policies/, 'the policies of your entity'],
+    [/identity-policies.*(?:nobody requested: a role:|tries that only once)/, 'to deeply equal'],
+  ],
+  [
+    'passes a limit under a wrong name or in the wrong place',
+    [
+      /typed calls reject a role's names|a token role warns of "token_policies"/,
+      'token_policies: has no effect here',
+    ],
+    [/rotateSecretId rejects a limit beside/, 'to match object'],
+    [/ssh.writeRole stores|"config.options" causes/, 'has no effect here'],
+    [/"config.user_lockout_config" causes/, 'to deeply equal'],
+    [/"plugin_version" causes/, 'plugin not found'],
+  ],
+  [
+    'passes a restriction that only the other product has',
+    [/rotation_schedule > is rejected by OpenBao|warns of the other product's fields/, 'would ignore'],
+  ],
+  [
+    olderNames.changelog,
+    [/older-field-names|an edit of policies applies|a copy of a role warns/, 'is an older name'],
+  ],
+  ['asks for `exportable: false`', [/transit keys warn of settings/, 'cannot change']],
+  ['signs an SSH key without principals', [/ssh.sign for (?:\[\]|' , '|undefined) with/, ' to be ']],
+  [
+    'passes an accessor or a hash to `token.revoke`',
+    [/'token\.revoke\w* with .* gives 'a warning'/, "'an error'"],
+  ],
+  ['and so do logins', [/is named in the error for a new/, 'should have failed']],
+  [
+    'copies a static role with its `username`',
+    [/a static role whose copy takes over/, 'would stop working'],
+    // The test above leaves its role behind.
+    [/rotates the password of a static role/, "'app-first'"],
+  ],
+  [
+    'passes a KV method an API path',
+    [/kv-full-path/, 'is taken literally'],
+    [/kv-full-path/, 'would name another secret'],
+    [/patchMetadata warns once of a path/, 'wrong secret'],
+  ],
+  [
+    'calls `lease.revoke()`, or closes a session with leases in child namespaces',
+    [/namespace-leases.*reports a lease/, 'may stay valid'],
+    [/namespace-leases.*leaves one-off credentials/, 'to include'],
+    [/lease.revoke > resolves, emits revoke-failed/, 'was shortened'],
+    [/lease.revoke > after session.close\(\) with revoke: false/, 'session: closed'],
+  ],
+  [
+    'disables or deletes an entity by a name',
+    [/warns if disabling a login name/, 'nobody would be locked out'],
+  ],
+];
+
 /** Tests that expect a result which was wrong, or a call that is now rejected. Each must fail, and with this text. */
 export const corrections: readonly {
-  readonly test: string;
+  /** The name of one test, or a pattern for several. */
+  readonly test: string | RegExp;
   readonly failsWith: string;
   readonly reason: string;
   /** Words from the line of CHANGELOG.md that tells users. */
@@ -71,6 +138,14 @@ export const corrections: readonly {
     reason: 'It expects a warning for an option that the call does not have.',
     changelog: 'An unknown option now throws before anything is sent',
   })),
+  ...refusals.flatMap(([changelog, ...tests]) =>
+    tests.map(([test, failsWith]) => ({
+      test,
+      failsWith,
+      reason: 'It expects a warning, or the result that the warning was about.',
+      changelog,
+    })),
+  ),
 ];
 
 /** Fields that a method's result has gained or lost since it was recorded for `behaviour/`. */

@@ -45,7 +45,8 @@ test(`the contract tests of ${lastRelease} pass, except for the corrected result
   const { passed, failures, missing }: Results = JSON.parse(readFileSync(results, 'utf8'));
 
   const explains = ({ test, failsWith }: (typeof corrections)[number], failure: string): boolean =>
-    failure.includes(`/${test}: `) && failure.includes(failsWith);
+    (typeof test === 'string' ? failure.includes(`/${test}: `) : test.test(failure)) &&
+    failure.includes(failsWith);
   const broken = failures.filter(failure => !corrections.some(entry => explains(entry, failure)));
   const obsolete = corrections.filter(entry => !failures.some(failure => explains(entry, failure)));
   expect({ broken, obsolete }, output.slice(output.indexOf('⎯ Failed'))).toEqual({

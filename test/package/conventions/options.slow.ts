@@ -61,7 +61,7 @@ function fieldsIn({ type, title, one, path }: Place): readonly Place[] {
 
 /** These hold fields of the server, a result of this package, an object of another library, or a caller's record. */
 const openObjects =
-  /^(?:request|init|autopilot|query|workload|meta|earlier|snapshot|backups|credentials|schema|node|rootTokenTo)$/;
+  /^(?:request|init|autopilot|query|workload|meta|earlier|snapshot|backups|credentials|schema|node|rootTokenTo|old|seal)$/;
 
 /** An object with methods, such as a store or a clock, is the caller's own. */
 const isNested = ({ name, type }: Place): boolean =>
@@ -111,7 +111,8 @@ it('reaches the methods of every public type', () => {
 });
 
 /** The options of `node:https` are not ours. */
-const isForeign = ({ one }: Place): boolean => /^(?:httpsAgent|httpsServer|serveCertificate)$/.test(one.name);
+const isForeign = ({ one }: Place): boolean =>
+  /^(?:httpsAgent|httpsServer|serveCertificate|\w+\.agent)$/.test(one.name);
 
 it.each([...places, ...nested].filter(place => !isForeign(place)))(
   'a surplus key is rejected in $title',

@@ -52,7 +52,11 @@ export function sampleArguments(signature: Signature, samples: Samples, change?:
   const changed = (field: Field | undefined, [name, ...rest]: readonly string[]): unknown => {
     if (field === undefined || name === undefined) return change?.value;
     const inner = fieldsOf(field.type).find(candidate => candidate.name === name);
-    const { [change?.without ?? '']: _, ...others } = { ...(sample(field) as Samples) };
+    // Text may stand for the whole object, such as the name of a mount.
+    const whole = sample(field);
+    const { [change?.without ?? '']: _, ...others } = {
+      ...((typeof whole === 'object' ? whole : {}) as Samples),
+    };
     return { ...others, [name]: changed(inner, rest) };
   };
 

@@ -76,7 +76,10 @@ export async function tryCall(callee: Callee, { change, untilSent }: Trial = {})
     const value = await returned;
     if (callee.name.endsWith('.listen')) await Object(value).close();
     // A generator checks its arguments at the first `next()`.
-    return { value: (await Object(value).next?.()) ?? value, sent, wrapped };
+    const first = Object(value).next?.();
+    // It sends no request, and waits for the next line.
+    if (callee.name === 'followAuditLog') stop.abort();
+    return { value: (await first) ?? value, sent, wrapped };
   } catch (error) {
     return { error, sent, wrapped };
   }

@@ -54,7 +54,9 @@ export interface History {
 export function historyOf(seed: number): History {
   const chance = new Chance(seed);
   const login = logins[seed % logins.length]!;
-  const handle = handles[seed % handles.length]!;
+  // A cache rejects a client whose token changes with each job.
+  const turn = handles[seed % handles.length]!;
+  const handle = login === 'per-job' && turn === 'cache' ? 'none' : turn;
   // These two retry every few seconds once their token has ended, which is too slow to play for days.
   const tokenTtl = chance.pick(login === 'per-job' || handle === 'certificate' ? ttls.slice(0, 4) : ttls);
   const handleTtl = chance.pick(ttls.filter(ttl => ttl >= tokenTtl / 6 && ttl <= tokenTtl * 24));

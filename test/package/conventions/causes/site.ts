@@ -106,7 +106,7 @@ export class Site {
     return this.#client(ids, async request => {
       await this.beforeRequest?.();
       return await this.network(request);
-    }).withAuthority({ current: () => this.token });
+    }).withAuthority({ current: () => this.token, isFixed: true });
   }
 
   #client(ids: readonly string[], transport: Transport): VaultClient {

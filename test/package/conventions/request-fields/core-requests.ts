@@ -2,6 +2,15 @@ import type { RequestRow } from './compare-fields.ts';
 
 const oldName = 'It is a deprecated name of a field that the type has.';
 const ofList = 'It belongs to the list at the same path.';
+const inConfig = { 'Servers take it only in `config`.': ['plugin_version'] };
+const flatLockout = {
+  'A read has it, and the client moves it into `user_lockout_config`.': [
+    'counter_reset_duration',
+    'disable',
+    'duration',
+    'threshold',
+  ].map(name => `user_lockout_${name}`),
+};
 const ofLaterServers = {
   'No recorded server has it yet.': ['case_sensitive_alias', 'override_pinned_version'],
 };
@@ -37,22 +46,31 @@ export const coreRequests: readonly RequestRow[] = [
     except: { [ofList]: ['after', 'exclude_deleted', 'limit'] },
   },
   { type: 'Main.AuditRequest', operation: 'sys write audit/{+path}' },
-  { type: 'Main.MountRequest', operation: 'sys write auth/{+path}' },
-  { type: 'Main.MountRequest', operation: 'sys write mounts/{+path}' },
+  { type: 'Main.MountRequest', operation: 'sys write auth/{+path}', except: inConfig },
+  { type: 'Main.MountRequest', operation: 'sys write mounts/{+path}', except: inConfig },
   {
     type: 'Main.MountTune',
     operation: 'sys write auth/{+path}/tune',
     except: {
       ...ofLaterServers,
+      ...flatLockout,
       'Only secrets engines have it, so it causes a warning.': [
         'allowed_managed_keys',
         'delegated_auth_accessors',
       ],
     },
   },
-  { type: 'Main.MountTune', operation: 'sys write mounts/{+path}/tune', except: ofLaterServers },
+  {
+    type: 'Main.MountTune',
+    operation: 'sys write mounts/{+path}/tune',
+    except: { ...ofLaterServers, ...flatLockout },
+  },
   { type: 'Main.PolicyRequest', operation: 'sys write policies/acl/{+name}' },
-  { type: 'Main.InitRequest', operation: 'sys write init' },
+  {
+    type: 'Main.InitRequest',
+    operation: 'sys write init',
+    except: { 'Servers ignore it.': ['stored_shares'] },
+  },
   { type: 'Main.UnsealRequest', operation: 'sys write unseal' },
   {
     type: 'Main.AutopilotUpdate',
