@@ -95,7 +95,9 @@ it.each<[string, object]>([
 it.each([{ config: { maxLeaseTtl: '1h' } }, { version: 2 }])(
   'bootstrapCluster rejects a mount with %j before the init',
   async mount => {
-    const running = emptyServers({ nodes: 2 }).run({ mounts: { secret: { type: 'kv', ...mount } } });
+    const running = emptyServers({ nodes: 2 }).run({
+      mounts: { secret: { type: 'kv', ...(mount as object) } },
+    });
     await expect(running).rejects.toMatchObject({
       code: 'INVALID_INPUT',
       where: expect.stringMatching(/^mounts\.secret\./),
