@@ -179,7 +179,7 @@ it.each([
   ['from', { from: ['secret/a', 'secret/../b'] }],
   ['from[1]', { from: ['secret/a', 'orders'] }],
   ['from[0]', { from: [null] }],
-  ['version', { from: { path: 'secret/a', version: 2 } }],
+  ['from[0].version', { from: { path: 'secret/a', version: 2 } }],
   ['schema', { schema: {} }],
   ['fallback', { fallback: '/etc/app.json' }],
   ['from[0].fallback', { from: { path: 'secret/a', fallback: {} } }],

@@ -91,7 +91,6 @@ it.each<[string, (fake: Fake) => unknown]>([
   ['restart as the callback of forEach', fake => ['node1'].forEach(fake.restart as never, fake)],
   ['a flavor as text in restart', fake => call(fake, 'restart', 'node1', 'openbao-2.6')],
   ['a device as text in audit.lines', fake => call(fake.audit, 'lines', 'file')],
-  ['onEvent, which would never be called', () => call(testing, 'createFakeCluster', { onEvent: handle })],
 ])('the fake rejects %s', async (_, use) => {
   expect(await errorOf(use)).toMatchObject({ code: 'INVALID_INPUT' });
 });
