@@ -152,7 +152,9 @@ describe('a shared option', () => {
   const shared = { signal: new AbortController().signal, timeoutMs: 60_000, onEvent() {}, onProgress() {} };
   const isLast = ({ one, path }: Place): boolean =>
     !places.some(other => other.one === one && Number(other.path[0]) > Number(path[0]));
-  const isShared = (place: Place): boolean => isLast(place) || has(place.type, 'signal');
+  // These are data, not options.
+  const isData = ({ one }: Place): boolean => /^(?:chooseBackups|renderServerConfig)$/.test(one.name);
+  const isShared = (place: Place): boolean => (isLast(place) && !isData(place)) || has(place.type, 'signal');
 
   it.each(places.filter(isShared))('and an undefined key pass in $title', async place => {
     const { error } = await tryCall(place.one, { untilSent: true });

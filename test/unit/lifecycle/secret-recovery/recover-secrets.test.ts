@@ -266,7 +266,7 @@ it('recoverSecrets rejects an invalid plan before any request', async () => {
     [{ mount: 'one', version: 1 }, /^version: /],
     [{ planOnly: 'true' }, /^planOnly: /],
     [{ to: 'other' }, /^to: /],
-    [{ to: { vault } }, /^to: /],
+    [{ to: { vault } }, /^to.vault: /],
     [{ to: { path: '../x' } }, /^to.path: /],
   ];
   for (const [change, message] of plans)
