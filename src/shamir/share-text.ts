@@ -20,7 +20,7 @@ const CLEARLY_HEX = 32;
  *
  * @example
  * ```ts
- * const secret = combine(shares.map(parseShare));
+ * const secret = combine(shares.map(parseShare), { threshold: 3 });
  * ```
  */
 export function parseShare(text: string): Uint8Array {

@@ -5,5 +5,5 @@ import { combine } from '../../shamir/combine.ts';
 /** Combines key shares into the unseal key. A single share is the key itself. */
 export function unsealKeyOf(shares: readonly (string | Secret)[]): Uint8Array {
   const parsed = shares.map(share => parsePastedShare(reveal(share)));
-  return combine(parsed, parsed.length === 1 ? { threshold: 1 } : {});
+  return combine(parsed, { threshold: parsed.length });
 }

@@ -167,5 +167,5 @@ export function combineParts(
   const zero = coordinates.indexOf(0);
   // The server accepts a share with x = 0, which is the secret itself.
   if (zero !== -1) return { key: (parts[zero] as Uint8Array).subarray(0, -1) };
-  return { key: combine(parts) };
+  return { key: combine(parts, { threshold: parts.length }) };
 }

@@ -32,13 +32,17 @@ function encodingsOf(share: Uint8Array): readonly string[] {
 
 describe('combine', () => {
   it('combines shares computed by hand, in any order and with surplus ones', () => {
-    expect(text(combine([byHand[4]!, byHand[0]!, byHand[3]!]))).toBe('test');
-    expect(text(combine(byHand))).toBe('test');
+    expect(text(combine([byHand[4]!, byHand[0]!, byHand[3]!], { threshold: 3 }))).toBe('test');
+    expect(text(combine(byHand, { threshold: 5 }))).toBe('test');
     expect(text(combine(byHand, { threshold: 3 }))).toBe('test');
   });
 
-  it('returns a wrong secret for too few shares if no threshold is given, as the server does', () => {
-    expect(combine(byHand.slice(0, 2))).toEqual(Uint8Array.of(0x30, 0xed, 0x71, 0x74));
+  it.each([undefined, {}, { threshold: undefined }])('throws without a threshold, given %j', options => {
+    expect(() => combine(byHand.slice(0, 2), options as never)).toThrow('threshold: must be a whole number');
+  });
+
+  it('returns the same wrong secret as the server if the threshold is too low', () => {
+    expect(combine(byHand.slice(0, 2), { threshold: 2 })).toEqual(Uint8Array.of(0x30, 0xed, 0x71, 0x74));
   });
 
   it('returns the same wrong secret as the reference implementation if one of exactly threshold shares is wrong', () => {
@@ -164,14 +168,14 @@ describe('combine', () => {
       undefined,
     ],
   ])('rejects %s', (_, shares, threshold, code, message, positions) => {
-    const options = threshold === undefined ? {} : { threshold };
+    const options = { threshold: threshold ?? 2 };
     const attempt = (): Uint8Array => combine(shares as Uint8Array[], options);
     expect(attempt).toThrow(expect.objectContaining({ code, message }));
     if (positions !== undefined) expect(attempt).toThrow(expect.objectContaining({ positions }));
   });
 
   it('rejects a single share in place of an array', () => {
-    expect(() => combine(fives[0] as unknown as Uint8Array[])).toThrow(
+    expect(() => combine(fives[0] as unknown as Uint8Array[], { threshold: 2 })).toThrow(
       'shares: must be an array of Uint8Array',
     );
   });

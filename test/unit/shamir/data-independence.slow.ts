@@ -51,7 +51,7 @@ function work(shamir: Shamir, shape: Shape, material: Material, watch: (step: st
   watch('split');
   const shares = shamir.split(material.secret, { shares: shape.shares, threshold }, { random });
   watch('combine');
-  shamir.combine(shares.slice(-threshold));
+  shamir.combine(shares.slice(-threshold), { threshold });
   watch('combine with surplus');
   shamir.combine(shares, { threshold });
   watch('reissue');
@@ -156,7 +156,10 @@ describe('constant time: the count of executed code blocks', { timeout: 240_000 
       coverageOf(filename, take => {
         const { combine } = loadModule(leaky, filename);
         take('combine');
-        combine([1, 2, 3].map(x => Uint8Array.of(byte, byte, x)));
+        combine(
+          [1, 2, 3].map(x => Uint8Array.of(byte, byte, x)),
+          { threshold: 3 },
+        );
         take('end');
       })['combine'];
     expect(run(0, 'leaky-a.js')).not.toBe(run(7, 'leaky-b.js'));
@@ -209,7 +212,10 @@ describe('constant time: the sequence of accessed array indices', { timeout: 240
     const run = (byte: number): string | undefined =>
       tracesOf(leaky, ({ combine }, watch) => {
         watch('combine');
-        combine([1, 2, 3].map(x => Uint8Array.of(byte, byte, x)));
+        combine(
+          [1, 2, 3].map(x => Uint8Array.of(byte, byte, x)),
+          { threshold: 3 },
+        );
         watch('end');
       })['combine'];
     expect(run(9)).not.toBe(run(7));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { combine, reissue, split } from '../../../src/shamir/index.ts';
+import { reissue, split } from '../../../src/shamir/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { Dice } from './accidents.ts';
 import { valueAt } from './textbook.ts';
 
@@ -28,7 +29,8 @@ describe('reissue', () => {
     for (let x = 1; x < 256; x++) {
       const further = reissue(shares.slice(0, 3), { threshold: 3, x });
       expect(Buffer.from(further).equals(Buffer.from([...valueAt(shares.slice(3), x), x]))).toBe(true);
-      if (!xs.includes(x)) expect(Buffer.compare(combine([further, shares[4]!, shares[5]!]), secret)).toBe(0);
+      if (!xs.includes(x))
+        expect(Buffer.compare(combineAll([further, shares[4]!, shares[5]!]), secret)).toBe(0);
     }
   });
 

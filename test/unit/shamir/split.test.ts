@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { combine, type Scheme, split } from '../../../src/shamir/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { valueAt } from './textbook.ts';
 
 const scheme: fc.Arbitrary<Scheme> = fc
@@ -23,7 +24,7 @@ describe('split', () => {
             .sort(([a], [b]) => a - b)
             .slice(0, shape.threshold)
             .map(([, share]) => share);
-          expect(combine(some)).toEqual(secret);
+          expect(combineAll(some)).toEqual(secret);
           expect(combine(some, { threshold: shape.threshold })).toEqual(secret);
           expect(combine(shares, { threshold: shape.threshold })).toEqual(secret);
         },
@@ -41,7 +42,7 @@ describe('split', () => {
   it('splits long secrets, which are processed in chunks', () => {
     const secret = Uint8Array.from({ length: 100_003 }, (_, at) => (at * 31 + (at >>> 7)) & 0xff);
     const shares = split(secret, { shares: 5, threshold: 3 });
-    expect(Buffer.compare(combine(shares.slice(2)), secret)).toBe(0);
+    expect(Buffer.compare(combineAll(shares.slice(2)), secret)).toBe(0);
     expect(Buffer.compare(combine(shares, { threshold: 3 }), secret)).toBe(0);
   });
 

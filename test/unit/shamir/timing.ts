@@ -91,7 +91,7 @@ function moments(list: readonly number[]): Moments {
 
 const cases: readonly (readonly [string, (kind: Kind) => Uint8Array[], Work])[] = [
   ['split 5/3', kind => [secret(kind)], ([bytes]) => shamir.split(bytes!, scheme, { random: steadyRandom })],
-  ['combine 3', shares, list => shamir.combine(list)],
+  ['combine 3', shares, list => shamir.combine(list, scheme)],
   ['combine 5 of threshold 3', allShares, list => shamir.combine(list, scheme)],
   ['reissue', shares, list => shamir.reissue(list, { threshold: 3, x: 9 })],
   ['recover', allShares, list => shamir.recover(list, scheme)],
@@ -113,7 +113,7 @@ for (const [name, generate, work] of cases) {
       .padEnd(12)}${passed ? 'ok' : 'LEAKS'}`,
   );
 }
-const seen = welch(shares, list => leaky.combine(list));
+const seen = welch(shares, list => leaky.combine(list, scheme));
 const caught = Math.abs(seen) > control;
 failed ||= !caught;
 console.log(

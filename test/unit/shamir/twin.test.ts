@@ -64,13 +64,12 @@ describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240
         if (given.length > 0 && dice.below(12) === 0)
           given[0] = given[0]!.slice(dice.below(given[0]!.length));
         if (given.length > 0 && dice.below(12) === 0) given[0] = given[0]!.with(-1, 0);
-        const threshold = dice.below(4) === 0 ? undefined : shape.threshold;
+        const threshold = dice.below(4) === 0 ? Math.min(Math.max(given.length, 2), 255) : shape.threshold;
 
         const expected = combineSlowly(given, threshold);
-        expect(outcome(() => combine(given, threshold === undefined ? {} : { threshold }))).toEqual(expected);
+        expect(outcome(() => combine(given, { threshold }))).toEqual(expected);
         const code = typeof expected === 'string' ? expected : 'secret';
         seen.set(code, (seen.get(code) ?? 0) + 1);
-        if (threshold === undefined) return;
         const x = 1 + dice.below(255);
         const again = outcome(() => reissue(given, { threshold, x }));
         expect(again).toEqual(

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { combine, split } from '../../../src/shamir/index.ts';
+import { split } from '../../../src/shamir/index.ts';
 import { randomCoordinates } from '../../../src/shamir/random-coordinates.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { Dice } from './accidents.ts';
 import { shareAt } from './textbook.ts';
 
@@ -122,7 +123,7 @@ describe('fewer shares than the threshold', () => {
     const shares = split(Uint8Array.of(42), { shares: 4, threshold: 4 });
     const secrets = new Set<number>();
     for (let value = 0; value < 256; value++) {
-      secrets.add(combine([...shares.slice(0, 3), Uint8Array.of(value, shares[3]![1]!)])[0]!);
+      secrets.add(combineAll([...shares.slice(0, 3), Uint8Array.of(value, shares[3]![1]!)])[0]!);
     }
     expect(secrets.size).toBe(256);
   });
@@ -131,7 +132,7 @@ describe('fewer shares than the threshold', () => {
     let hits = 0;
     for (let trial = 0; trial < 5_000; trial++) {
       const shares = split(Uint8Array.of(200), { shares: threshold, threshold }, { random: dice.fill });
-      if (combine(shares.slice(1))[0] === 200) hits++;
+      if (combineAll(shares.slice(1))[0] === 200) hits++;
     }
     // 5000 / 256 = 19.5, deviation 4.4.
     expect(hits).toBeGreaterThan(0);
