@@ -6,8 +6,7 @@ export function withFlags(advice: string): string {
   return advice
     .replace(/^restoreSnapshot: /, '')
     .replaceAll(/"(force|restart)"/g, '--$1')
-    .replace('leave out "rejectOtherCluster"', 'pass --other-cluster')
-    .replace('. For a rollback, set "rejectOtherCluster"', '')
+    .replace('set "rejectOtherCluster" to false', 'pass --other-cluster')
     .replace('"allowDowntime"', '--allow-downtime')
     .replace('"allowAuditMismatch"', '--allow-audit-mismatch')
     .replace(/\. Nothing was restored$/, '')

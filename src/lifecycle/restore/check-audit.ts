@@ -44,6 +44,23 @@ export async function checkAuditDevices(
   );
 }
 
+/** Rejects a rollback across a change of the devices that could not be compared. Only an `audit` block can conflict. */
+export async function expectNoDeclaredDevices(
+  leader: VaultClient,
+  mark: KeyMark | undefined,
+  why: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if ((await requestDeclared(leader, signal))?.length === 0) return;
+  const compare = mark?.seal === 'shamir' ? `Pass the snapshot's "shares" to compare them. ` : '';
+  throw new VaultError(
+    'RESTORE_NOT_APPLIED',
+    `restoreSnapshot: the audit devices have changed since the snapshot, and were not compared, because ${why}; nothing was changed. ${compare}` +
+      'No node becomes active if an "audit" block has the name of a device of that time, but other settings. ' +
+      'If blocks were only added, removed or renamed, set "allowAuditMismatch". If unsure, first rename every block, and do a rolling restart',
+  );
+}
+
 /** Says why the devices of a snapshot could not be read. */
 export function whyUnreadable(mark: KeyMark | undefined, hasShares: boolean, hasKeyring: boolean): string {
   if (hasKeyring || mark === undefined) return "the snapshot's records have an unknown format";

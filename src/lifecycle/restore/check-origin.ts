@@ -52,22 +52,22 @@ export async function findOrigin(
 }
 
 /**
- * Returns the warning for a snapshot that is, or may be, another cluster's.
+ * Throws `CLUSTER_MISMATCH` if there is evidence that the snapshot is another cluster's.
  *
  * @param current - The cluster's members, which are the only evidence if its storage cannot be read.
  */
-export function describeOrigin(
+export function expectNoOtherCluster(
   origin: Origin,
   { servers }: SnapshotMeta,
   current: readonly RaftServer[] = [],
-): string | undefined {
-  const effect = "It will replace this cluster's data, tokens and key shares";
-  if (origin.is === 'other')
-    return `${describeOtherCluster(origin.evidence)}. ${effect}. For a rollback, set "rejectOtherCluster"`;
+): void {
   const members = current.map(({ node_id: id, address }) => ({ id, address }));
-  if (origin.is === 'own' || !areDisjoint(servers, members)) return undefined;
-  const why = origin.failure ? ` (${origin.failure.message})` : '';
-  return `the snapshot may be of another cluster: ${otherMachines(servers, members).evidence}, and their data cannot be compared${why}. ${effect}`;
+  if (origin.is === 'other') expectOwnSnapshot(origin, undefined);
+  if (origin.is === 'unknown' && areDisjoint(servers, members)) {
+    const why = origin.failure ? ` (${origin.failure.message})` : '';
+    const evidence = `${otherMachines(servers, members).evidence}, and their data cannot be compared${why}`;
+    expectOwnSnapshot({ is: 'other', evidence }, undefined);
+  }
 }
 
 export function describeOtherCluster(evidence: string): string {
@@ -78,7 +78,7 @@ export function describeOtherCluster(evidence: string): string {
 export function expectOwnSnapshot(origin: Origin, sealProblem: string | undefined): void {
   if (origin.is === 'own') return;
   const advice =
-    'Nothing was changed. Check the snapshot and the address. To restore it anyway, leave out "rejectOtherCluster"';
+    'Nothing was changed. Check the snapshot and the address. To restore it anyway, set "rejectOtherCluster" to false';
   if (origin.is === 'other')
     throw tagError(
       new VaultError(

@@ -8,12 +8,12 @@ import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import { compareKeyGenerations } from '../../seal/key-generation/key-mark.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { SnapshotContents } from '../snapshots/snapshot-contents.ts';
-import { checkAuditDevices, whyUnreadable } from './check-audit.ts';
+import { checkAuditDevices, expectNoDeclaredDevices, whyUnreadable } from './check-audit.ts';
 import { checkKeyring } from './check-keyring.ts';
 import { expectSealedNamespaces } from './check-namespaces.ts';
 import {
-  describeOrigin,
   describeOtherCluster,
+  expectNoOtherCluster,
   expectOwnSnapshot,
   findOrigin,
   type Origin,
@@ -56,8 +56,6 @@ export async function prepareRestore(
   options: RestoreSnapshotOptions,
 ): Promise<Checked & Uploaded> {
   let checked = await checkTarget(vault, snapshot, options);
-  // `force` declares that the keys may be another cluster's, and every disaster recovery sets it.
-  if (!options.force) warnOfOtherCluster(checked, options);
   for (const step of checked.members.addressSteps ?? []) warn(`${where}: ${step}`, 'SERVER');
   // A load balancer is rejected before anyone is prompted for a share.
   if (options.shares !== undefined && !Array.isArray(options.shares))
@@ -84,13 +82,6 @@ export async function prepareRestore(
   return { ...(await withConfirmedLeader(checked, options)), provenShares, external };
 }
 
-function warnOfOtherCluster({ origin, good, members }: Checked, options: RestoreSnapshotOptions): void {
-  const message = describeOrigin(origin, good.meta, members.servers);
-  if (message === undefined) return;
-  warn(`${where}: ${message}`, 'INPUT');
-  reportProgress(options, 'verify', good.archiveBytes, undefined, [], { message });
-}
-
 /** A standby of Vault only redirects an upload, so it needs no protection. */
 async function withConfirmedLeader(checked: Checked, options: RestoreSnapshotOptions): Promise<Checked> {
   return checked.isOpenBao ? { ...checked, ...(await confirmLeader(checked, options)) } : checked;
@@ -98,7 +89,7 @@ async function withConfirmedLeader(checked: Checked, options: RestoreSnapshotOpt
 
 /** Checks the audit devices, and returns the state that the restore will not roll back. */
 async function compareTables(
-  { leader, clusterRecords, isOpenBao, good, shares: { mark } }: Checked,
+  { leader, clusterRecords, isOpenBao, good, origin, shares: { mark } }: Checked,
   { keyRecords, credentialFolders }: SnapshotContents,
   options: RestoreSnapshotOptions,
 ): Promise<ExternalState[]> {
@@ -111,10 +102,13 @@ async function compareTables(
     const skipped = snapshot.devices
       ? await checkAuditDevices(leader, snapshot.devices, cluster.devices, signal)
       : whyUnreadable(mark, shares !== undefined, keyring !== undefined);
-    if (skipped !== undefined && mayHaveOtherDevices(keyRecords, clusterRecords))
+    if (skipped !== undefined && mayHaveOtherDevices(keyRecords, clusterRecords)) {
+      // Another cluster's table always differs. In a rollback, a difference proves that the devices were changed.
+      if (origin.is === 'own') await expectNoDeclaredDevices(leader, mark, skipped, signal);
       reportProgress(options, 'verify', good.archiveBytes, undefined, [], {
         message: `the audit devices were not compared, because ${skipped}. If the configuration conflicts with the snapshot's devices, no node will become active`,
       });
+    }
   }
   const evidence = { snapshot: snapshot.engines, cluster: cluster.engines, credentialFolders };
   return await findExternalState(leader, evidence, signal);
@@ -142,7 +136,7 @@ async function checkTarget(
   if (options.rejectOtherCluster) expectOwnSnapshot(origin, sealProblem);
   const shares = await checkKeys(leader, { good, contents, time }, cluster, options).catch(
     (error: unknown) => {
-      // These errors advise `force`, with which there is no warning.
+      // These errors advise `force`, which accepts another cluster's snapshot.
       throw origin.is === 'other' && isVaultError(error, 'RESTORE_NOT_APPLIED')
         ? withUnfinished(error, `In this case, ${describeOtherCluster(origin.evidence)}`)
         : error;
@@ -153,6 +147,9 @@ async function checkTarget(
   const waits = { vault, call: { where, signal, timeoutMs, onFailure } };
   const available = restart ? await workingNodes(waits, target.available) : target.available;
   const members = await findMembers(waits, { ...target, available }, options);
+  // `force` declares that the keys may be another cluster's, and every disaster recovery sets it.
+  if (!options.force && options.rejectOtherCluster !== false)
+    expectNoOtherCluster(origin, good.meta, members.servers);
   if (restart && options.allowDowntime !== true) await expectNoDowntime(waits, members, available);
   const unlisted = isOpenBao ? unlistedStandbySteps(vault, members.servers, good.meta) : [];
   const roles = isOpenBao

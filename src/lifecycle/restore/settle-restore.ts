@@ -15,7 +15,7 @@ import { reloadStandbys } from './reload-standbys.ts';
 import type { ReplacedKeys } from './replaced-keys.ts';
 import type { Members } from './restore-members.ts';
 import { type RestoreProgress, type RestoreSnapshotOptions, reportProgress } from './restore-options.ts';
-import { type RestoredNode, type RestoreReport, stateOf, unconfirmedRestoreError } from './restore-report.ts';
+import { lostRestoreError, type RestoredNode, type RestoreReport, stateOf } from './restore-report.ts';
 import {
   addressesOf,
   needsOtherSeal,
@@ -95,7 +95,7 @@ async function observe(
   options: RestoreSnapshotOptions,
 ): Promise<Observed> {
   const { vault, address: leader, available, good, shares, replaced, isOpenBao } = uploaded;
-  const { signal, timeoutMs = 120_000, probe, restart } = options;
+  const { signal, timeoutMs = 120_000, restart } = options;
   const result = await untilRestored(watcher, {
     vault,
     where,
@@ -107,8 +107,7 @@ async function observe(
       reportProgress(options, 'apply', good.archiveBytes, good.archiveBytes, applied, failure),
   });
   const { outcome, view, leaderFailure } = result;
-  if (outcome === 'lost' || (outcome === 'unknown' && probe === undefined))
-    throw unconfirmedRestoreError(leader, result);
+  if (outcome === 'lost') throw lostRestoreError(leader, result);
   const observed = vault.nodes.map(
     (address): RestoredNode => ({ address, state: stateOf(address, available, outcome, view) }),
   );

@@ -12,7 +12,7 @@ import { describeFailedLeader } from './failed-leader.ts';
  * - `applied`: the current leader has the snapshot.
  * - `sealed`: too few nodes are unsealed to elect a leader.
  * - `lost`: another node leads, with the data from before the restore.
- * - `unknown`: there is no sentinel, and no other evidence.
+ * - `unknown`: there is no sentinel, so only the caller's probe can tell.
  */
 export type ApplyOutcome = 'applied' | 'sealed' | 'lost' | 'unknown';
 

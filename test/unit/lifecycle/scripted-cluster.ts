@@ -8,7 +8,7 @@ export interface ScriptedNode {
   clusterId: string;
   /** Yields this node's snapshot in chunks. If it throws, the connection breaks. */
   snapshot: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-  /** Handles an upload. By default it accepts the upload, and empties the cubbyhole as a restore does. */
+  /** Handles an upload. By default it accepts the upload, and erases the markers as a restore does. */
   restore: (bytes: Uint8Array, force: boolean) => { status: number; body?: unknown };
   appliedIndex: number;
   /** The seal type: `shamir`, or a KMS. */
@@ -47,7 +47,8 @@ export class ScriptedCluster {
   readonly transport: Transport = request => this.#respond(request);
   /** The secrets of a KV v2 engine mounted at `kv`. */
   readonly secrets: Map<string, { data: unknown; version: number }> = new Map();
-  readonly cubbyhole: Set<string> = new Set();
+  /** The wrapping tokens, by which a restore is detected. */
+  readonly markers: Set<string> = new Set();
   /** The body for any other path. */
   readonly responses: Map<string, unknown> = new Map();
 
@@ -58,7 +59,7 @@ export class ScriptedCluster {
       clusterId: '11111111-1111-1111-1111-111111111111',
       snapshot: () => pieces(archive),
       restore: () => {
-        this.cubbyhole.clear();
+        this.markers.clear();
         return { status: 204 };
       },
       appliedIndex: 40,
@@ -103,8 +104,9 @@ export class ScriptedCluster {
     if (path === 'sys/leader') return json(200, this.#leaderSeenBy(node));
     if (path === 'sys/storage/raft/snapshot' && method === 'GET') return streaming(node, request.signal);
     if (path.startsWith('sys/storage/raft/snapshot')) return await this.#upload(node, path, request);
-    if (path === 'sys/internal/ui/mounts') return this.#redirect(request);
-    if (path.startsWith('cubbyhole/')) return this.#cubby(method, path);
+    if (path === 'sys/internal/ui/mounts')
+      return request.headers['X-Vault-Wrap-TTL'] ? this.#wrap() : this.#redirect(request);
+    if (path === 'sys/wrapping/lookup') return this.#lookUp(JSON.parse(request.body as string).token);
     if (path.startsWith('kv/data/')) return this.#secret(method, path, request);
     const responseBody = this.responses.get(path.replace(/\/?\?.*|\/$/, ''));
     return responseBody === undefined ? json(404, { errors: [] }) : json(200, responseBody);
@@ -139,11 +141,15 @@ export class ScriptedCluster {
     return json(status, responseBody);
   }
 
-  #cubby(method: string, path: string): TransportResponse {
-    if (method === 'POST') this.cubbyhole.add(path);
-    if (method === 'DELETE') this.cubbyhole.delete(path);
-    if (method !== 'GET') return json(204);
-    return this.cubbyhole.has(path) ? json(200, { data: { restore: 'pending' } }) : json(404, { errors: [] });
+  #wrap(): TransportResponse {
+    const token = `marker-${this.seen.length}`;
+    this.markers.add(token);
+    return json(200, { wrap_info: { token } });
+  }
+
+  #lookUp(token: string): TransportResponse {
+    if (this.markers.has(token)) return json(200, { data: { creation_path: 'sys/internal/ui/mounts' } });
+    return json(400, { errors: ['wrapping token is not valid or does not exist'] });
   }
 
   #secret(method: string, path: string, request: TransportRequest): TransportResponse {

@@ -65,7 +65,6 @@ export const restoreRows: readonly Row[] = [
     }),
   ),
   ...Object.entries<(site: Site) => RestoreSnapshotOptions>({
-    'nothing can confirm': () => ({}),
     'only a probe can confirm': () => ({ probe: async () => false }),
     'only a probe can confirm, with "restart"': site => ({ ...withRestart(site), probe: async () => false }),
   }).map(
@@ -73,7 +72,7 @@ export const restoreRows: readonly Row[] = [
       advice,
       cause: `no disk has room for a restore that ${kind}`,
       arrange(site) {
-        site.fake.faults.on({ path: 'cubbyhole/*' }).respond(403);
+        site.fake.faults.on({ path: 'sys/wrapping/lookup' }).respond(403);
         return failingLeader(site, 'seal', optionsFor(site));
       },
     }),

@@ -3,7 +3,6 @@ import type { RestoreSnapshotOptions } from '../../../../src/lifecycle/restore/r
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { writeSnapshot } from '../../../../src/raft/archive/index.ts';
 import { failure } from '../../../support/failure.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { clusterWith, takenAtMs } from '../snapshots/small-snapshots.ts';
 
 /** A cluster at one moment. */
@@ -110,16 +109,12 @@ describe.each<[string, Case]>([
     { snapshot: { members: elsewhere }, isDenied: true },
   ],
 ])('the snapshot of %s', (_, given) => {
-  it('is restored after a warning', async () => {
-    const warnings = captureWarnings();
+  it('is rejected by default, and restored if "rejectOtherCluster" is false', async () => {
     const { restore, uploads } = await setUp(given);
-    const early: string[] = [];
-    await restore({
-      onProgress({ phase, problem }) {
-        if (phase === 'verify' && problem?.includes('another cluster')) early.push(...warnings);
-      },
-    });
-    expect([early.length, warnings.length, uploads.length]).toEqual([1, 1, 1]);
+    const { code, message } = await failure(restore());
+    expect([code, message, uploads]).toEqual(['CLUSTER_MISMATCH', expect.stringContaining('to false'), []]);
+    await restore({ rejectOtherCluster: false });
+    expect(uploads).toHaveLength(1);
   });
 
   it('is rejected with "rejectOtherCluster", also with "force"', async () => {
@@ -163,10 +158,10 @@ it.each<[string, Case]>([
     { cluster: { members: ['a@one'], configurationIndex: 1, term: 6, index: 90 } },
   ],
   ['after it was rebuilt at the same addresses', { cluster: { term: 3, configurationIndex: 150 } }],
-])('"rejectOtherCluster" accepts the cluster\'s own snapshot %s', async (_, given) => {
+])("restoreSnapshot accepts the cluster's own snapshot %s", async (_, given) => {
   const { restore, uploads } = await setUp(given);
-  await restore({ rejectOtherCluster: true });
-  expect(uploads).toHaveLength(1);
+  for (const rejectOtherCluster of [undefined, true]) await restore({ rejectOtherCluster });
+  expect(uploads).toHaveLength(2);
 });
 
 it('a snapshot that cannot be compared is rejected with "rejectOtherCluster", and restored quietly without it', async () => {
@@ -179,12 +174,9 @@ it('a snapshot that cannot be compared is rejected with "rejectOtherCluster", an
   expect(uploads).toHaveLength(1);
 });
 
-it('only says that a snapshot may be of another cluster if all members are new and nothing else can be read', async () => {
-  const warnings = captureWarnings();
+it('names the denied read if all members are new and nothing else can be compared', async () => {
   const { restore } = await setUp({ snapshot: { members: elsewhere }, isDenied: true });
-  await restore();
-  expect(warnings).toEqual([expect.stringMatching(/may be of another cluster.*permission denied/)]);
-  expect(warnings[0]).not.toContain('rejectOtherCluster');
+  await expect(restore()).rejects.toThrow(/cannot be compared.*permission denied/);
 });
 
 it('an error that advises "force" says that the snapshot is of another cluster, but only if it is', async () => {

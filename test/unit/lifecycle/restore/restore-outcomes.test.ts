@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
 import { fetchTransport } from '../../../../src/http/fetch-transport.ts';
 import { type Transport, type TransportRequest, TransportTimeout } from '../../../../src/http/transport.ts';
@@ -34,7 +34,7 @@ function restore(script: Script, options: RestoreSnapshotOptions = {}): Promise<
     const seconds = cluster.uploads.length === 0 ? -1 : (clock.nowMs() - startMs) / 1000;
     const states = Object.entries(after).findLast(([at]) => Number(at) <= seconds)?.[1] ?? [];
     for (const [at, state] of states.entries()) cluster.node(at).state = state;
-    if (appliedAt <= seconds) cluster.cubbyhole.clear();
+    if (appliedAt <= seconds) cluster.markers.clear();
     const status = intercept?.(request, cluster);
     const response = await cluster.transport(request);
     return status === undefined ? response : { ...response, status, text: async () => '{"errors":["no"]}' };
@@ -44,7 +44,7 @@ function restore(script: Script, options: RestoreSnapshotOptions = {}): Promise<
 
 const states = ({ nodes }: RestoreReport): string[] => nodes.map(({ state }) => state);
 const denyMarker = ({ path }: TransportRequest): number | undefined =>
-  path.includes('cubbyhole') ? 403 : undefined;
+  path.includes('wrapping/lookup') ? 403 : undefined;
 
 describe('restoreSnapshot keeps waiting', () => {
   const healthy: States = ['leader', 'standby', 'standby'];
@@ -111,53 +111,34 @@ describe('restoreSnapshot reports a sealed cluster', () => {
 });
 
 describe('restoreSnapshot does not report the snapshot as applied', () => {
-  it.each([500, 503])('if reading its cubbyhole marker, which a restore erases, gets a %i', async status => {
-    const intercept: Script['intercept'] = ({ method, path }) =>
-      method === 'GET' && path.includes('cubbyhole') ? status : undefined;
+  it.each([403, 404, 500, 503])('if reading its marker, which a restore erases, gets a %i', async status => {
+    const intercept: Script['intercept'] = ({ path }, { uploads }) =>
+      uploads.length > 0 && path.includes('wrapping/lookup') ? status : undefined;
     const error = await failure(restore({ before: ['leader'], intercept }));
     expect(error.message).toContain('applied on no node');
   });
 
-  it('merely because a standby is unresponsive, if the cubbyhole marker that detects a restore could not be written', async () => {
-    const error = await failure(restore({ before: ['leader', 'standby', 'dead'], intercept: denyMarker }));
-    expect(error.message).toContain('restoreSnapshot: it is unknown whether the snapshot was applied');
+  it('if the leader is down for a while, and returns with its previous data', async () => {
+    const error = await failure(restore({ before: ['leader'], after: { 0: ['dead'], 5: ['leader'] } }));
+    expect(error.code).toBe('NOT_CONVERGED');
   });
 
-  it('if the "probe" callback returns false and the cubbyhole marker that detects a restore could not be written', async () => {
+  it('if the "probe" callback returns false and the marker that detects a restore could not be written', async () => {
     const probe = async (): Promise<boolean> => false;
     const error = await failure(restore({ before: ['leader'], intercept: denyMarker }, { probe }));
     expect(error.message).toContain('20 s: the probe did not succeed');
   });
 });
 
-describe('restoreSnapshot, if it cannot write the cubbyhole marker that detects a restore,', () => {
-  /** Makes the leader take this long for each request before the upload, and for `sys/leader` after it. */
-  function restoreWithLatency(beforeMs: number, afterMs: number): Promise<RestoreReport> {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-    onTestFinished(() => void vi.useRealTimers());
-    return restore({
-      before: ['leader'],
-      intercept(request, { uploads }) {
-        if (uploads.length === 0) vi.advanceTimersByTime(beforeMs);
-        else if (request.path.endsWith('/leader')) vi.advanceTimersByTime(afterMs);
-        return denyMarker(request);
-      },
-    });
-  }
-
-  it('takes a rise in leader latency of over a second as the sign that the snapshot was applied', async () => {
-    expect((await restoreWithLatency(400, 1401)).state).toBe('applied');
-  });
-
-  it('times out if leader latency rises by at most a second, too little to show that the snapshot was applied', async () => {
-    expect((await failure(restoreWithLatency(400, 1400))).code).toBe('NOT_CONVERGED');
-  });
-
-  it('throws RESTORE_NOT_APPLIED if the upload is rejected', async () => {
-    const intercept: Script['intercept'] = request =>
-      request.method === 'POST' && request.path.endsWith('snapshot') ? 400 : denyMarker(request);
-    expect((await failure(restore({ intercept }))).code).toBe('RESTORE_NOT_APPLIED');
-  });
+it('restoreSnapshot uploads nothing without a "probe" if its marker is blocked, and restores with one', async () => {
+  let uploads = 0;
+  const intercept: Script['intercept'] = (request, cluster) => {
+    if (request.method === 'POST' && request.path.endsWith('snapshot')) uploads++;
+    return request.path.includes('wrapping/lookup') && cluster.markers.size > 0 ? 403 : undefined;
+  };
+  expect(await failure(restore({ intercept }))).toMatchObject({ code: 'INVALID_INPUT', where: 'probe' });
+  expect(uploads).toBe(0);
+  expect((await restore({ intercept }, { probe: async () => true })).state).toBe('applied');
 });
 
 it('restoreSnapshot restores a cluster whose leader responds to sys/seal-status with 500', async () => {

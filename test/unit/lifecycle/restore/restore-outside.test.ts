@@ -146,6 +146,32 @@ describe('the comparison of audit devices', () => {
     },
   );
 
+  it.each<[string, Options]>([
+    ['without shares', {}],
+    ['with auto-unseal', { seal: { type: 'transit' } }],
+  ])('stops a rollback across a change %s, until "allowAuditMismatch" is set', async (_, options) => {
+    const { vault, backUp, restore, uploads } = setup({ ...options, audit: [file] });
+    const backup = await backUp();
+    await vault.sys.audit.enable('second', { type: 'file', options: { file_path: '/logs/second.log' } });
+    const plain = { restart: undefined, shares: undefined, force: false };
+    const { code, message } = await failure(restore(backup, plain));
+    expect([code, message, uploads]).toEqual([
+      'RESTORE_NOT_APPLIED',
+      expect.stringContaining('"allowAuditMismatch"'),
+      [],
+    ]);
+    await restore(backup, { ...plain, allowAuditMismatch: true });
+    expect(uploads).toHaveLength(1);
+  });
+
+  it('does not stop a rollback across a change if no device is declared in the configuration', async () => {
+    const { vault, backUp, restore, uploads } = setup();
+    const backup = await backUp();
+    await vault.sys.audit.enable('second', { type: 'file', options: { file_path: '/logs/second.log' } });
+    await restore(backup, { restart: undefined, shares: undefined, force: false });
+    expect(uploads).toHaveLength(1);
+  });
+
   it('is not reported as skipped if the encrypted devices are the same', async () => {
     const { restore, backUp } = setup({ audit: [file] });
     const onProgress = vi.fn();
@@ -361,7 +387,13 @@ describe('the next steps of a restore', () => {
   ])('mention keepUnsealed after a rekey with %j: %s', async (options, expected) => {
     const { vault, shares, backUp, restore } = setup(options);
     const backup = await backUp();
-    await rekeyCluster(vault, { shares, secret_shares: 3, secret_threshold: 2, keyStore: memoryStore() });
+    await rekeyCluster(vault, {
+      backup: false,
+      shares,
+      secret_shares: 3,
+      secret_threshold: 2,
+      keyStore: memoryStore(),
+    });
     expect((await restore(backup)).nextSteps[0]?.includes('keepUnsealed')).toBe(expected);
   });
 });

@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../../src/client.ts';
 import type { Clock } from '../../../../src/core/clock.ts';
-import { VaultError } from '../../../../src/core/errors.ts';
-import { linkSession } from '../../../../src/core/session-link.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { findLeader, type RestoreSnapshotOptions, restoreSnapshot } from '../../../../src/lifecycle/index.ts';
 import { openSession, tokenMethod } from '../../../../src/session/index.ts';
@@ -10,7 +8,6 @@ import { userpass } from '../../../../src/session/methods/index.ts';
 import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
 import { unsealedCluster } from '../../../support/fake-cluster.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { responseOf } from '../../../support/response-of.ts';
 
 const transit = { seal: { type: 'transit' } } as const;
@@ -147,9 +144,9 @@ describe('restoreSnapshot with "restart" uploads nothing', () => {
     ['if a voter is down', given(fake => fake.kill('node3')), 'QUORUM_AT_RISK'],
     ['if a voter applies no writes', given(fake => fake.lag('node3', Infinity)), 'QUORUM_AT_RISK'],
     [
-      'if neither the cubbyhole nor a probe can confirm the restore',
+      'if neither a marker nor a probe can confirm the restore',
       ({ restore, hooks }) => {
-        hooks.respond = path => (path.includes('cubbyhole') ? denied() : undefined);
+        hooks.respond = path => (path.includes('wrapping/lookup') ? denied() : undefined);
         return restore({ probe: undefined });
       },
       'INVALID_INPUT',
@@ -204,29 +201,6 @@ describe('restoreSnapshot with "restart"', () => {
     expect(sentMs - wrappedMs).toBeGreaterThanOrEqual(2000);
   });
 
-  it('does not take a login that merely fails for proof of the restore', async () => {
-    const { vault, restore, uploads, restarted } = await setup();
-    const { client_token } = await vault.auth.token.create();
-    const current = () => {
-      if (uploads.length === 0) return client_token;
-      throw new VaultError('LOGIN_FAILED', 'no token yet', {
-        cause: new VaultError('TIMEOUT', 'no response'),
-      });
-    };
-    const error = await failure(
-      restore(
-        {},
-        undefined,
-        linkSession(vault.withAuthority(linkSession({ current }, {} as never)), {} as never),
-      ),
-    );
-    expect([uploads.length, restarted]).toEqual([1, []]);
-    expect(error).toMatchObject({
-      code: 'LOGIN_FAILED',
-      message: expect.stringContaining('applied, restart every node'),
-    });
-  });
-
   it('stops while the leader still runs if a restarted standby fails its setup', async () => {
     const { restore, hooks, restarted, urls } = await setup();
     const redirect = {
@@ -272,9 +246,7 @@ describe('restoreSnapshot with "restart"', () => {
     async nodes => {
       const { snapshot, probe } = await setup({ ...transit, seed: 4 });
       const { restore, restarted } = await setup({ ...transit, nodes });
-      const warnings = captureWarnings();
-      await restore({ probe }, snapshot);
-      expect(warnings).toHaveLength(1);
+      await restore({ probe, rejectOtherCluster: false }, snapshot);
       expect(restarted).toHaveLength(nodes);
     },
   );
@@ -399,7 +371,7 @@ describe('restoreSnapshot with "restart"', () => {
       const { snapshot, shares, probe } = await setup({ seed: 4 });
       const { restore, hooks, restarted } = await setup();
       hooks.respond = path =>
-        restarted.length > 0 && path.includes('cubbyhole') ? responseOf(500, '') : undefined;
+        restarted.length > 0 && path.includes('wrapping/lookup') ? responseOf(500, '') : undefined;
       const [seen, text] = await restore(
         { shares, force: true, probe: hasProbe ? probe : undefined },
         snapshot,
@@ -448,7 +420,7 @@ describe('restoreSnapshot with "restart"', () => {
 
   it('restarts no node until the probe confirms a restore that nothing else can', async () => {
     const { restore, hooks, restarted } = await setup();
-    hooks.respond = path => (path.includes('cubbyhole') ? denied() : undefined);
+    hooks.respond = path => (path.includes('wrapping/lookup') ? denied() : undefined);
     const { message } = await failure(restore({ probe: async () => false, timeoutMs: 2000 }));
     expect([message, restarted]).toEqual([expect.stringContaining('If the snapshot was applied'), []]);
   });

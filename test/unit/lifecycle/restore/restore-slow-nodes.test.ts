@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { findLeader } from '../../../../src/cluster/find-leader.ts';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { sleep } from '../../../../src/core/wait.ts';
-import { type Transport, type TransportRequest, TransportTimeout } from '../../../../src/http/transport.ts';
+import type { Transport, TransportRequest } from '../../../../src/http/transport.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { stopTime } from '../../node/loopback.ts';
 import { archive, ScriptedCluster } from '../scripted-cluster.ts';
@@ -57,76 +57,14 @@ describe('restoreSnapshot with slow nodes', () => {
   it("does not count a follower as restored if it has only the leader's raft index from before the restore", async () => {
     const cluster = three();
     cluster.node(0).restore = () => ({ status: 204 });
-    const vault = delayed(cluster, ({ method, path }) => {
-      if (method === 'GET' && path.includes('cubbyhole')) {
-        cluster.cubbyhole.clear();
+    const vault = delayed(cluster, ({ path }) => {
+      if (cluster.uploads.length > 0 && path.includes('wrapping/lookup')) {
+        cluster.markers.clear();
         cluster.node(0).appliedIndex = 600;
       }
       return 0;
     });
     const { nodes } = await whileTimersRun(restoreSnapshot(vault, archive, { timeoutMs: 3000 }));
     expect(nodes.map(({ state }) => state)).toEqual(['applied', 'away', 'away']);
-  });
-
-  it('needs the "probe" callback to confirm the restore if neither a cubbyhole marker nor leader downtime reveals it', async () => {
-    const cluster = three();
-    const transport: Transport = async request => {
-      const response = await cluster.transport(request);
-      if (!request.path.includes('cubbyhole')) return response;
-      return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
-    };
-    const vault = cluster.client({ transport });
-    await expect(whileTimersRun(restoreSnapshot(vault, archive, { timeoutMs: 1000 }))).rejects.toThrow(
-      'it is unknown whether the snapshot was applied',
-    );
-    const report = await whileTimersRun(
-      restoreSnapshot(vault, archive, { timeoutMs: 1000, probe: async () => true }),
-    );
-    expect(report.state).toBe('applied');
-  });
-});
-
-describe('restoreSnapshot without a cubbyhole marker', () => {
-  stopTime();
-
-  /** `duringPoll` runs in the first request to the leader after the upload. */
-  function restore(duringPoll: () => Promise<void>) {
-    const cluster = new ScriptedCluster('leader');
-    let hasPolled = false;
-    const transport: Transport = async request => {
-      if (cluster.uploads.length > 0 && request.path.endsWith('/leader') && !hasPolled) {
-        hasPolled = true;
-        await duringPoll();
-      }
-      const response = await cluster.transport(request);
-      if (!request.path.includes('cubbyhole')) return response;
-      return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
-    };
-    return whileTimersRun(restoreSnapshot(cluster.client({ transport }), archive, { timeoutMs: 10_000 }));
-  }
-
-  /** Lets time pass while no timer runs, as in a process that is suspended or blocked. */
-  function pauseProcess(ms: number): void {
-    const now = performance.now.bind(performance);
-    vi.spyOn(systemClock, 'monotonicMs').mockImplementation(() => now() + ms);
-  }
-
-  describe.each([
-    ['late response', () => {}],
-    ['timeout', () => Promise.reject(new TransportTimeout(1000))],
-    ['reset connection', () => Promise.reject(Object.assign(new Error('read'), { code: 'ECONNRESET' }))],
-  ])('takes a %s for the downtime of a restore', (_, end) => {
-    it('if the leader has caused it', async () => {
-      const report = await restore(() => sleep(systemClock, 1100).then(end));
-      expect(report.state).toBe('applied');
-    });
-
-    it('but not if a pause of its own process has', async () => {
-      const restoring = restore(async () => {
-        pauseProcess(2000);
-        await end();
-      });
-      await expect(restoring).rejects.toThrow('it is unknown whether the snapshot was applied');
-    });
   });
 });

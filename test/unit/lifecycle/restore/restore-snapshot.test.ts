@@ -84,7 +84,7 @@ describe('restoreSnapshot', () => {
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     const [leader, follower] = [cluster.node(0), cluster.node(1)];
     leader.restore = () => {
-      cluster.cubbyhole.clear();
+      cluster.markers.clear();
       leader.state = 'dead';
       clock.schedule(5500, () => {
         leader.state = 'leader';
@@ -152,36 +152,6 @@ describe('restoreSnapshot', () => {
       'the snapshot was applied, but the probe did not succeed on http://10.0.0.2:8200',
     );
   });
-
-  it("detects the restore by the leader's downtime if the token may not write a marker to the cubbyhole", async () => {
-    const clock = new VirtualClock(0);
-    const cluster = new ScriptedCluster('leader');
-    const inner = cluster.transport;
-    const transport: typeof inner = async request => {
-      const response = await inner(request);
-      return request.path.includes('cubbyhole')
-        ? { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' }
-        : response;
-    };
-    const leader = cluster.node(0);
-    leader.restore = () => {
-      clock.schedule(200, () => {
-        leader.state = 'dead';
-      });
-      clock.schedule(5500, () => {
-        leader.state = 'leader';
-      });
-      return { status: 204 };
-    };
-    let done = false;
-    const restoring = restoreSnapshot(cluster.client({ clock, transport }), archive).finally(() => {
-      done = true;
-    });
-    await clock.advance(5400);
-    expect(done).toBe(false);
-    await clock.advance(1000);
-    expect((await restoring).state).toBe('applied');
-  });
 });
 
 describe('restoreSnapshot uploads nothing', () => {
@@ -248,13 +218,6 @@ describe('restoreSnapshot uploads nothing', () => {
 });
 
 describe('the upload of restoreSnapshot', () => {
-  /** Returns the methods of the requests for the marker, and the number of markers that are left. */
-  const marker = (cluster: ScriptedCluster) => ({
-    requests: cluster.requests('cubbyhole/').map(({ method }) => method),
-    left: cluster.cubbyhole.size,
-  });
-  const writtenAndDeleted = { requests: ['POST', 'DELETE'], left: 0 };
-
   it('is aborted before completion if the source returns other bytes than during the verification', async () => {
     const cluster = new ScriptedCluster('leader');
     let opened = 0;
@@ -268,10 +231,9 @@ describe('the upload of restoreSnapshot', () => {
     expect(error.code).toBe('INVALID_INPUT');
     expect(error.message).toContain('returned other bytes for the upload than for the verification');
     expect(cluster.uploads).toEqual([]);
-    expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 
-  it('is rejected with a hint about "force" for a snapshot of another cluster, and the cubbyhole marker that detects a restore is deleted', async () => {
+  it('is rejected with a hint about "force" for a snapshot of another cluster', async () => {
     const cluster = new ScriptedCluster('leader');
     const words =
       'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check';
@@ -281,7 +243,6 @@ describe('the upload of restoreSnapshot', () => {
     expect(error.message).toMatch(
       /taken under other unseal keys than this cluster has now; nothing was changed. "force" restores it anyway.*may be another cluster's/,
     );
-    expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 
   it('whose response was lost is reported with an unknown outcome', async () => {
@@ -341,7 +302,7 @@ describe('the upload of restoreSnapshot', () => {
     expect(error.code).toBe('PERMISSION_DENIED');
   });
 
-  it('can be aborted, which deletes the marker that restoreSnapshot wrote to the cubbyhole', async () => {
+  it('can be aborted', async () => {
     const cluster = new ScriptedCluster('leader');
     const control = new AbortController();
     cluster.node(0).restore = () => {
@@ -350,7 +311,6 @@ describe('the upload of restoreSnapshot', () => {
     };
     const error = await failure(restoreSnapshot(cluster.client(), archive, { signal: control.signal }));
     expect(error.code).toBe('ABORTED');
-    expect(marker(cluster)).toEqual(writtenAndDeleted);
   });
 });
 
@@ -434,7 +394,7 @@ describe('a restore whose leader fails right after the upload', () => {
     const clock = new VirtualClock(0);
     const cluster = new ScriptedCluster('leader', 'standby', 'standby');
     cluster.node(0).restore = () => {
-      if (reached === 'the others') cluster.cubbyhole.clear();
+      if (reached === 'the others') cluster.markers.clear();
       cluster.node(0).state = to;
       cluster.node(1).state = 'leader';
       return { status: 204 };
@@ -472,17 +432,14 @@ describe('a restore whose leader fails right after the upload', () => {
     expect(error.message).toContain('http://10.0.0.2:8200 leads now, with the data from before');
   });
 
-  it('needs the "probe" callback for confirmation if the cubbyhole marker that detects a restore cannot be written', async () => {
+  it('is confirmed by the "probe" callback if the marker that detects a restore cannot be written', async () => {
     const denyingMarker =
       (cluster: ScriptedCluster): Transport =>
       async request => {
         const response = await cluster.transport(request);
-        if (!request.path.includes('cubbyhole') || request.method !== 'POST') return response;
+        if (!request.path.includes('wrapping/lookup')) return response;
         return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
       };
-    const error = await failure(restored('dead', 'the others', {}, denyingMarker));
-    expect(error.code).toBe('NOT_CONVERGED');
-    expect(error.message).toContain('check the data, or pass a "probe"');
     const probed: string[] = [];
     const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 0;
     expect(await restored('dead', 'the others', { probe }, denyingMarker)).toMatchObject({

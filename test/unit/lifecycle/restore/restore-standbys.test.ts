@@ -98,6 +98,7 @@ describe('restoreSnapshot with "shares" does not seal and unseal the standbys to
     const { vault, snapshot, shares: old, count } = await backedUp();
     const shares: string[] = [];
     await rekeyCluster(vault, {
+      backup: false,
       shares: old,
       secret_shares: 3,
       secret_threshold: 2,
@@ -113,6 +114,7 @@ describe('restoreSnapshot with "shares" does not seal and unseal the standbys to
     const { vault, save, shares: old, count } = await backedUp({ seal: { type: 'transit' } });
     const shares: string[] = [];
     await rekeyCluster(vault, {
+      backup: false,
       shares: old,
       secret_shares: 5,
       secret_threshold: 3,
@@ -126,7 +128,8 @@ describe('restoreSnapshot with "shares" does not seal and unseal the standbys to
   it('while another voter is cut off from the leader', async () => {
     const { cluster, connect, snapshot, shares, urls, count } = await backedUp();
     const vault = connect(({ path }) => {
-      if (path.endsWith('ui/mounts')) cluster.lag('node3', Number.POSITIVE_INFINITY);
+      if (path.endsWith('ui/mounts') && count('sys/storage/raft/snapshot') > 0)
+        cluster.lag('node3', Number.POSITIVE_INFINITY);
       return undefined;
     });
     const report = await restoreSnapshot(vault, snapshot, { shares });
