@@ -1,5 +1,10 @@
 import type { Session, VaultClient } from '@org/vault-lifecycle';
-import { type ClusterNode, findGoodBackup, restoreSnapshot } from '@org/vault-lifecycle/lifecycle';
+import {
+  type BackupStore,
+  type ClusterNode,
+  findGoodBackup,
+  restoreSnapshot,
+} from '@org/vault-lifecycle/lifecycle';
 import { backupFolder, promptShares } from '@org/vault-lifecycle/node';
 
 /**
@@ -15,9 +20,7 @@ export async function fillStaging(
   chosen?: string,
 ): Promise<void> {
   const store = backupFolder('backups');
-  const found = await findGoodBackup(store, { prefix: 'vault' });
-  const name = chosen ?? found.manifest.snapshot;
-  if (found.nextSteps && !chosen) throw new Error(`Name a backup: ${found.nextSteps.join('\n')}`);
+  const name = chosen ?? (await newest(store));
   console.log(`Restoring ${name}`);
   const report = await restoreSnapshot(staging, () => store.read(name), {
     restart,
@@ -25,4 +28,10 @@ export async function fillStaging(
     force: true,
   });
   for (const step of report.nextSteps) console.log(step);
+}
+
+async function newest(store: BackupStore): Promise<string> {
+  const { manifest, nextSteps } = await findGoodBackup(store, { prefix: 'vault' });
+  if (nextSteps) throw new Error(`Name a backup: ${nextSteps.join('\n')}`);
+  return manifest.snapshot;
 }

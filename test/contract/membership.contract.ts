@@ -8,7 +8,7 @@ import { fact } from './facts.ts';
 import { sharedNode } from './shared.ts';
 import { type Subject, type SubjectNode, start, target } from './target.ts';
 
-allowWarnings(/^autopilot.configure: "\w+" has no effect/);
+allowWarnings(/"disable_upgrade_migration" has no effect/);
 
 /* One cluster grows and then shrinks. The tests depend on each other and must run in order. */
 let subject: Subject;
@@ -202,9 +202,12 @@ describe('autopilot', () => {
     await autopilot.configure({ max_trailing_logs: 1000, min_quorum: 3 });
   });
 
-  it('keeps the current value of a setting that configure sets to zero', async () => {
+  it('rejects a setting of zero, which the server would ignore', async () => {
     const { autopilot } = root.raft;
-    await autopilot.configure({ min_quorum: 0, server_stabilization_time: '0s' });
+    for (const body of [{ min_quorum: 0 }, { server_stabilization_time: '0s' }]) {
+      expect((await failure(autopilot.configure(body))).code).toBe('INVALID_INPUT');
+      await root.write('sys/storage/raft/autopilot/configuration', body);
+    }
     expect(await autopilot.configuration()).toMatchObject({
       min_quorum: 3,
       server_stabilization_time: '1s',

@@ -163,13 +163,11 @@ describe('rotateSecretId', () => {
     return { saved, error, warnings };
   }
 
-  it('warns that a saved copy no longer works if store reads the secret ID and then throws', async () => {
+  it('keeps both secret IDs if store reads the secret ID and then throws', async () => {
     const old = await issue.secretId(site);
     const { saved, error, warnings } = await failToStore(root, old.mount, true);
-    expect(error).toBe(reloadFailed);
-    expect([await old.works(), await old.logsIn(saved)]).toEqual([true, false]);
-    expect(warnings).toEqual([expect.stringContaining('no longer works')]);
-    expect(warnings[0]).not.toContain(saved);
+    expect(error).toMatchObject({ code: 'NOT_CONVERGED', cause: reloadFailed });
+    expect([await old.works(), await old.logsIn(saved), warnings]).toEqual([true, true, []]);
   });
 
   it('rolls back quietly if store throws before it reads the secret ID', async () => {
@@ -178,14 +176,6 @@ describe('rotateSecretId', () => {
     expect(error).toBe(reloadFailed);
     expect([await old.works(), warnings]).toEqual([true, []]);
     expect(await old.api.listSecretIdAccessors('app')).toEqual([old.accessor]);
-  });
-
-  it('says that store may have saved a secret ID that the rollback could not destroy', async () => {
-    const { mount, logsIn } = await issue.appRole(site);
-    const vault = await clientOf(mount, ['secret-id', 'role-id']);
-    const { saved, error, warnings } = await failToStore(vault, mount, true);
-    expect(error).toMatchObject({ cause: reloadFailed, message: expect.stringContaining('may have saved') });
-    expect([await logsIn(saved), warnings]).toEqual([true, []]);
   });
 
   it.for<[string, number, Path[], boolean]>([

@@ -3,39 +3,33 @@ import { type BackupManifest, prefixOf } from './backup-manifest.ts';
 import { groupBySeries } from './backup-sources.ts';
 
 /**
- * Returns a warning for a caller who named no cluster, if the store has backups of several.
+ * Rejects backups of several clusters, because only the caller knows which one is meant. The newest may even be of an
+ * empty cluster that was initialized for a restore, since a schedule that is still running backs that up at once.
  *
  * @param backups - Sorted newest first.
- * @throws {@link InvalidInputError} if `chosen` may be of an empty cluster that was initialized as the target
- *   of a restore. A schedule that is still running backs such a cluster up immediately. Without a key, the
- *   only signs are that the cluster appeared later and has less data.
  */
-export function checkOtherClusters(chosen: BackupManifest, backups: readonly BackupManifest[]): string[] {
-  const clusters = [...new Set(backups.flatMap(({ clusterId }) => clusterId ?? []))].map(id => {
-    const own = backups.filter(({ clusterId }) => clusterId === id);
-    return { newest: own[0] as BackupManifest, sinceMs: Date.parse((own.at(-1) as BackupManifest).takenAt) };
-  });
-  const own = clusters.find(({ newest }) => newest.clusterId === chosen.clusterId);
-  const others = clusters.filter(cluster => cluster !== own);
-  if (own === undefined || others.length === 0) return [];
-  const list = others.map(({ newest }) => describe(newest)).join(', ');
-  const mayBeEmpty = others.some(
-    ({ newest, sinceMs }) =>
-      sinceMs <= own.sinceMs && (chosen.index <= newest.index || chosen.bytes <= newest.bytes),
-  );
-  if (!mayBeEmpty)
-    return [
-      `this backup is of ${describe(chosen)}, and the store also has ${list}. Check that it is the right cluster, or pass "clusterId"`,
-    ];
+export function expectOneCluster(backups: readonly BackupManifest[]): void {
+  const ids = new Set(backups.flatMap(({ clusterId }) => clusterId ?? []));
+  if (ids.size < 2) return;
+  const newest = [...ids].map(id => describe(backups.find(one => one.clusterId === id) as BackupManifest));
   throw new InvalidInputError(
     'clusterId',
-    `is needed: the newest good backup is of ${describe(chosen)}, which may be an empty cluster that was initialized for a restore. The store also has ${list}. Pass the id of the cluster whose data you want`,
+    `is needed: the store has backups of ${newest.join(', ')}. Pass the id of the cluster whose data you want`,
   );
 }
 
+/** A restored copy has the cluster id of its original, so only the prefix tells them apart. */
+export function expectOnePrefix(backups: readonly BackupManifest[]): void {
+  const prefixes = new Set(backups.map(({ snapshot }) => prefixOf(snapshot)));
+  if (prefixes.size > 1)
+    throw new InvalidInputError(
+      'prefix',
+      `is needed: the store has "${[...prefixes].join('", "')}", which may be of a cluster and its restored copy. Pass the one that you want`,
+    );
+}
+
 /**
- * Returns a warning if the id of the chosen cluster also appears under another prefix, or on other nodes that
- * it has not replaced.
+ * Returns a warning if the id of the chosen cluster also appears on other nodes that it has not replaced.
  *
  * @param backups - The backups with the cluster id of `chosen`.
  */
@@ -47,11 +41,10 @@ export function checkOtherSources(chosen: BackupManifest, backups: readonly Back
     .map(([newest]) => newest as BackupManifest);
   if (others.length === 0) return [];
   const origin = ({ snapshot, leader }: BackupManifest): string => `${snapshot} (from ${leader})`;
-  const advice = others.some(({ snapshot }) => prefixOf(snapshot) === prefixOf(chosen.snapshot))
-    ? 'Check that it is the right one. Give each copy its own "prefix". If those nodes were replaced or rebuilt, this warning ends once the newest backup is more than eight days newer than theirs. If both wrote at the same time, move the backups of the decommissioned one out of the store'
-    : 'Pass the "prefix" that you want';
+  const advice =
+    'Check that it is the right one. Give each copy its own "prefix". If those nodes were replaced or rebuilt, this warning ends once the newest backup is more than eight days newer than theirs. If both wrote at the same time, move the backups of the decommissioned one out of the store';
   return [
-    `this backup is ${origin(chosen)}. The store has the same cluster id under another prefix or from other nodes, as a restored copy would write it: ${others.map(origin).join(', ')}. ${advice}`,
+    `this backup is ${origin(chosen)}. The store has the same cluster id from other nodes, as a restored copy would write it: ${others.map(origin).join(', ')}. ${advice}`,
   ];
 }
 

@@ -74,14 +74,17 @@ export class SurveyReader {
     path: string,
     send: (call: NodeCall) => Promise<Value>,
   ): Promise<Seen<Value>> {
-    for (let retries = 0, delayMs = 0; ; retries++) {
+    for (let retries = 0, lags = 0, delayMs = 0; ; retries++) {
       try {
         if (retries > 0) await sleep(node.clock, delayMs, this.#call);
         return { value: await this.#enqueue(node, send) };
       } catch (error) {
-        if (!(error instanceof RateLimitedError && error.status === 429))
-          return this.#recordGap(node, path, this.#explain(error, retries > 0));
-        delayMs = Math.max(error.retryAfterMs ?? 0, Math.min(250 * 2 ** retries, 1000));
+        // An OpenBao standby cannot serve its own settings until it has replicated a new token.
+        if (lags < 4 && isVaultError(error) && error.message.includes('cannot forward local-only request'))
+          delayMs = 100 * 2 ** lags++;
+        else if (error instanceof RateLimitedError && error.status === 429)
+          delayMs = Math.max(error.retryAfterMs ?? 0, Math.min(250 * 2 ** retries, 1000));
+        else return this.#recordGap(node, path, this.#explain(error, retries > lags));
       }
     }
   }

@@ -1,10 +1,11 @@
 import { Readable } from 'node:stream';
 import { constants, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { readAuditLog } from '../../../src/audit/index.ts';
 import { leastPolicy } from '../../../src/policy/index.ts';
 import { failure } from '../../support/failure.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
 import { patiently } from '../node/loopback.ts';
 import { all, entryOf, linesOf, read } from './logs.ts';
 
@@ -203,24 +204,28 @@ it.each([
   ['a truncated last line', '{"ti', true],
   ["the server's own log", 'core: post-unseal setup complete\n', false],
 ])(
-  'leastPolicy warns and marks its policy "Incomplete" only if entries may be missing: a log with %s',
+  'with onEvent, leastPolicy marks its policy "Incomplete" only if entries may be missing: a log with %s',
   async (_, text, isIncomplete) => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    for (const onEvent of [undefined, () => {}]) {
-      const policy = await leastPolicy(
-        readAuditLog(Buffer.from(linesOf(1) + text), { maxLineBytes: 1000, onEvent }),
-      );
-      expect(policy.startsWith('# Incomplete')).toBe(isIncomplete);
-      expect(policy).toContain('can allow more than the one that it replaces');
-      expect(warn.mock.calls).toEqual(
-        isIncomplete
-          ? [[expect.stringMatching(/line 2: .*incomplete/), { code: 'VAULT_LIFECYCLE_AUDIT' }]]
-          : [],
-      );
-    }
+    const log = readAuditLog(Buffer.from(linesOf(1) + text), { maxLineBytes: 1000, onEvent() {} });
+    const policy = await leastPolicy(log);
+    expect(policy.startsWith('# Incomplete')).toBe(isIncomplete);
+    expect(policy).toContain('can allow more than the one that it replaces');
   },
 );
+
+it.each([
+  ['a shortened line', `${linesOf(2).slice(0, 80)}\n`],
+  ['a line that is too long', `${'a'.repeat(2000)}\n`],
+])('without onEvent, a query of a log with %s throws', async (_, text) => {
+  const log = readAuditLog(Buffer.from(linesOf(1) + text + linesOf(3)), { maxLineBytes: 1000 });
+  await expect(leastPolicy(log)).rejects.toThrow(/line 2: .*pass onEvent/);
+});
+
+it('without onEvent, a live log whose last line is cut is read, with a warning', async () => {
+  const warnings = captureWarnings();
+  expect(await leastPolicy(readAuditLog(Buffer.from(`${linesOf(1)}{"ti`)))).toMatch(/^# Incomplete/);
+  expect(warnings).toEqual([expect.stringContaining('ends inside an entry, at line 2')]);
+});
 
 const forged = JSON.stringify(linesOf(7).trim());
 

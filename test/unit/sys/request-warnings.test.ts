@@ -107,12 +107,10 @@ it.each<Row>([
   expect(await sentBy(call, 'logs show [secret]')).toContain('[secret]');
 });
 
-it('init warns of stored_shares, and join of non_voter without retry', async () => {
+it('init warns of stored_shares', async () => {
   const warnings = captureWarnings();
-  await sentBy(vault => vault.raft.join({ non_voter: true, retry: true }), '');
   await sentBy(vault => vault.sys.init({ stored_shares: 1 } as never), '');
-  await sentBy(vault => vault.raft.join({ non_voter: true }), '');
-  expect(warnings.map(text => text.split('"')[1])).toEqual(['stored_shares', 'non_voter']);
+  expect(warnings.map(text => text.split('"')[1])).toEqual(['stored_shares']);
 });
 
 it("a write with one product's field succeeds without a warning if the product cannot be identified", async () => {

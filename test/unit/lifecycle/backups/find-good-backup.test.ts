@@ -80,7 +80,10 @@ it('findGoodBackup skips a newer snapshot that a server upgrade saved for rollba
   const { manifest, passedOver } = await findGoodBackup(store);
   expect(manifest.snapshot).toBe(newer.snapshot);
   expect(passedOver).toEqual([
-    { snapshot: 'before-2.7.2.vault-20270101T000000Z.snap', problem: 'an upgrade keeps it for a rollback' },
+    {
+      snapshot: 'before-2.7.2.vault-20270101T000000Z.snap',
+      problem: expect.stringContaining('before an upgrade'),
+    },
   ]);
 });
 
@@ -117,14 +120,12 @@ it('findGoodBackup rethrows the read error if no snapshot can be read', async ()
   await expect(findGoodBackup(store)).rejects.toBe(error);
 });
 
-it('findGoodBackup advises passing a prefix if one cluster ID has backups under two prefixes', async () => {
+it('findGoodBackup requires a prefix if one cluster ID has backups under two prefixes', async () => {
   const { store, older, newer } = await twoBackups('staging');
   const find = (prefix?: string): Promise<{ manifest: BackupManifest }> =>
     findGoodBackup(store, { clusterId: older.clusterId, prefix });
-  expect(await find()).toMatchObject({
-    manifest: newer,
-    nextSteps: [expect.stringContaining('Pass the "prefix"')],
-  });
+  expect(await failure(find())).toMatchObject({ code: 'INVALID_INPUT', where: 'prefix' });
+  expect((await find('staging')).manifest).toEqual(newer);
   store.files.set('staging-20270101T000000Z.snap', archive);
   expect(await find('vault')).toEqual({ manifest: older, passedOver: [] });
   expect((await failure(find('Vault'))).code).toBe('INVALID_INPUT');

@@ -28,21 +28,12 @@ it('findGoodBackup requires clusterId if the newest backup is of an empty cluste
   const empty = await takeBackup(connect(2), store);
 
   const error = await failure(findGoodBackup(store));
-  expect(error.message).toMatch(
-    new RegExp(`^clusterId: .*${empty.clusterId}.*may be an empty.*${lost.clusterId}`),
-  );
+  expect(error.message).toMatch(new RegExp(`^clusterId: .*${empty.clusterId}.*${lost.clusterId}`));
   for (const manifest of [lost, empty])
     expect(await findGoodBackup(store, { clusterId: manifest.clusterId })).toEqual({
       manifest,
       passedOver: [],
     });
-
-  await clock.advance(1000);
-  const restored = await takeBackup(used, store);
-  expect(await findGoodBackup(store)).toMatchObject({
-    manifest: restored,
-    nextSteps: [expect.stringContaining(`also has cluster ${empty.clusterId}`)],
-  });
 });
 
 const taken = await takeBackup(new ScriptedCluster('leader').client(), new MemoryStore());
@@ -79,16 +70,14 @@ it.each<[string, readonly Facts[]]>([
   },
 );
 
-it('findGoodBackup warns, and needs no clusterId, if the newest of two clusters in the store has more data', async () => {
-  expect((await findGoodBackup(storeOf(lost, larger))).nextSteps).toEqual([
-    expect.stringContaining('also has cluster lost'),
-  ]);
+it('findGoodBackup requires clusterId also if the newest of two clusters in the store has more data', async () => {
+  expect(await failure(findGoodBackup(storeOf(lost, larger)))).toMatchObject({ where: 'clusterId' });
 });
 
 it('findGoodBackup requires clusterId if the newest backup is damaged and the next is of another, possibly empty cluster', async () => {
   const damaged = { ...lost, day: 10, sha256: '00'.repeat(32) };
   const error = await failure(findGoodBackup(storeOf(lost, { ...larger, bytes: 1 }, damaged)));
-  expect(error.message).toMatch(/is of cluster new .*also has cluster lost/);
+  expect(error.message).toMatch(/cluster lost .*cluster new /);
 });
 
 it('findGoodBackup needs no clusterId for a store with two clusters if unsealKey decrypts the newest backup', async () => {

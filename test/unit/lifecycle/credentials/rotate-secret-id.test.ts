@@ -4,7 +4,6 @@ import { AppRoleApi } from '../../../../src/auth/approle.ts';
 import type { Secret } from '../../../../src/core/secret.ts';
 import { rotateSecretId } from '../../../../src/lifecycle/credentials/rotate-secret-id.ts';
 import { failure } from '../../../support/failure.ts';
-import { allowWarnings } from '../../../support/process-warnings.ts';
 import { failWith, interceptedCluster } from '../../seal/intercepted-cluster.ts';
 
 const role = 'shop';
@@ -27,15 +26,51 @@ async function roleWithSecretId() {
 }
 
 it.each<[string, (secretId: Secret) => void]>([
-  ['converts the new one to text', secretId => void String(secretId)],
-  ['converts the new one to JSON', secretId => void JSON.stringify(secretId)],
-  ['inspects the new one', secretId => void inspect(secretId)],
-  ['reads a field that the new one lacks', secretId => void Reflect.get(secretId, 'secretId')],
-])('rotateSecretId keeps the old secret_id if "store" only %s', async (_, store) => {
-  allowWarnings(/may have saved the text/);
-  const { rotate, accessor, accessors } = await roleWithSecretId();
-  expect(await rotate(store)).toMatchObject({ oldDestroyed: false, oldAccessor: accessor });
-  expect(await accessors()).toContain(accessor);
+  ['text', secretId => void `${secretId}`],
+  ['JSON', secretId => void JSON.stringify({ secretId })],
+])(
+  'rotateSecretId throws in "store", and rolls back, if that turns the new secret_id into %s',
+  async (_, store) => {
+    const { rotate, accessor, accessors } = await roleWithSecretId();
+    expect(await failure(rotate(store))).toMatchObject({ code: 'INVALID_INPUT', where: 'store' });
+    expect(await accessors()).toEqual([accessor]);
+  },
+);
+
+it('the "store" of rotateSecretId can log the Secret, and print it after reveal()', async () => {
+  const { rotate } = await roleWithSecretId();
+  const printed: string[] = [];
+  const { oldDestroyed } = await rotate(secretId => {
+    printed.push(inspect(secretId));
+    secretId.reveal();
+    printed.push(`${secretId}`, JSON.parse(JSON.stringify(secretId)));
+  });
+  expect([oldDestroyed, printed]).toEqual([true, Array(3).fill('[secret]')]);
+});
+
+it('rotateSecretId does not repeat a secret_id that the error of "store" quotes', async () => {
+  const { rotate } = await roleWithSecretId();
+  let value = '';
+  const error = await failure(
+    rotate(secretId => {
+      value = secretId.reveal();
+      throw new Error(`Command failed: deploy ${value}`);
+    }),
+  );
+  expect(error.message).toContain('Command failed: deploy [secret]');
+  expect(inspect(error)).not.toContain(value);
+});
+
+it.each([
+  ['throws before any change', 500, 1],
+  ['goes on', 403, 0],
+])('rotateSecretId %s if the lookup of the old limits gets a %i', async (_, status, failures) => {
+  const { rotate, intercept, accessor, accessors } = await roleWithSecretId();
+  intercept(/accessor\/lookup$/, failures ? failWith(status) : denied);
+  const [{ status: outcome }] = await Promise.allSettled([rotate()]);
+  expect([outcome, (await accessors()).map(one => one === accessor)]).toEqual(
+    failures ? ['rejected', [true]] : ['fulfilled', [false]],
+  );
 });
 
 it('rotateSecretId does not report the old secret_id as destroyed if that request fails', async () => {

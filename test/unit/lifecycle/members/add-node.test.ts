@@ -19,11 +19,11 @@ describe('addNode', () => {
   });
 
   it.each([
-    [40_000, 0],
-    [3_600_000, 1],
+    [40_000, 'ok'],
+    [3_600_000, 'NOT_CONVERGED'],
   ])(
-    'waits for the setup of an OpenBao standby that takes %i ms, and has %i next steps',
-    async (setupMs, count) => {
+    'waits for the setup of an OpenBao standby that takes %i ms, and ends with %s',
+    async (setupMs, outcome) => {
       const { fake, vault, node, join } = clusterWithSpare({ nodes: 1 });
       const doneMs = fake.clock.now() + setupMs;
       const transport: Transport = request => {
@@ -36,8 +36,13 @@ describe('addNode', () => {
       };
       const slow = new VaultClient({ address: fake.node(node.id).url, transport, clock: vault.clock });
       const onProgress = vi.fn();
-      const { nextSteps } = await addNode(vault, { ...node, vault: slow }, join, { onProgress });
-      expect(nextSteps).toHaveLength(count);
+      const adding = addNode(vault, { ...node, vault: slow }, join, { onProgress });
+      expect(
+        await adding.then(
+          () => 'ok',
+          ({ code }) => code,
+        ),
+      ).toBe(outcome);
       expect(onProgress).toHaveBeenCalledWith(
         expect.objectContaining({ step: 'catch-up', problem: expect.stringContaining('setup') }),
       );

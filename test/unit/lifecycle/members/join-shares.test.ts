@@ -43,6 +43,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('the shares for a node that
       async rekey(): Promise<string[]> {
         const created: string[] = [];
         await rekeyCluster(vault, {
+          backup: false,
           ...scheme,
           shares: keys,
           onKeys: made => void created.push(...(made.keys ?? [])),
