@@ -35,7 +35,7 @@ import {
   rekeyCluster,
   withRootToken,
 } from '@org/vault-lifecycle/lifecycle';
-import { holderFiles, keyFile, promptShares } from '@org/vault-lifecycle/node';
+import { backupFolder, holderFiles, keyFile, promptShares } from '@org/vault-lifecycle/node';
 import { createFakeCluster } from '@org/vault-lifecycle/testing';
 
 const { values, positionals } = parseArgs({
@@ -170,6 +170,7 @@ async function ceremony(nodes: readonly ClusterNode[], vault: VaultClient): Prom
       ...second.init,
       shares: collectShares(before, threshold),
       keyStore: second,
+      backup: backupFolder(join(folder, 'backups')),
       onKeys: readEnvelopes(after),
       newShares: collectShares(after, after.length),
       datePolicy: 'key-shares',

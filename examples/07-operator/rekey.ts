@@ -1,23 +1,26 @@
+import { dirname } from 'node:path';
 import { type CeremonyEvent, rekeyCluster } from '@org/vault-lifecycle/lifecycle';
-import { keyFile, promptShares } from '@org/vault-lifecycle/node';
+import { backupFolder, keyFile, promptShares } from '@org/vault-lifecycle/node';
 import { type Command, type Context, exit, type Outcome, positiveInteger } from './command.ts';
 import { plain } from './print.ts';
 
 export const rekey: Command = {
-  usage: `rekey FILE      generates new key shares and writes them to FILE
-                  --shares 5 --threshold 3`,
+  usage: `rekey FILE      generates new key shares and writes them to FILE, with a backup beside it
+                  --shares 5 --threshold 3 --no-backup`,
   paths: 1,
-  flags: { shares: 'string', threshold: 'string' },
+  flags: { shares: 'string', threshold: 'string', 'no-backup': 'boolean' },
   run,
 };
 
-async function run({ connect, paths: [file = ''], signal, value }: Context): Promise<Outcome> {
+async function run({ connect, paths: [file = ''], signal, has, value }: Context): Promise<Outcome> {
   const vault = await connect();
+  const { t: threshold, storage_type } = await vault.sys.sealStatus({ signal });
   const plan = {
     secret_shares: positiveInteger('--shares', value('shares') ?? '5'),
     secret_threshold: positiveInteger('--threshold', value('threshold') ?? '3'),
-    shares: promptShares({ threshold: (await vault.sys.sealStatus({ signal })).t }),
+    shares: promptShares({ threshold }),
     keyStore: await keyFile(file),
+    backup: storage_type === 'raft' && !has('no-backup') && backupFolder(dirname(file)),
   };
   const onEvent = (event: CeremonyEvent) => event.type === 'step' && console.error(plain(event.detail));
   const report = await rekeyCluster(vault, plan, { onEvent, signal });

@@ -11,16 +11,15 @@ export {
   type KeepUnsealedOptions,
   keepUnsealed,
 } from './keep-unsealed.ts';
-export { migrateSeal } from './migration/migrate-seal.ts';
 export type {
   MigrateSealOptions,
-  SealMigrationPlan,
   SealMigrationProgress,
   SealMigrationReport,
   SealRestart,
 } from './migration/migration-plan.ts';
 export { type KeyAges, type ReadKeyAgesOptions, readKeyAges } from './read-key-ages.ts';
-export { type RekeyOptions, type RekeyPlan, type RekeyReport, rekeyCluster } from './rekey/rekey-cluster.ts';
+export type { RekeyReport } from './rekey/rekey-report.ts';
+export type { RekeyOptions } from './rekey/run-rekey.ts';
 export {
   type FindRootTokensOptions,
   findRootTokens,

@@ -15,7 +15,7 @@ import {
   saveSnapshot,
   unsealNode,
 } from '../../src/lifecycle/index.ts';
-import { combine } from '../../src/shamir/index.ts';
+import { combineAll } from '../support/combine-all.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './errors.ts';
@@ -60,7 +60,7 @@ type Probe = (node: VaultClient) => Promise<boolean>;
 
 async function unsealKeyOf(subject: ReadySubject): Promise<Uint8Array> {
   const hex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
-  return combine(subject.unsealKeys.slice(0, subject.threshold).map(hex));
+  return combineAll(subject.unsealKeys.slice(0, subject.threshold).map(hex));
 }
 
 describe('on a three-node cluster', () => {

@@ -160,7 +160,7 @@ it('a bootstrap dry run reports a policy that the server will reject', async () 
   await expect(run(plan)).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
 });
 
-it("a bootstrap dry run warns if the plan removes the caller's permission to write policies", async () => {
+it("a bootstrap dry run says that a run is rejected if the plan removes the caller's permission to write policies", async () => {
   const [all, little] = [policyOf('* create read update list sudo'), policyOf('secret/* read')];
   const roleWith = (name: string) => ({ appRoles: { people: { admin: { token_policies: [name] } } } });
   let credentials = { role_id: '', secret_id: '' };
@@ -174,7 +174,7 @@ it("a bootstrap dry run warns if the plan removes the caller's permission to wri
   const { client_token } = await root.auth.approle('people').login(credentials);
   const stepsOf = async (plan: Partial<BootstrapPlan>) => (await dryRun(plan, client_token)).nextSteps;
   for (const plan of [{ policies: { admin: little } }, roleWith('app'), roleWith('typo')])
-    expect(await stepsOf(plan)).toEqual([expect.stringContaining('may no longer write policies')]);
+    expect(await stepsOf(plan)).toEqual([expect.stringContaining('could not undo the run')]);
   for (const plan of [
     { policies: { app: all } },
     { ...roleWith('ops'), policies: { ops: all, admin: little } },

@@ -18,12 +18,9 @@ import {
   withRootToken,
 } from '../../src/lifecycle/index.ts';
 import { keyFile } from '../../src/node/keys/key-file.ts';
-import { allowWarnings } from '../support/process-warnings.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure } from './errors.ts';
 import { type Subject, type SubjectNode, start } from './target.ts';
-
-allowWarnings(/is outdated, or belongs to another cluster/);
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 
@@ -98,7 +95,7 @@ describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', 
       generation: expect.any(String),
     });
     const listed = (await listBackups(backups)).backups[0]?.mark;
-    expect(await first.loadMark?.()).toEqual({ ...listed, addresses: vault.nodes });
+    expect(await first.loadMark?.()).toEqual(listed);
   });
 
   it('bootstrapCluster reports the mismatch if its plan has 3 of 5 key shares and the cluster has 2 of 3', async () => {
@@ -112,9 +109,14 @@ describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', 
     writeFileSync(path, JSON.stringify({ keys: (await first.load())?.keys }), { mode: 0o600 });
     const unmarked = await keyFile(path);
     expect(await bootstrap(unmarked)).not.toContain('outdated');
-    await rekeyCluster(await logIn('admin'), { ...init, shares: storedShares(first), keyStore: second });
+    await rekeyCluster(await logIn('admin'), {
+      backup: false,
+      ...init,
+      shares: storedShares(first),
+      keyStore: second,
+    });
     expect(await bootstrap(first)).toContain('first.json is outdated');
-    expect(await bootstrap(unmarked)).toContain('unmarked.json is outdated');
+    await expect(bootstrap(unmarked)).rejects.toThrow('unmarked.json is outdated');
     expect(await bootstrap(second)).not.toContain('outdated');
   });
 
@@ -125,7 +127,7 @@ describe('on a cluster that is bootstrapped, backed up, rekeyed and restored,', 
     const admin = await logIn('admin');
     const backups = new MemoryStore();
     const backup = await takeBackup(admin, backups);
-    await rekeyCluster(admin, { ...init, shares: storedShares(first), keyStore: second });
+    await rekeyCluster(admin, { backup: false, ...init, shares: storedShares(first), keyStore: second });
 
     const source = () => backups.read(backup.snapshot);
     const phases = new Set<string>();

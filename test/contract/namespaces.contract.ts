@@ -10,7 +10,6 @@ import {
   revokeRootToken,
   upgradeCluster,
 } from '../../src/lifecycle/index.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
 import { failure, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadyOptions, type ReadySubject, sharedNode, startReady, unique } from './shared.ts';
@@ -103,15 +102,8 @@ describe.runIf(fact('hasNamespaces'))('revokeRootToken', () => {
 describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namespace', () => {
   async function bootstrapped() {
     const subject = await startWithTeam();
-    const warnings = captureWarnings();
-    // Node prints a warning on its next tick, so only one from before a request precedes a synchronous `deliver`.
-    let printed = 0;
-    const onEvent = () => {
-      printed = warnings.length;
-    };
-    const vault = subject.connect({ clock: subject.clock, onEvent });
+    const vault = subject.connect({ clock: subject.clock });
     const stored = new Map<string, { role_id: string; secret_id: string }>();
-    const warnedBefore: number[] = [];
     const credentials = (role: string) => stored.get(role) ?? { role_id: '', secret_id: '' };
     const plan: BootstrapPlan = {
       init: { secret_shares: 3, secret_threshold: 2 },
@@ -119,7 +111,6 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
       policies: { admin: allow('*') },
       appRoles: { approle: { admin: { token_policies: ['admin'] }, app: {} } },
       deliver({ role, role_id, secret_id }) {
-        warnedBefore.push(printed);
         stored.set(role, { role_id, secret_id });
       },
     };
@@ -137,8 +128,7 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
         { token, planOnly },
       );
     await run('root', { emergencyLogin: true });
-    expect(warnedBefore.splice(0)).toEqual([0, 0, 0]);
-    return { subject, vault, warnings, warnedBefore, credentials, admin, run };
+    return { subject, vault, credentials, admin, run };
   }
 
   it('rejects emergencyLogin before any change, so the stored logins and the root token keep working', async () => {
@@ -157,20 +147,32 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
     expect(await subject.root.withNamespace('team').sys.policies.list()).toEqual(['default']);
   });
 
-  it('warns once before it delivers credentials, and keeps the root token from the administrator of that namespace', async () => {
-    const { subject, warnings, warnedBefore, admin, run } = await bootstrapped();
-    const error = await failure(run('team', { admin }));
-    expect(error).toMatchObject({ code: 'NOT_CONVERGED', message: expect.stringContaining('team/') });
-    expect(warnings).toEqual([expect.stringContaining('the namespace "team"')]);
-    expect(warnedBefore).toEqual([1, 1]);
-    expect(await subject.root.sys.policies.list()).toContain('root');
+  it("does not overwrite the credentials of the root namespace's roles, but delivers those of other roles", async () => {
+    const { vault, admin, credentials, run } = await bootstrapped();
+    expect((await failure(run('team', {}))).message).toContain('would overwrite the credentials');
+    expect(await (await admin(vault)).sys.policies.list()).toContain('root');
+    await run('team', { appRoles: { approle: { shop: {} } } });
+    await vault.withNamespace('team').auth.approle().login(credentials('shop'));
   });
 
-  it('does not warn in a dry run, which delivers nothing', async () => {
-    const { subject, warnings, run } = await bootstrapped();
-    // It gets as far as the audit devices, which only the root namespace has.
-    await expect(run('team', {}, subject.rootToken, true)).rejects.toThrow('GET /sys/audit');
-    expect(warnings).toEqual([]);
+  it('applies roles with the same names once they have secret IDs of their own', async () => {
+    const { subject, vault, admin, run } = await bootstrapped();
+    await run('team', { deliver: undefined });
+    const approle = subject.root.withNamespace('team').auth.approle();
+    for (const role of ['admin', 'app']) await approle.createSecretId(role);
+    expect((await run('team', {})).changes).toEqual([]);
+    expect(await (await admin(vault)).sys.policies.list()).toContain('root');
+  });
+
+  it('keeps the root token from the administrator of that namespace', async () => {
+    const { subject, credentials, run } = await bootstrapped();
+    const admin = async (client: VaultClient): Promise<VaultClient> =>
+      client.withToken((await client.auth.approle().login(credentials('owner'))).client_token);
+    const error = await failure(
+      run('team', { admin, appRoles: { approle: { owner: { token_policies: ['admin'] } } } }),
+    );
+    expect(error).toMatchObject({ code: 'NOT_CONVERGED', message: expect.stringContaining('team/') });
+    expect(await subject.root.sys.policies.list()).toContain('root');
   });
 
   it.for([
@@ -187,11 +189,10 @@ describe.runIf(fact('hasNamespaces'))('a rerun of bootstrapCluster with a namesp
     },
   );
 
-  it('applies a plan that has nothing to deliver without a warning', async () => {
-    const { subject, warnings, run } = await bootstrapped();
+  it('applies a plan that has nothing to deliver', async () => {
+    const { subject, run } = await bootstrapped();
     await run('team', { appRoles: {} });
     expect(await subject.root.withNamespace('team').sys.policies.list()).toContain('admin');
-    expect(warnings).toEqual([]);
   });
 });
 

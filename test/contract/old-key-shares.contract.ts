@@ -116,6 +116,7 @@ describe('restoreSnapshot, for a snapshot with shares of the root key,', () => {
     await expectRestored(await restoreSnapshot(vault, backup, { ...options, rejectOtherCluster: true }));
 
     await rekeyCluster(vault, {
+      backup: false,
       shares: old.shares,
       secret_shares: 3,
       secret_threshold: 2,

@@ -2,10 +2,10 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { rekeyCluster } from '../../src/lifecycle/index.ts';
 import { recoverSecrets } from '../../src/lifecycle/secret-recovery/recover-secrets.ts';
 import { openSnapshot } from '../../src/lifecycle/snapshot-reader/open-snapshot.ts';
 import { accessOf, openKv } from '../../src/lifecycle/snapshot-reader/snapshot-view.ts';
-import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import {
   compareTree,
   enableKv,
@@ -287,6 +287,7 @@ it('openSnapshot accepts only the shares that were valid when the snapshot was t
   for (const count of [2, 1]) {
     const keyStore = memoryStore();
     await rekeyCluster(root, {
+      backup: false,
       shares,
       secret_shares: count,
       secret_threshold: count,

@@ -274,7 +274,7 @@ describe('bootstrapCluster', () => {
     const options = { token: keys?.root_token ?? '' };
     const missingWith = async (admin: BootstrapPlan['admin']): Promise<string> => {
       const error = await failureOf(
-        bootstrapCluster(nodes, { ...lasting, deliver: undefined, admin }, options),
+        bootstrapCluster(nodes, { ...lasting, deliver: undefined, admin, revokeRootToken: true }, options),
       );
       return (error as NotConvergedError).missing.join('; ');
     };
@@ -299,7 +299,7 @@ describe('bootstrapCluster', () => {
     for (const node of subject.nodes) await node.kill();
     for (const node of subject.nodes) await node.start();
     const options = { shares: keys?.keys ?? [], token: keys?.root_token ?? '' };
-    const report = await bootstrapCluster(nodes, lasting, options);
+    const report = await bootstrapCluster(nodes, { ...lasting, revokeRootToken: true }, options);
     expect(report).toMatchObject({ initialized: false, rootTokenRevoked: true, nextSteps: [] });
     const dead = await failureOf(subject.vault.withToken(options.token).auth.token.lookupSelf());
     expect(dead.code).toBe('PERMISSION_DENIED');

@@ -2,10 +2,10 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import type { VaultClient } from '../../src/client.ts';
 import { findLeader } from '../../src/cluster/find-leader.ts';
 import { bootstrapCluster } from '../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { type RekeyPlan, rekeyCluster } from '../../src/lifecycle/index.ts';
 import { keepUnsealed } from '../../src/seal/keep-unsealed.ts';
 import { compareKeyGenerations } from '../../src/seal/key-generation/key-mark.ts';
 import { readKeyGeneration } from '../../src/seal/key-generation/read-key-generation.ts';
-import { type RekeyPlan, rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
 import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
@@ -37,7 +37,7 @@ describe('on a cluster with Shamir key shares', () => {
 
   async function rekey(more: Partial<RekeyPlan> = {}, vault = root) {
     const keyStore = memoryStore();
-    const plan = { ...scheme, shares, keyStore, ...more };
+    const plan = { backup: false as const, ...scheme, shares, keyStore, ...more };
     const report = await rekeyCluster(vault, plan);
     shares = keyStore.keys?.keys ?? [];
     return { ...report, plan };
@@ -73,7 +73,6 @@ describe('on a cluster with Shamir key shares', () => {
     const { mark, previousMark, nextSteps } = await rekey({}, await operator());
     expect(mark).toEqual({
       clusterId: expect.any(String),
-      addresses: expect.arrayContaining([...root.nodes]),
       seal: 'shamir',
       shares: 5,
       threshold: 3,
@@ -147,7 +146,7 @@ describe('on a cluster with Shamir key shares', () => {
         await vault.auth.token.revokeSelf();
         yield* keyStore.keys?.keys ?? shares;
       })();
-      const plan = { ...scheme, shares, keyStore };
+      const plan = { backup: false as const, ...scheme, shares, keyStore };
       const run = (): Promise<unknown> => {
         if (moment === 'rehearsal') return rehearseShares(vault, late);
         if (moment === 'root token') return generateRootToken(vault, late);
@@ -157,7 +156,7 @@ describe('on a cluster with Shamir key shares', () => {
       if (needsNoToken) await run();
       else
         expect((await failure(run())).message).toMatch(
-          /the token expired.* (?:shares are still valid|has changed no share)\. Log in again/,
+          /the token expired.* (?:may be valid|shares are still valid|has (?:changed|replaced) no share)\. Log in again/,
         );
       expect((await rekeyCluster(root, plan, { takeOver: true })).valid).toBe('new');
       shares = keyStore.keys?.keys ?? [];
@@ -192,7 +191,13 @@ it('rekeyCluster lists a node that was down in missedNodes, and that node then u
   const offline = (await subject.standbys())[0] as SubjectNode;
   await offline.kill();
   const keyStore = memoryStore();
-  const plan = { ...scheme, secret_threshold: 4, shares: subject.unsealKeys, keyStore };
+  const plan = {
+    backup: false as const,
+    ...scheme,
+    secret_threshold: 4,
+    shares: subject.unsealKeys,
+    keyStore,
+  };
   expect((await rekeyCluster(root, plan)).missedNodes).toEqual([offline.address]);
   const leader = root.withNode((await subject.active()).address);
   expect((await rekeyCluster(leader, plan)).missedNodes).toEqual([offline.id]);
@@ -218,7 +223,13 @@ it.each([3, 4])(
     await offline.kill();
     const leader = await findLeader(root, { timeoutMs: 60_000 });
     const keyStore = memoryStore();
-    await rekeyCluster(leader, { ...scheme, secret_threshold, shares: subject.unsealKeys, keyStore });
+    await rekeyCluster(leader, {
+      backup: false,
+      ...scheme,
+      secret_threshold,
+      shares: subject.unsealKeys,
+      keyStore,
+    });
     // A standby learns of the rekey with the next entries.
     const goal = Number((await leader.sys.leader()).raft_committed_index);
     for (const { address } of others)
@@ -259,11 +270,16 @@ it('rekeyCluster keeps the old shares if the leader steps down before the last s
   });
   const shares = subject.unsealKeys;
   // A former leader of OpenBao either forwards the next request, or still reports its own attempt.
-  const outcome = await rekeyCluster(vault, { ...scheme, shares, keyStore: memoryStore() }).then(
+  const outcome = await rekeyCluster(vault, {
+    backup: false,
+    ...scheme,
+    shares,
+    keyStore: memoryStore(),
+  }).then(
     ({ valid }) => valid,
     ({ message }) => message,
   );
-  expect(outcome).toMatch(/^old$|or the leader changed\. The old shares are still valid$/);
+  expect(outcome).toMatch(/^old$|or the leader changed; the old shares are still valid$/);
   expect((await rehearseShares(root, shares)).proven).toHaveLength(5);
 });
 
@@ -303,7 +319,7 @@ it('rekeyCluster replaces the shares of a server without raft storage', async ()
   onTestFinished(() => subject.stop());
   const root = subject.connect({ clock: subject.clock, token: subject.rootToken });
   const keyStore = memoryStore();
-  const report = await rekeyCluster(root, { ...scheme, shares: subject.unsealKeys, keyStore });
+  const report = await rekeyCluster(root, { backup: false, ...scheme, shares: subject.unsealKeys, keyStore });
   expect(report).toMatchObject({ valid: 'new', missedNodes: [], mark: { seal: 'shamir' } });
   await root.sys.seal();
   expect((await unsealNode(root, keyStore.keys?.keys ?? [])).sealed).toBe(false);

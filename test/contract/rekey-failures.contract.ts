@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { Transport } from '../../src/http/transport.ts';
-import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../src/lifecycle/index.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import type { ClusterKeys } from '../../src/seal/stores/key-store.ts';
 import { sysKeys } from '../../src/sys/sys-keys.ts';
@@ -36,7 +36,13 @@ describe('rekeyCluster', () => {
   it('rejects a second rekey, to another share count, that would overwrite the current shares in the key store', async () => {
     const store = memoryStore();
     const old = shares;
-    const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };
+    const plan = {
+      backup: false as const,
+      shares: old,
+      secret_shares: 7,
+      secret_threshold: 4,
+      keyStore: store,
+    };
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const changed = { ...plan, ...scheme };
@@ -46,7 +52,13 @@ describe('rekeyCluster', () => {
 
   it('rejects a rekey to a lower threshold that would overwrite the current shares in the key store', async () => {
     const store = Object.assign(memoryStore(), { keys: { keys: shares } });
-    const plan = { shares: [...shares].reverse(), secret_shares: 3, secret_threshold: 2, keyStore: store };
+    const plan = {
+      backup: false as const,
+      shares: [...shares].reverse(),
+      secret_shares: 3,
+      secret_threshold: 2,
+      keyStore: store,
+    };
     const error = await failure(rekeyCluster(root, plan));
     expect(error.message).toMatch(/^keyStore: memory has the current shares; use an empty key store/);
   });
@@ -54,7 +66,7 @@ describe('rekeyCluster', () => {
   it('does not report the new shares as invalid on a rerun in which a holder mistypes one of them', async () => {
     const store = envelopeStore();
     const old = shares;
-    const plan = { ...scheme, shares: old, keyStore: store };
+    const plan = { backup: false as const, ...scheme, shares: old, keyStore: store };
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const [one = '', ...others] = shares;
@@ -95,7 +107,12 @@ describe('rekeyCluster', () => {
       done = /"complete":\s*true/.test(text);
       return responseOf(response.status, text);
     };
-    const report = await rekeyCluster(through(transport), { ...scheme, shares, keyStore: store });
+    const report = await rekeyCluster(through(transport), {
+      backup: false,
+      ...scheme,
+      shares,
+      keyStore: store,
+    });
     expect(done).toBe(true);
     expect(report.valid).toBe('new');
     shares = store.keys?.keys ?? [];
@@ -111,7 +128,7 @@ describe('rekeyCluster', () => {
         others = (await api.start({ ...scheme, require_verification: true })).nonce;
       return await subject.transport(request);
     };
-    const plan = { ...scheme, shares, keyStore: memoryStore() };
+    const plan = { backup: false as const, ...scheme, shares, keyStore: memoryStore() };
     expect((await failure(rekeyCluster(through(transport), plan))).message).toMatch(/already in progress/);
     const { started, nonce = '' } = await api.status();
     await api.cancel(nonce);
@@ -137,7 +154,7 @@ describe('rekeyCluster', () => {
     const onKeys = ({ keys = [] }: ClusterKeys): void => {
       throw Object.assign(new Error(`cannot write ${keys[0]}`), { config: { data: JSON.stringify(keys) } });
     };
-    const error = await failure(rekeyCluster(root, { ...scheme, shares, onKeys }));
+    const error = await failure(rekeyCluster(root, { backup: false, ...scheme, shares, onKeys }));
     expect(error.code).toBe('KEYS_NOT_HANDED_OVER');
     expect(inspect(error, { depth: 9 })).toContain('cannot write [not shown]');
     expect(inspect(error, { depth: 9 })).not.toMatch(/[0-9a-f]{66}/);

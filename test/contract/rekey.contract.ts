@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
+import { rekeyCluster } from '../../src/lifecycle/index.ts';
 import type { CeremonyEvent } from '../../src/seal/ceremony-event.ts';
 import { readKeyAges } from '../../src/seal/read-key-ages.ts';
-import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
 import { rotateKeyring } from '../../src/seal/rotate-keyring.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../src/seal/unseal-node.ts';
@@ -32,7 +32,7 @@ describe('rekeyCluster', () => {
   it('replaces 5 shares with 7, which unseal a restarted node', async () => {
     const store = memoryStore();
     const events: CeremonyEvent[] = [];
-    const plan = { shares, secret_shares: 7, secret_threshold: 4, keyStore: store };
+    const plan = { backup: false as const, shares, secret_shares: 7, secret_threshold: 4, keyStore: store };
     const report = await rekeyCluster(root, plan, { onEvent: event => events.push(event) });
     expect(report.valid).toBe('new');
     expect(store.keys?.keys).toHaveLength(7);
@@ -57,7 +57,13 @@ describe('rekeyCluster', () => {
     const node = (await subject.standbys())[0] as SubjectNode;
     const { t: counted } = await subject.at(node).sys.sealStatus();
     const store = memoryStore();
-    const plan = { shares, secret_shares: 7, secret_threshold: counted + 1, keyStore: store };
+    const plan = {
+      backup: false as const,
+      shares,
+      secret_shares: 7,
+      secret_threshold: counted + 1,
+      keyStore: store,
+    };
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const at = root.withNode(node.address);
@@ -80,7 +86,7 @@ describe('rekeyCluster', () => {
   it('records the rekey date for readKeyAges, and reports the new shares as valid on a rerun', async () => {
     const store = memoryStore();
     const datePolicy = 'key-shares';
-    const plan = { ...scheme, shares, keyStore: store, datePolicy };
+    const plan = { backup: false as const, ...scheme, shares, keyStore: store, datePolicy };
     expect((await readKeyAges(root, { datePolicy })).shares.madeAt).toBeUndefined();
     const sinceMs = subject.clock.nowMs();
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
@@ -98,7 +104,7 @@ describe('rekeyCluster', () => {
   it('reports on a rerun whether the encrypted shares in the key store are valid, given their plaintext in newShares', async () => {
     const store = envelopeStore();
     const old = shares;
-    const plan = { ...scheme, keyStore: store };
+    const plan = { backup: false as const, ...scheme, keyStore: store };
     expect((await rekeyCluster(root, { ...plan, shares: old })).valid).toBe('new');
     shares = store.keys?.keys ?? [];
     const unclear = await failure(rekeyCluster(root, { ...plan, shares: old.slice(0, 3) }));
@@ -131,11 +137,13 @@ describe('rekeyCluster', () => {
   it('changes nothing when the new shares cannot be stored', async () => {
     for (const fails of ['before', 'after'] as const) {
       const store = Object.assign(memoryStore(), { fails });
-      const error = await failure(rekeyCluster(root, { ...scheme, shares, keyStore: store }));
+      const error = await failure(rekeyCluster(root, { backup: false, ...scheme, shares, keyStore: store }));
       expect(error.code).toBe('KEYS_NOT_HANDED_OVER');
       expect(await proven()).toBe(5);
       if (fails === 'after')
-        expect((await rekeyCluster(root, { ...scheme, shares, keyStore: store })).valid).toBe('old');
+        expect((await rekeyCluster(root, { backup: false, ...scheme, shares, keyStore: store })).valid).toBe(
+          'old',
+        );
     }
   });
 
@@ -147,7 +155,9 @@ describe('rekeyCluster', () => {
       const update = await api.update({ key, nonce });
       if (update.complete) await store.save({ keys: update.keys, keys_base64: update.keys_base64 });
     }
-    expect((await rekeyCluster(root, { ...scheme, shares, keyStore: store })).valid).toBe('new');
+    expect((await rekeyCluster(root, { backup: false, ...scheme, shares, keyStore: store })).valid).toBe(
+      'new',
+    );
     shares = store.keys?.keys ?? [];
     expect(await proven()).toBe(5);
   });
@@ -167,6 +177,7 @@ describe('rekeyCluster', () => {
       }
     };
     const plan = {
+      backup: false as const,
       ...scheme,
       shares: prompt(() => shares),
       onKeys,
@@ -180,7 +191,7 @@ describe('rekeyCluster', () => {
   it('rejects a plan with no key store, a single share, a threshold above the share count, or invalid pgp_keys', async () => {
     const store = memoryStore();
     const messageFor = async (plan: Partial<Parameters<typeof rekeyCluster>[1]>): Promise<string> =>
-      (await failure(rekeyCluster(root, { ...scheme, shares, ...plan }))).message;
+      (await failure(rekeyCluster(root, { backup: false, ...scheme, shares, ...plan }))).message;
     expect(await messageFor({})).toMatch(/^keyStore: is missing/);
     expect(await messageFor({ keyStore: store, secret_shares: 1, secret_threshold: 1 })).toMatch(
       /^secret_threshold: is 1 of 1/,
@@ -229,7 +240,14 @@ describe('rekeyCluster', () => {
           yield { holder: names[index] ?? '', share };
         }
       };
-      const plan = { secret_shares: 3, secret_threshold: 2, pgp_keys: keys, shares, keyStore: store };
+      const plan = {
+        backup: false as const,
+        secret_shares: 3,
+        secret_threshold: 2,
+        pgp_keys: keys,
+        shares,
+        keyStore: store,
+      };
       expect((await rekeyCluster(root, { ...plan, newShares: holders() })).valid).toBe('new');
       shares = read;
       expect(await proven()).toBe(3);

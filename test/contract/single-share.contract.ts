@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
-import { rekeyCluster } from '../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../src/lifecycle/index.ts';
 import { generateRootToken } from '../../src/seal/root-token/generate-root-token.ts';
 import { rehearseShares } from '../../src/seal/shares/rehearse-shares.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
@@ -25,11 +25,18 @@ describe('a cluster with a single key share', () => {
     expect((await failure(generateRootToken(root, [wrong]))).code).toBe('SHARES_REJECTED');
 
     const three = memoryStore();
-    const plan = { shares: first, secret_shares: 3, secret_threshold: 2, keyStore: three };
+    const plan = {
+      backup: false as const,
+      shares: first,
+      secret_shares: 3,
+      secret_threshold: 2,
+      keyStore: three,
+    };
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     const single = memoryStore();
     const back = {
+      backup: false as const,
       shares: three.keys?.keys ?? [],
       secret_shares: 1,
       secret_threshold: 1,

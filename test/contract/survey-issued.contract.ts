@@ -256,6 +256,7 @@ it('auditCluster fails its backup check (BKP-1) after a rekey until a new backup
     let shares = subject.unsealKeys;
     const rekey = (secret_shares: number) =>
       rekeyCluster(root, {
+        backup: false,
         secret_shares,
         secret_threshold: 2,
         shares,

@@ -52,6 +52,7 @@ describe('unsealCluster', () => {
   it('goes on past a node that has missed a rekey, which then takes the previous shares', async () => {
     let newShares: readonly string[] = [];
     await rekeyCluster(vault.withToken(subject.rootToken), {
+      backup: false,
       shares,
       secret_shares: 3,
       secret_threshold: 2,

@@ -248,6 +248,7 @@ test('types that are derived from a signature work as the exported ones, and tak
   void ((({ address }) => void new URL(address)) satisfies Plan['restart']);
   new VaultClient({ address: 'https://vault.invalid', headers: () => ({}) });
   void migrateSeal([], {
+    backup: false,
     from: 'shamir',
     to: 'transit',
     shares: [],

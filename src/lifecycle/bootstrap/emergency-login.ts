@@ -45,4 +45,5 @@ export async function applyEmergencyLogin(run: BootstrapRun, vault: VaultClient)
   await applyAppRoles(run, vault, roles);
   run.ledger.throwIfStopped();
   await deliverCredentials(run, vault, roles);
+  run.hasEmergencyLogin = true;
 }

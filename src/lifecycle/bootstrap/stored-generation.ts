@@ -1,7 +1,8 @@
 import type { VaultClient } from '../../client.ts';
-import { addressOf } from '../../cluster/cluster-node.ts';
+import { optionalRequest } from '../../cluster/query-nodes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { reveal } from '../../core/secret.ts';
+import { addedCheck } from '../../http/request/added-check.ts';
 import { decryptChecksums, importUnsealKey } from '../../raft/archive/sealed-checksums.ts';
 import {
   compareKeyGenerations,
@@ -13,18 +14,21 @@ import type { ClusterKeys } from '../../seal/stores/key-store.ts';
 import { nameOfCopies } from '../../seal/stores/store-copies.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
-import type { Login } from './find-login.ts';
+import { isTokenValid, type Login } from './find-login.ts';
 import { keyStoreOf, keyStoresOf } from './init-seed.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { hasOtherAddresses, warnOfUnmarkedStore } from './store-cluster.ts';
+import { rejectOtherCluster, warnOfUnmarkedStore } from './store-cluster.ts';
 
-/**
- * Records the cluster ID, addresses and key generation in each key store. Returns next steps for the stores that failed.
- */
+/** Records the cluster ID and key generation in each key store. Returns next steps for the stores that failed. */
 export async function recordKeyGeneration(run: BootstrapRun, leader: VaultClient): Promise<string[]> {
   const stores = keyStoresOf(run.plan).filter(store => store.saveMark !== undefined);
   if (stores.length === 0 || run.ledger.planOnly) return [];
-  const mark = { ...(await readKeyGeneration(leader, run.call.signal)), addresses: run.nodes.map(addressOf) };
+  const { signal } = run.call;
+  // A rerun cannot read the root token from a store whose keys are encrypted for their holders.
+  const own = stores.some(({ init }) => init !== undefined)
+    ? await optionalRequest(leader, ({ auth }, call) => auth.token.lookupSelf(addedCheck(call)), signal)
+    : undefined;
+  const mark = { ...(await readKeyGeneration(leader, signal)), ...(own && { rootAccessor: own.accessor }) };
   const saved = await Promise.allSettled(stores.map(async store => await store.saveMark?.(mark)));
   return stores
     .filter((_, at) => saved[at]?.status === 'rejected')
@@ -59,22 +63,22 @@ export async function reviewStoredKeys(
   const compared =
     byGeneration === 'unknown' ? await testStoredShares(run, leader, present, stored) : byGeneration;
   if (compared === 'same') return [];
+  // Another cluster would reject the store's own token.
+  const usesStoredToken = hasGivenToken && token !== undefined && reveal(token) === stored?.root_token;
   if (compared === 'unknown') {
     // Without snapshots, or with a store that cannot keep a mark, this warning would appear on every run.
     if (present.generation === undefined || store.loadMark === undefined) return [];
-    // Another cluster would reject the store's own token.
-    const usesStoredToken = hasGivenToken && token !== undefined && reveal(token) === stored?.root_token;
     if (!mark?.clusterId && !usesStoredToken) warnOfUnmarkedStore(run);
     return [
       `${nameOfCopies(store)} may be outdated: it does not say whether it has the cluster's shares (${describeKeyGeneration(present)}). Verify them with rehearseShares`,
     ];
   }
   const problem = `${nameOfCopies(store)} is outdated, or belongs to another cluster: this one has other shares (${describeKeyGeneration(present)})`;
-  // The comparison of IDs misses a store that has none, and that of a restored copy, which has the original's.
-  if (!mark?.clusterId || (mark.clusterId === present.clusterId && hasOtherAddresses(run)))
-    run.warn(
-      `${problem}. Unless this cluster was rekeyed or restored, stop, and check the addresses and the key store`,
-    );
+  // With the same cluster ID, a rekey or a rollback has outdated the store. Without an ID, only its token shows that.
+  if (!mark?.clusterId && !(usesStoredToken && (await isTokenValid(run, leader)))) {
+    rejectOtherCluster(run, `${problem}. After a rekey, put its store into the plan`);
+    return [];
+  }
   return [
     `${problem}. Before any node restarts, find those, verify them with rehearseShares, and put their store into the plan. Keep this one for the backups that were taken with its shares`,
   ];

@@ -14,7 +14,6 @@ import { JoinedNode } from '../members/joined-node.ts';
 import type { BootstrapRun } from './bootstrap-run.ts';
 import { guardPendingJoin } from './guard-pending-join.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { wrongClusterCaution } from './store-cluster.ts';
 
 /**
  * Unseals the initialized nodes. After a power cut, a majority of them must be unsealed before one can become
@@ -119,7 +118,7 @@ function noShares(run: BootstrapRun, node: ClusterNode, code: VaultErrorCode): N
   return new NotConvergedError(
     'bootstrapCluster',
     [
-      `key shares: ${addressOf(node)} is sealed${store}. ${wrongClusterCaution(run)}Get them from their holders or from whoever initialized it, and pass them as "shares". ` +
+      `key shares: ${addressOf(node)} is sealed${store}. Get them from their holders or from whoever initialized it, and pass them as "shares". ` +
         'If the cluster was never used and its keys were never stored, stop this node, move its data directory aside, start it with an empty one, and run this again',
     ],
     { code },

@@ -4,31 +4,44 @@ import { checkTimeLimit } from '../../core/check-number.ts';
 import { hasTag } from '../../core/error-tag.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { readArgument, readOptions } from '../../core/options/read-options.ts';
-import { withReusableShares } from '../shares/reusable-shares.ts';
+import type { OptionTable } from '../../core/options/table.ts';
 import {
   checkMigrationPlan,
   type MigrateSealOptions,
   migrateSealOptions,
-  migrationPlanOptions,
-  type SealMigrationPlan,
+  type SealChange,
   type SealMigrationReport,
-} from './migration-plan.ts';
-import { MigrationRun } from './migration-run.ts';
+  sealChangeOptions,
+} from '../../seal/migration/migration-plan.ts';
+import { MigrationRun } from '../../seal/migration/migration-run.ts';
+import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
+import type { BackupStore } from '../backups/backup-store.ts';
+import { readBackup } from './read-backup.ts';
+
+export interface SealMigrationPlan extends SealChange {
+  /**
+   * The store for a backup from before the migration, or `false` if you have a recent one. A server that fails halfway can
+   * lose every key. No schedule prunes this backup, and a resumed run takes none.
+   */
+  readonly backup: BackupStore | false;
+}
+
+const planOptions: OptionTable<SealMigrationPlan> = { ...sealChangeOptions, backup: 'value' };
 
 /**
  * Migrates a running cluster to another type of seal, such as from Shamir to auto-unseal or back. It restarts
  * every node twice: first with both seals configured, and then with only the new one. The key shares stay the
  * same.
  *
- * All nodes need the same key for the new seal. Take a backup first. If it is interrupted, run it again with the same
- * plan. For a rollback, swap `from` and `to`.
+ * All nodes need the same key for the new seal. If it is interrupted, run it again with the same plan. For a
+ * rollback, swap `from` and `to`.
  *
  * See `docs/configuration.md#migrate-the-seal`.
  *
  * Request: `sys/seal-status`, `sys/leader`, `sys/unseal`, `sys/step-down`, `sys/wrapping/wrap`, `sys/health`,
  * `sys/internal/ui/mounts`, `sys/host-info`, and those of {@link rehearseShares}.
  * Permissions: read on `sys/storage/raft/configuration`, update and sudo on `sys/step-down`, and what
- * {@link rehearseShares} needs. Retries: reads only; run it again to continue.
+ * {@link rehearseShares} and `takeBackup` need. Retries: reads only; run it again to continue.
  *
  * @param nodes - All members of the cluster, each with a client that has the token.
  * @throws {@link VaultError} if a check fails, or `NOT_CONVERGED` with the state of the nodes.
@@ -41,6 +54,7 @@ import { MigrationRun } from './migration-run.ts';
  *   from: 'shamir',
  *   to: 'transit',
  *   shares,
+ *   backup: backupFolder('backups'),
  *   restart: ({ id }, { keepPreviousSeal }) => deploy(id, keepPreviousSeal),
  * });
  * ```
@@ -52,7 +66,8 @@ export async function migrateSeal(
 ): Promise<SealMigrationReport> {
   checkNodes(nodes);
   checkMigrationPlan(plan);
-  const ownPlan = readArgument('migrateSeal', 'plan', plan, migrationPlanOptions);
+  const { backup: store, ...ownPlan } = readArgument('migrateSeal', 'plan', plan, planOptions);
+  const backup = readBackup(store, 'migration');
   const own = readOptions('migrateSeal', options, migrateSealOptions, arguments[3]);
   const timeoutMs = checkTimeLimit('timeoutMs', own.timeoutMs ?? 120_000);
   return await withReusableShares(ownPlan.shares, async (shares = ownPlan.shares) => {
@@ -60,7 +75,7 @@ export async function migrateSeal(
       // Two runs must choose the same node, or together they could stop a majority.
       nodes.toSorted((one, other) => (one.id < other.id ? -1 : 1)),
       { ...ownPlan, shares },
-      { ...own, timeoutMs, restartTimeoutMs: own.timeoutMs ?? undefined },
+      { ...own, backup, timeoutMs, restartTimeoutMs: own.timeoutMs ?? undefined },
     );
     try {
       return await migration.run();

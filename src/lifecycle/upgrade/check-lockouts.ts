@@ -26,7 +26,7 @@ type Affected = Map<string, string>;
 const maxNames = 10;
 const capitals: readonly string[] = [...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'];
 
-/** Returns a warning for each change that is known to affect someone. */
+/** Returns a correction for each change that is known to affect someone. */
 export async function checkLockouts(
   run: UpgradeRun,
   { product, oldest }: CheckedNodes,

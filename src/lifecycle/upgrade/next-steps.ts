@@ -54,11 +54,13 @@ function typeOf({ type, options, running_sha256 }: Mount): string {
 }
 
 function* beforeRun(
-  { plan: { to } }: UpgradeRun,
-  { pending, unfit, downtime, backup }: PreparedUpgrade,
+  { plan: { to, allowAccessChanges } }: UpgradeRun,
+  { pending, unfit, downtime, backup, lockouts }: PreparedUpgrade,
 ): Generator<string> {
   if (pending.length === 0) return;
   for (const { message } of unfit.values()) yield `${message}. A run begins with that node`;
+  if (lockouts.length > 0 && !allowAccessChanges)
+    yield 'a run is rejected until you correct these identities or rules, or set "allowAccessChanges"';
   if (downtime) yield 'announce an outage, and set "allowDowntime": this cluster cannot spare a voter';
   if (to !== undefined && backup !== undefined) yield `run restoreDrill with ${backup.snapshot} on ${to}`;
   yield 'run this again without "planOnly"';

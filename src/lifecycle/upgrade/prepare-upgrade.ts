@@ -52,8 +52,13 @@ export async function prepareUpgrade(run: UpgradeRun): Promise<PreparedUpgrade> 
     changes.some(change => change.rootNeedsToken),
   );
   const lockouts = await checkLockouts(run, checked, mounts, adminEntityId);
+  if (lockouts.length > 0 && !run.planOnly && !run.plan.allowAccessChanges)
+    throw new VaultError(
+      'NOT_CONVERGED',
+      `${where}: this run has restarted no node. First ${lockouts.join('. Also ')}. To accept that instead, set "allowAccessChanges"`,
+    );
   // The report of a real run comes too late to stop it.
-  const risks = [...lockouts, ...addressSteps, ...oldSealSteps(checked, members)];
+  const risks = [...addressSteps, ...oldSealSteps(checked, members)];
   for (const text of run.planOnly ? [] : risks) warn(`${where}: ${text}`, 'SERVER');
   const leader = await verifyMembers(run, members.filter(isUnsealed));
   if (needsSealCheck(run, checked, pending)) await checkSeal(run, leader, pending);
@@ -135,7 +140,13 @@ async function regainQuorum(run: UpgradeRun, nodes: readonly NodeState[]): Promi
  * leads. Only the backup shows which edition the node ran before.
  */
 async function checkMayLead(run: UpgradeRun, { address, status }: NodeState, to: string): Promise<void> {
-  const backup = await findRollbackBackup(run, undefined);
+  const backup = await findRollbackBackup(run, undefined).catch((error: unknown) => {
+    if (!(error instanceof InvalidInputError && error.where === 'clusterId')) throw error;
+    throw new InvalidInputError(
+      'backup',
+      `has backups of several clusters, so ${address} stays sealed. Check that one is its own, unseal it, and run this again`,
+    );
+  });
   if (backup === undefined)
     throw new InvalidInputError(
       'backup',

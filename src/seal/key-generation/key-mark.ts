@@ -7,11 +7,10 @@ import { propertiesOf } from '../../core/properties-of.ts';
 export interface KeyMark {
   /** The `cluster_id` of `sys/seal-status`. */
   readonly clusterId?: string | undefined;
-  /**
-   * In a key store and in the report of a rekey: the addresses of the nodes when the shares were created.
-   * `bootstrapCluster` rejects a cluster that has none of them, and another ID.
-   */
+  /** In some key stores: the addresses of the nodes when the shares were created. Only messages show them. */
   readonly addresses?: readonly string[] | undefined;
+  /** In the `holderFiles` of a bootstrap: the accessor of the initial root token, by which a rerun revokes it. */
+  readonly rootAccessor?: string | undefined;
   /** `shamir`, or the type of auto-unseal. */
   readonly seal: string;
   /** With auto-unseal, the key or key version that the KMS needs, such as `v2`. */
@@ -72,11 +71,12 @@ export function describeSeal({ seal, sealKey }: KeyMark): string {
 export function parseMark(value: unknown): KeyMark | undefined {
   const fields = propertiesOf(value);
   const { clusterId, seal, sealKey, shares, threshold, generation } = fields;
-  const { addresses, pendingRekey, previousGeneration, cancelled } = fields;
+  const { addresses, rootAccessor, pendingRekey, previousGeneration, cancelled } = fields;
   if (!isLine(seal) || typeof shares !== 'number' || typeof threshold !== 'number') return undefined;
   return {
     ...(isLine(clusterId) && { clusterId }),
     ...(Array.isArray(addresses) && addresses.every(isLine) && { addresses }),
+    ...(isLine(rootAccessor) && { rootAccessor }),
     seal,
     ...(isLine(sealKey) && { sealKey }),
     shares,

@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import { messageOf } from '../../core/is-error.ts';
-import type { SealMigrationPlan } from './migration-plan.ts';
+import type { SealChange } from './migration-plan.ts';
 
 /**
  * A migration takes several storage writes. A node that fails between them stays out of the cluster until it restarts,
@@ -19,7 +19,7 @@ export function uncheckedSharesStep(error: unknown): string {
   return `Verify the shares with rehearseShares, and keep earlier ones until then. A node that this run had not unsealed may have migrated the keys, and the check failed (${messageOf(error)}).`;
 }
 
-export function stepsAfter({ from, to }: Pick<SealMigrationPlan, 'from' | 'to'>): string[] {
+export function stepsAfter({ from, to }: Pick<SealChange, 'from' | 'to'>): string[] {
   const needs = from === 'shamir' ? 'these shares' : 'its KMS key';
   return [
     // Servers keep the unseal key of an earlier Shamir seal in core/shamir-kek, and use it again. Only a rekey replaces it.

@@ -9,11 +9,11 @@ import type { KeyShare, ShareSource } from '../shares/share-source.ts';
 import { nameOfCopies } from '../stores/store-copies.ts';
 import { withoutCheckCode } from './collect-new-shares.ts';
 import type { Scheme } from './rekey-attempt.ts';
-import type { RekeyPlan } from './rekey-plan.ts';
+import type { ShareChange } from './rekey-plan.ts';
 
 /** Rejects shares from holders that the check codes of the key store do not list. */
 export async function rejectOtherShares(
-  { keyStore }: RekeyPlan,
+  { keyStore }: ShareChange,
   shares: readonly TakenShare[],
   checks: readonly string[],
 ): Promise<void> {
@@ -28,7 +28,7 @@ export async function rejectOtherShares(
  * With `compromised`, rejects a store that holds the compromised shares. Only an interrupted rekey leaves a
  * mark without a generation, so a store with any other mark is not from this rekey.
  */
-export async function rejectCompromisedStore(plan: RekeyPlan, present: KeyMark): Promise<void> {
+export async function rejectCompromisedStore(plan: ShareChange, present: KeyMark): Promise<void> {
   if (!plan.compromised) return;
   const mark = await plan.keyStore?.loadMark?.();
   const wasInterrupted =
@@ -38,7 +38,7 @@ export async function rejectCompromisedStore(plan: RekeyPlan, present: KeyMark):
 
 /** Rejects the stored shares of an earlier rekey if the plan has since changed its scheme or its holders. */
 export async function rejectChangedPlan(
-  plan: RekeyPlan,
+  plan: ShareChange,
   { secret_shares, secret_threshold }: Scheme,
 ): Promise<void> {
   if (secret_shares !== plan.secret_shares || secret_threshold !== plan.secret_threshold)
@@ -54,7 +54,7 @@ export async function rejectChangedPlan(
  * Rejects a key store that holds the current shares. They would be mistaken for the new ones, and pass
  * verification.
  */
-export async function rejectCurrentShares(plan: RekeyPlan, set: readonly TakenShare[]): Promise<void> {
+export async function rejectCurrentShares(plan: ShareChange, set: readonly TakenShare[]): Promise<void> {
   // One share is not enough to tell, because it may be mistyped. An async source may prompt people, so only a
   // threshold of shares is read from it.
   let left = Array.isArray(plan.shares) ? plan.shares.length : set.length;
@@ -82,7 +82,7 @@ function isOfSet(share: KeyShare, set: readonly TakenShare[]): boolean {
   }
 }
 
-export function hasCurrentShares({ keyStore }: RekeyPlan): InvalidInputError {
+export function hasCurrentShares({ keyStore }: ShareChange): InvalidInputError {
   return new InvalidInputError(
     'keyStore',
     `${nameOfCopies(keyStore)} has the current shares; use an empty key store for the new ones, and keep this one as long as backups need it. If an earlier run of this rekey filled it, that rekey has finished`,

@@ -1,6 +1,7 @@
 import { activeNode } from '../../cluster/active-node.ts';
 import { messageOf } from '../../core/is-error.ts';
 import { notify } from '../../core/notify.ts';
+import { stepsForBackup } from '../backup-step.ts';
 import type { KeyMark } from '../key-generation/key-mark.ts';
 import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
 import { stepsAfterRotation } from '../rotate-keyring.ts';
@@ -50,10 +51,8 @@ export async function completeReport(run: RekeyRun, outcome: RekeyOutcome): Prom
   const isUnfinished = isRekeyUnfinished(run, outcome, present);
   // The generation of the old shares would pass for that of the new ones.
   const { secret_shares: shares } = plan;
-  const current = present && isUnfinished ? { ...present, shares, generation: undefined } : present;
-  const mark = current && { ...current, addresses: run.addresses };
+  const mark = present && isUnfinished ? { ...present, shares, generation: undefined } : present;
   const isUnchecked = outcome.isUnconfirmed && before.seal === 'shamir' && present?.generation === undefined;
-  const areUnopened = plan.keyStore?.init !== undefined && plan.newShares === undefined;
   const nextSteps = [
     ...(isUnfinished ? [unfinishedStep] : isUnchecked ? [unconfirmedStep] : []),
     ...(isStoreUnproven
@@ -63,7 +62,6 @@ export async function completeReport(run: RekeyRun, outcome: RekeyOutcome): Prom
       : []),
     ...stepsAfterRekey({
       before,
-      areUnopened,
       earlier,
       missed,
       isComplete,
@@ -74,10 +72,11 @@ export async function completeReport(run: RekeyRun, outcome: RekeyOutcome): Prom
       isComplete: true,
     }),
     ...markSteps,
+    ...stepsForBackup(run.backupName),
     ...stepsForMissingCopies(plan.keyStore),
     ...stepsForPlaintextCopies(plan.keyStore),
     ...(isStoreUnproven || isUnfinished ? [] : await recordKeyGeneration(plan.keyStore, mark)),
-    ...(await recordDate(run, current, areNew)),
+    ...(await recordDate(run, mark, areNew)),
   ];
   return { valid, detail, mark, previousMark: areNew ? before : undefined, missedNodes: missed, nextSteps };
 }

@@ -1,3 +1,4 @@
+import { extendMessage } from '../../core/amend-error.ts';
 import { tagError } from '../../core/error-tag.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import { diagnose } from '../../shamir/diagnose.ts';
@@ -6,13 +7,11 @@ import type { TakenShare } from '../shares/share-intake.ts';
 import type { ClusterKeys } from '../stores/key-store.ts';
 import { redactKeys } from '../stores/redact-keys.ts';
 import { callOnKeys, type RetryOptions, saveKeys } from '../stores/save-keys.ts';
-import type { RekeyPlan } from './rekey-plan.ts';
-
-export const oldSharesStillValid = 'the old shares are still valid';
+import type { ShareChange } from './rekey-plan.ts';
 
 /** Saves the new shares in the key store, and passes them to `onKeys`. */
 export async function storeNewShares(
-  plan: RekeyPlan,
+  plan: ShareChange,
   created: RekeyResult,
   byKms: boolean,
   retry: RetryOptions,
@@ -25,7 +24,7 @@ export async function storeNewShares(
     if (plan.keyStore) await saveKeys(plan.keyStore, handed, retry);
     await callOnKeys(plan, handed, retry);
   } catch (error) {
-    throw notStored(error, handed, `the rekey was cancelled and ${oldSharesStillValid}`);
+    throw notStored(error, handed);
   }
 }
 
@@ -33,38 +32,34 @@ export async function storeNewShares(
  * Saves the stored shares again, because an interrupted run may have reached fewer stores than the plan
  * requires.
  */
-export async function saveAgain({ keyStore }: RekeyPlan, retry: RetryOptions): Promise<void> {
+export async function saveAgain({ keyStore }: ShareChange, retry: RetryOptions): Promise<void> {
   const stored = await keyStore?.load();
   if (keyStore === undefined || stored === undefined) return;
   try {
     await saveKeys(keyStore, stored, retry);
   } catch (error) {
-    throw notStored(
-      error,
-      stored,
-      'this run has replaced no share. Repair the store and run this again, and restart no node until then',
-    );
+    const end =
+      'this run has replaced no share. Repair the store and run this again, and restart no node until then';
+    throw tagError(extendMessage(notStored(error, stored), end, '; '), 'says-valid-shares');
   }
 }
 
-function notStored(error: unknown, keys: ClusterKeys, end: string): VaultError {
+function notStored(error: unknown, keys: ClusterKeys): VaultError {
   const cause = isVaultError(error) ? error : new Error(redactKeys(error, keys));
-  const message = `rekeyCluster: the new shares could not be stored; ${end}`;
-  return tagError(new VaultError('KEYS_NOT_HANDED_OVER', message, { cause }), 'says-valid-shares');
+  return new VaultError('KEYS_NOT_HANDED_OVER', 'rekeyCluster: the new shares could not be stored', {
+    cause,
+  });
 }
 
 /** Reads the new shares back from the key store, and checks that they are those that the server returned. */
-export async function readBack(plan: RekeyPlan, created: RekeyResult): Promise<readonly string[]> {
+export async function readBack(plan: ShareChange, created: RekeyResult): Promise<readonly string[]> {
   const stored = sharesOf(await plan.keyStore?.load());
   // A store that only the holders can decrypt returns nothing, so the copy in memory is used.
   if (stored.length === 0) return created.keys;
   if (created.keys.every(key => stored.includes(key))) return stored;
-  throw tagError(
-    new VaultError(
-      'KEYS_NOT_HANDED_OVER',
-      `rekeyCluster: ${plan.keyStore?.name} returned other shares than it was given; ${oldSharesStillValid}`,
-    ),
-    'says-valid-shares',
+  throw new VaultError(
+    'KEYS_NOT_HANDED_OVER',
+    `rekeyCluster: ${plan.keyStore?.name} returned other shares than it was given`,
   );
 }
 
@@ -72,19 +67,20 @@ export async function readBack(plan: RekeyPlan, created: RekeyResult): Promise<r
  * Checks that every holder has supplied their new share and that the shares are consistent. It runs while the
  * old shares are still valid.
  *
- * @param end - The end of the error message, which says which shares are valid.
+ * @param state - The end of the error message.
  */
-export function checkAllSupplied(taken: readonly TakenShare[], plan: RekeyPlan, end: string): void {
+export function checkAllSupplied(taken: readonly TakenShare[], plan: ShareChange, state?: string): void {
+  const end = state ? `; ${state}` : '';
   const { secret_shares: shares, secret_threshold: threshold } = plan;
   if (taken.length < shares)
-    throw new InvalidInputError('newShares', `${taken.length} of ${shares} were read back; ${end}`);
+    throw new InvalidInputError('newShares', `${taken.length} of ${shares} were read back${end}`);
   if (threshold < 2 || shares === threshold) return;
   const bytes = taken.map(share => share.bytes);
   const { status, bad } = diagnose(bytes, { threshold });
   if (status === 'consistent') return;
   const names = bad.map(({ index }) => taken[index]?.name).join(', ');
   const which = names === '' ? '' : `; check ${names}`;
-  throw new InvalidInputError('newShares', `do not belong to one key${which}; ${end}`);
+  throw new InvalidInputError('newShares', `do not belong to one key${which}${end}`);
 }
 
 /** Returns the unseal key shares, or the recovery key shares of a cluster with auto-unseal. */

@@ -7,24 +7,17 @@ interface RekeyFacts extends Replication, Pick<RekeyOutcome, 'earlier'> {
   /** The key generation of the cluster when this run began. */
   readonly before: KeyMark;
   readonly compromised: boolean;
-  /**
-   * The shares were encrypted for their holders, but verified from memory, so no holder has decrypted one
-   * yet.
-   */
-  readonly areUnopened: boolean;
 }
 
 /** Returns the next steps for the operator once the new shares are valid. */
 export function stepsAfterRekey(facts: RekeyFacts): string[] {
-  const { before, earlier, compromised, areUnopened } = facts;
+  const { before, earlier, compromised } = facts;
   const byKms = before.seal !== 'shamir';
   const old = earlier === 'finished' ? 'the old shares' : `the old shares (${describeKeyGeneration(before)})`;
   const why = byKms ? 'restoring one makes them valid again' : 'only they can decrypt those backups';
   return [
     earlier === 'finished' &&
       'This run made no new shares. To replace the current ones, run it with an empty key store.',
-    areUnopened &&
-      `No holder has shown a new share in this run. Have them decrypt their files, and run rehearseShares ${byKms ? 'now' : 'before any restart'}.`,
     ...(byKms ? stepsAfterRotation(facts) : stepsForMissedNodes(facts)),
     `Take a backup now. Keep ${old} as long as you keep backups from before the rekey: ${why}.`,
     !byKms && 'Give the new shares to whatever unseals nodes, such as keepUnsealed.',

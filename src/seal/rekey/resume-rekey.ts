@@ -19,7 +19,7 @@ import { expectNoMigration } from './expect-no-migration.ts';
 import { saveAgain } from './new-shares.ts';
 import { keepingPending } from './partial-rekey.ts';
 import { expectNoOtherRekey, RekeyAttempt, type RekeyCall, unverifiedRekeyAdvice } from './rekey-attempt.ts';
-import type { RekeyPlan } from './rekey-plan.ts';
+import type { ShareChange } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import { rekeyRoutes } from './rekey-routes.ts';
 import {
@@ -35,7 +35,7 @@ import type { Verification } from './verify-new-shares.ts';
 /** Resumes a rekey whose key store is not empty. What it says about the store never rests on what holders enter. */
 export async function resumeRekey(
   vault: VaultClient,
-  plan: RekeyPlan,
+  plan: ShareChange,
   store: StoreEvidence,
   before: KeyMark,
   call: RekeyCall,
@@ -63,7 +63,7 @@ export async function resumeRekey(
 /** What a resumed run knows once it has tried to finish a pending rekey. */
 interface ResumedRun {
   readonly vault: VaultClient;
-  readonly plan: RekeyPlan;
+  readonly plan: ShareChange;
   readonly store: StoreEvidence;
   readonly before: KeyMark;
   readonly newIntake: ShareIntake;
@@ -133,7 +133,7 @@ interface PendingRekey extends Verification {
  */
 async function finishRekey(
   vault: VaultClient,
-  plan: RekeyPlan,
+  plan: ShareChange,
   store: StoreEvidence,
   newIntake: ShareIntake,
   call: RekeyCall,
@@ -181,7 +181,7 @@ async function finishRekey(
  */
 async function testShares(
   vault: VaultClient,
-  plan: RekeyPlan,
+  plan: ShareChange,
   { shares, checks }: StoreEvidence,
   intake: ShareIntake,
   call: RekeyCall,
@@ -213,6 +213,6 @@ async function testShares(
   }
 }
 
-async function hasPlannedThreshold({ keyStore, secret_threshold }: RekeyPlan): Promise<boolean> {
+async function hasPlannedThreshold({ keyStore, secret_threshold }: ShareChange): Promise<boolean> {
   return (await keyStore?.loadMark?.())?.threshold === secret_threshold;
 }

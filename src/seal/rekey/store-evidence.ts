@@ -58,6 +58,15 @@ export async function hasUnsettledRekey(store: KeyStore | undefined): Promise<bo
   }
 }
 
+/** Returns whether a store that cannot be read shows that it holds shares. */
+export async function isKnownToBeUsed(store: KeyStore | undefined): Promise<boolean> {
+  try {
+    return (await store?.loadMark?.()) !== undefined || Boolean((await store?.loadChecks?.())?.length);
+  } catch {
+    return false;
+  }
+}
+
 /** Returns whether shares that the cluster accepts can be shown to be the store's. */
 export function canRecognizeShares({ shares, checks, generation }: StoreEvidence): boolean {
   return shares.length > 0 || checks.length > 0 || generation === 'same';

@@ -11,7 +11,7 @@ import { hasCurrentShares } from './check-stored-shares.ts';
 import { withoutCheckCode } from './collect-new-shares.ts';
 import { describeKeptThreshold, noProvenShares, partialRekeyAdvice } from './partial-rekey.ts';
 import { RekeyAttempt, type RekeyCall } from './rekey-attempt.ts';
-import type { RekeyPlan } from './rekey-plan.ts';
+import type { ShareChange } from './rekey-plan.ts';
 import { newSharesAreValid, type RekeyOutcome } from './rekey-report.ts';
 import {
   canRecognizeShares,
@@ -35,7 +35,7 @@ interface NewShareTests {
  */
 export async function testOldShares(
   vault: VaultClient,
-  plan: RekeyPlan,
+  plan: ShareChange,
   store: StoreEvidence,
   call: RekeyCall,
   { isStoreInvalid = false, mayBeValid = false }: NewShareTests = {},
@@ -69,7 +69,7 @@ export async function testOldShares(
 
 function neitherSetIsProven(
   vault: VaultClient,
-  plan: RekeyPlan,
+  plan: ShareChange,
   store: StoreEvidence,
   call: RekeyCall,
   {
@@ -116,7 +116,7 @@ function rehearsalAdvice({ isUnfinished }: StoreEvidence): string {
  */
 async function judgeStore(
   vault: VaultClient,
-  plan: RekeyPlan,
+  plan: ShareChange,
   { shares }: StoreEvidence,
   accepted: readonly TakenShare[],
   call: RekeyCall,
@@ -155,7 +155,7 @@ function ofAnotherKey(storeName: string): RekeyOutcome {
 }
 
 /** The report finds that the key generation is still the same, and says to rekey again. */
-export function storeIsValidButUnfinished({ keyStore }: RekeyPlan, call: RekeyCall): RekeyOutcome {
+export function storeIsValidButUnfinished({ keyStore }: ShareChange, call: RekeyCall): RekeyOutcome {
   const detail = `the server accepts the shares in ${nameOfCopies(keyStore)}`;
   return { ...newSharesAreValid(call, detail, 'stored'), isUnconfirmed: true };
 }

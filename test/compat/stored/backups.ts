@@ -12,14 +12,15 @@ import {
   verifyBackup,
 } from '../../../src/lifecycle/index.ts';
 import { backupBucket, backupFolder } from '../../../src/node/index.ts';
-import { combine, parseShare } from '../../../src/shamir/index.ts';
+import { parseShare } from '../../../src/shamir/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { MemoryStore } from '../../unit/lifecycle/memory-store.ts';
 import { responseOf, S3StandIn } from '../../unit/node/bucket/s3-stand-in.ts';
 import { StandInBucket } from '../../unit/node/bucket/stand-in-bucket.ts';
 import { testSamples } from './samples.ts';
 
-const unsealKeyOf = ({ keys }: { keys: string[] }) => combine(keys.map(parseShare));
+const unsealKeyOf = ({ keys }: { keys: string[] }) => combineAll(keys.map(parseShare));
 
 /** The objects are put there directly, so that today's code has no part in their names. */
 function bucketWith(folder: string) {

@@ -15,15 +15,16 @@ import {
   readHolderList,
   shareFiles,
 } from '../../../src/node/index.ts';
-import { combine, formatShare, parseShare } from '../../../src/shamir/index.ts';
+import { formatShare, parseShare } from '../../../src/shamir/index.ts';
 import { collect } from '../../contract/collect.ts';
 import { createCertificateAuthority } from '../../servers/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { loopback } from '../../unit/node/loopback.ts';
 import { rootClient, type StoredFiles, testSamples } from './samples.ts';
 
 const keysExist = { name: 'KeysExistError' };
-const secretOf = (shares: string[]) => formatShare(combine(shares.map(parseShare)), 'hex');
+const secretOf = (shares: string[]) => formatShare(combineAll(shares.map(parseShare)), 'hex');
 
 async function sharesOf(source: AsyncIterable<{ share: unknown }>) {
   return (await collect(source)).map(({ share }) => Object(share).reveal?.() ?? share);

@@ -174,6 +174,7 @@ export const calls: Readonly<Record<CallName, Call>> = {
       const { nextSteps, wrongShares } = await migrateSeal(
         ids.map(id => ({ id, vault: bed.connect([id]) })),
         {
+          backup: false,
           from,
           to,
           shares,
@@ -195,6 +196,7 @@ export const calls: Readonly<Record<CallName, Call>> = {
     changes: true,
     async run({ vault, shares }) {
       const { valid } = await rekeyCluster(vault, {
+        backup: false,
         shares,
         secret_shares: 3,
         secret_threshold: 2,

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
-import { keyFile } from '../../../src/node/keys/key-file.ts';
 import {
   findRootTokens,
   rehearseShares,
   rekeyCluster,
   storedShares,
   unsealNode,
-} from '../../../src/seal/index.ts';
+} from '../../../src/lifecycle/index.ts';
+import { keyFile } from '../../../src/node/keys/key-file.ts';
 import { serverBinary } from '../../servers/flavors.ts';
 import { startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
@@ -39,6 +39,7 @@ describeOnServers('a cluster that the CLI initialized', ({ id: flavor }) => {
 
       const keyStore = await keyFile(join(server.folder, 'keys.json'));
       await rekeyCluster(vault, {
+        backup: false,
         shares: storedShares(printed),
         secret_shares: 3,
         secret_threshold: 2,

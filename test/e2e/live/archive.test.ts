@@ -13,7 +13,6 @@ import {
   verifySnapshot,
   writeSnapshot,
 } from '../../../src/raft/archive/index.ts';
-import { combine } from '../../../src/shamir/index.ts';
 import { targets } from '../../contract/target-ids.ts';
 import {
   initAndUnseal,
@@ -24,6 +23,7 @@ import {
   waitUntil,
 } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { archiveOf, filesOf, type InspectOutput } from '../../unit/raft/archive/archives.ts';
 
 const timeout = 120_000;
@@ -93,7 +93,7 @@ describeOnServers('snapshot archives', flavor => {
     const response = await requestSnapshot(cluster.first, rootToken);
     expect(response.headers.get('content-length')).toBeNull();
     const verdict = await verifySnapshot(response.body as ReadableStream<Uint8Array>, {
-      unsealKey: combine(shares),
+      unsealKey: combineAll(shares),
     });
     expect(verdict).toMatchObject({ ok: true, problems: [], sealedSums: 'opened', usualOrder: true });
     expect(verdict.compressed).toBe(flavor.product === 'vault');

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { VaultClient, type VaultClientOptions } from '../../../src/client.ts';
 import { activeNode } from '../../../src/cluster/active-node.ts';
 import type { Transport } from '../../../src/http/transport.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
@@ -25,7 +25,13 @@ describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, thre
     const { keys, client } = await ready(cluster);
     const writes = await startWriting(client());
     const store = memoryStore();
-    const plan = { shares: keys, secret_shares: 7, secret_threshold: 4, keyStore: store };
+    const plan = {
+      backup: false as const,
+      shares: keys,
+      secret_shares: 7,
+      secret_threshold: 4,
+      keyStore: store,
+    };
     expect((await rekeyCluster(client(), plan)).valid).toBe('new');
     const { longestMs, lost } = await writes.stop();
     expect(lost).toEqual([]);
@@ -48,7 +54,13 @@ describeOnServers('a rekey of three nodes from 5 shares, threshold 3, to 7, thre
       const writes = await startWriting(client());
       const store = memoryStore();
       const killing = client({ transport: killsLeaderAtVerification(cluster, 4, when) });
-      const plan = { shares: keys, secret_shares: 7, secret_threshold: 4, keyStore: store };
+      const plan = {
+        backup: false as const,
+        shares: keys,
+        secret_shares: 7,
+        secret_threshold: 4,
+        keyStore: store,
+      };
       const report = await rekeyCluster(killing, plan);
       expect(report.valid).toBe(expected);
       const { longestMs, lost } = await writes.stop();
@@ -91,7 +103,7 @@ describeOnServers('a cluster with transit auto-unseal', flavor => {
     expect((await rehearseShares(root, old)).proven).toHaveLength(5);
 
     const keyStore = memoryStore();
-    const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore };
+    const plan = { backup: false as const, shares: old, secret_shares: 7, secret_threshold: 4, keyStore };
     expect((await rekeyCluster(root, plan)).valid).toBe('new');
     expect(keyStore.keys).not.toHaveProperty('keys');
     const shares = keyStore.keys?.recovery_keys ?? [];

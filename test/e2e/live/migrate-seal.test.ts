@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
-import { migrateSeal } from '../../../src/seal/migration/migrate-seal.ts';
-import type { SealMigrationPlan } from '../../../src/seal/migration/migration-plan.ts';
+import type { SealMigrationPlan } from '../../../src/lifecycle/index.ts';
+import { migrateSeal } from '../../../src/lifecycle/index.ts';
 import { describeOnServers, showLogsOfFailedTests } from '../../servers/vitest/index.ts';
 import { type HardenedCluster, startHardenedCluster } from './hardened-cluster.ts';
 import { startTransitSeal, type TransitSeal } from './transit-seal.ts';
@@ -27,6 +27,7 @@ describeOnServers('migrateSeal on a single node', flavor => {
   afterAll(() => Promise.all([cluster?.stop(), kms?.stop()]));
 
   const plan = (changes: Partial<SealMigrationPlan>): SealMigrationPlan => ({
+    backup: false,
     from: 'shamir',
     to: 'transit',
     shares,

@@ -11,6 +11,7 @@ import {
 } from '../../../src/shamir/index.ts';
 import { plainRequest, type ServerNode, startCluster, unsealWith, waitUntil } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { subsets } from '../../unit/shamir/subsets.ts';
 
 const timeout = 120_000;
@@ -76,7 +77,7 @@ describeOnServers('key shares', flavor => {
       const key = combine(shares, { threshold });
       expect(key).toHaveLength(32);
       for (const chosen of [...subsets(count, threshold)].slice(0, 40)) {
-        expect(Buffer.compare(combine(chosen.map(index => shares[index]!)), key)).toBe(0);
+        expect(Buffer.compare(combineAll(chosen.map(index => shares[index]!)), key)).toBe(0);
       }
       const verdict = diagnose(shares, { threshold });
       expect(verdict.status).toBe(count > threshold ? 'consistent' : 'undecided');

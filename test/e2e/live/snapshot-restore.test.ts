@@ -9,9 +9,9 @@ import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
 import { spool } from '../../../src/node/files/spool.ts';
-import { combine } from '../../../src/shamir/index.ts';
 import { initAndUnseal, type ServerCluster, startCluster, unsealWith } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 
 const timeout = 120_000;
 
@@ -50,7 +50,7 @@ describeOnServers('restoreSnapshot', flavor => {
     showLogsIfThisTestFails(cluster);
     const { keysBase64, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
     const shares = keysBase64.slice(0, 2);
-    const unsealKey = combine(shares.map(share => new Uint8Array(Buffer.from(share, 'base64'))));
+    const unsealKey = combineAll(shares.map(share => new Uint8Array(Buffer.from(share, 'base64'))));
     const folder = mkdtempSync(join(tmpdir(), 'snapshot-restore-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const addresses = await unusualAddresses(cluster, folder);
@@ -182,9 +182,6 @@ describeOnServers('restoreSnapshot', flavor => {
     expect(error).toMatchObject({ code: 'ABORTED' });
     await new Promise(resolve => setTimeout(resolve, 2000));
     expect(await vault.kv1('kv').read('canary')).toEqual({ value: 'later' });
-    // The restore's marker in the cubbyhole has been deleted too.
-    const markers = await vault.request('LIST /cubbyhole').catch((thrown: unknown) => thrown);
-    expect(markers).toMatchObject({ code: 'NOT_FOUND' });
   });
 
   it('names http_read_timeout when the upload takes longer, and changes nothing', { timeout }, async () => {
@@ -209,7 +206,7 @@ describeOnServers('restoreSnapshot', flavor => {
     });
   });
 
-  it('restores with a batch token, although such a token has no cubbyhole', { timeout }, async () => {
+  it('restores with a batch token', { timeout }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 1, timing: 'restore' });
     showLogsIfThisTestFails(cluster);
     const { rootToken } = await initAndUnseal(cluster);

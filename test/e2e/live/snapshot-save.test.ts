@@ -8,9 +8,9 @@ import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts'
 import type { SnapshotSink } from '../../../src/lifecycle/snapshots/snapshot-sink.ts';
 import { fileSink } from '../../../src/node/files/snapshot-file.ts';
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
-import { combine } from '../../../src/shamir/index.ts';
 import { initAndUnseal, type ServerCluster, startCluster, unsealWith } from '../../servers/index.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 
 /** `VAULT_LIFECYCLE_KILLS` raises the number of kills. Each takes ten seconds and an election. */
 const kills = Number(process.env['VAULT_LIFECYCLE_KILLS'] ?? 3);
@@ -61,7 +61,7 @@ describeOnServers('saveSnapshot', flavor => {
     showLogsIfThisTestFails(cluster);
     const { keysBase64, rootToken } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
     const shares = keysBase64.slice(0, 2).map(share => new Uint8Array(Buffer.from(share, 'base64')));
-    const unsealKey = combine(shares);
+    const unsealKey = combineAll(shares);
     const vault = clientOf(cluster, rootToken);
     await fill(vault);
     const folder = mkdtempSync(join(tmpdir(), 'snapshot-save-'));

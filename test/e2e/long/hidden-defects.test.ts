@@ -70,7 +70,12 @@ async function startSite(flavor: keyof typeof previous, procedure: (typeof proce
       return restartWith(change, id);
     };
     const nodes = cluster.nodes.map(({ id, address }) => ({ id, vault: root.withNode(address) }));
-    if (kms) return migrateSeal(nodes, { from: 'shamir', to: 'transit', shares, restart }, { timeoutMs });
+    if (kms)
+      return migrateSeal(
+        nodes,
+        { backup: false, from: 'shamir', to: 'transit', shares, restart },
+        { timeoutMs },
+      );
     const upgrade = isUpgrade && {
       to: `${flavors[flavor].version}-1`,
       backup: backupFolder(join(cluster.folder, 'backups')),

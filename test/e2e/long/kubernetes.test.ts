@@ -160,7 +160,12 @@ describeOnServers('a cluster whose unseal keys are in a Kubernetes Secret', flav
 
     const [first, keyStore] = [inPod('vault-keys-1'), inPod('vault-keys-2')];
     const root = vault.withToken((await first.load())?.root_token ?? '');
-    const { valid, mark } = await rekeyCluster(root, { ...plan.init, shares: storedShares(first), keyStore });
+    const { valid, mark } = await rekeyCluster(root, {
+      backup: false,
+      ...plan.init,
+      shares: storedShares(first),
+      keyStore,
+    });
     expect([valid, await keyStore.loadMark?.()]).toEqual(['new', mark]);
     expect((await bootstrap(first)).nextSteps?.join()).toContain('vault-keys-1 is outdated');
     await cluster.first.restart();

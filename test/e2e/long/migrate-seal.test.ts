@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
 import type { SealConfig } from '../../../src/lifecycle/config/index.ts';
-import { migrateSeal } from '../../../src/seal/migration/migrate-seal.ts';
-import type { SealMigrationPlan } from '../../../src/seal/migration/migration-plan.ts';
+import type { SealMigrationPlan } from '../../../src/lifecycle/index.ts';
+import { migrateSeal } from '../../../src/lifecycle/index.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { waitUntil } from '../../servers/index.ts';
 import { describeOnServers, showLogsOfFailedTests } from '../../servers/vitest/index.ts';
@@ -36,6 +36,7 @@ describeOnServers('migrateSeal on three nodes', flavor => {
   afterAll(() => Promise.all([cluster?.stop(), kms?.stop()]));
 
   const plan = (from: SealConfig, to: SealConfig): SealMigrationPlan => ({
+    backup: false,
     from: from.type,
     to: to.type,
     shares,

@@ -71,6 +71,7 @@ describeOnServers('a key holder whose share is encrypted with a passphrase', fla
       yield* opened;
     }
     const plan = {
+      backup: false as const,
       ...keyStore.init,
       keyStore,
       shares: promptShares({ ...list, ...terminal }),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { activeNode } from '../../../src/cluster/active-node.ts';
-import { findRootTokens, rekeyCluster, unsealNode, withRootToken } from '../../../src/seal/index.ts';
+import { findRootTokens, rekeyCluster, unsealNode, withRootToken } from '../../../src/lifecycle/index.ts';
 import { readCoreRecords } from '../../../src/seal/key-generation/read-key-generation.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { memoryStore } from '../../unit/seal/memory-store.ts';
@@ -40,6 +40,7 @@ describeOnServers('three nodes whose tokens or shares are lost', flavor => {
     const { keys: shares, root_token } = await cluster.bootstrap();
     const vault = cluster.vault.withToken(root_token);
     await rekeyCluster(vault, {
+      backup: false,
       shares,
       secret_shares: 3,
       secret_threshold: 2,

@@ -46,7 +46,7 @@ async function cutRekey(cluster: CuttableCluster, afterWrites: number, secret_th
   const resume = (): void => leader.resume();
   const cut = cluster.cut({ request: verify, nth: secret_threshold, fault: 'stall', afterWrites, onCut });
   const keyStore = await keyFile(join(cluster.servers.folder, 'new-keys.json'));
-  const plan = { ...scheme, secret_threshold, shares: cluster.shares, keyStore };
+  const plan = { backup: false as const, ...scheme, secret_threshold, shares: cluster.shares, keyStore };
   const outcome = await rekeyCluster(cluster.client(cut), plan, { timeoutMs: 30_000 }).catch(error => error);
   await cut.over();
   const { keys = [], recovery_keys = keys } = (await keyStore.load()) ?? {};
@@ -65,7 +65,7 @@ async function expectNoSetToWork({ vault, plan, outcome, newShares }: Awaited<Re
 async function expectRepaired(cluster: CuttableCluster, shares: readonly string[]): Promise<void> {
   const vault = cluster.client();
   const keyStore = memoryStore();
-  const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares, keyStore });
+  const { valid, nextSteps } = await rekeyCluster(vault, { backup: false, ...scheme, shares, keyStore });
   expect([valid, nextSteps?.[0]]).toEqual(['new', expect.stringMatching(/^Take a backup/)]);
   const { keys = [], recovery_keys } = keyStore.keys ?? {};
   if (recovery_keys === undefined) expect(await cluster.unsealsRestartedStandby(keys)).toBe(true);
@@ -77,7 +77,7 @@ describeOnServers('after a rekey has stopped halfway,', (flavor: Flavor) => {
   if (flavor.product === 'vault')
     it('the same plan finishes it if its process was killed', slow, async () => {
       await using cluster = await startCuttableCluster(flavor);
-      const plan = { ...scheme, shares: cluster.shares };
+      const plan = { backup: false as const, ...scheme, shares: cluster.shares };
       const keyStore = memoryStore();
       const death = new AbortController();
       const onCut = (): void => death.abort();
@@ -110,24 +110,30 @@ describeOnServers('after a rekey has stopped halfway,', (flavor: Flavor) => {
     });
 
   if (flavor.product === 'openbao')
-    it('the same plan finishes it once the storage works again', slow, async () => {
-      // Later versions have no file storage, whose writes a test can make fail one by one.
-      await using cluster = await startCluster({ flavor: 'openbao-2.6.2', storage: 'file' });
-      const { keys: shares, rootToken: token } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
-      const { address, dataDir } = cluster.first;
-      const vault = new VaultClient({ address, token });
-      const obstacle = join(dataDir, 'core', '_keyring.temp');
-      const keyStore = memoryStore();
-      const plan = { ...scheme, shares, keyStore };
-      const onKeys = (): void => void mkdirSync(join(obstacle, 'full'), { recursive: true });
-      expect(await failure(rekeyCluster(vault, { ...plan, onKeys }, { takeOver: true }))).toMatchObject(
-        halfway,
-      );
+    it.for(['keyring', 'seal-config'])(
+      'the same plan ends it once the storage of the %s works again',
+      slow,
+      async record => {
+        // Later versions have no file storage, whose writes a test can make fail one by one.
+        await using cluster = await startCluster({ flavor: 'openbao-2.6.2', storage: 'file' });
+        const { keys: shares, rootToken: token } = await initAndUnseal(cluster, { shares: 3, threshold: 2 });
+        const { address, dataDir } = cluster.first;
+        const vault = new VaultClient({ address, token });
+        const obstacle = join(dataDir, 'core', `_${record}.temp`);
+        const keyStore = memoryStore();
+        const plan = { backup: false as const, ...scheme, shares, keyStore };
+        const onKeys = (): void => void mkdirSync(join(obstacle, 'full'), { recursive: true });
+        const first = await rekeyCluster(vault, { ...plan, onKeys }, { takeOver: true }).catch(
+          error => error,
+        );
+        // The last record has only the scheme, so the new shares work without it.
+        expect(first).toMatchObject(record === 'keyring' ? halfway : { valid: 'new' });
 
-      rmSync(obstacle, { recursive: true });
-      expect((await rekeyCluster(vault, plan)).valid).toBe('new');
-      expect(await restartAndUnseal(cluster.first, keyStore.keys?.keys ?? [])).toBe(true);
-    });
+        rmSync(obstacle, { recursive: true });
+        expect((await rekeyCluster(vault, plan)).valid).toBe('new');
+        expect(await restartAndUnseal(cluster.first, keyStore.keys?.keys ?? [])).toBe(true);
+      },
+    );
 
   it.concurrent.for([
     ['auto', 1],

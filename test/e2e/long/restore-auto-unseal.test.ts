@@ -66,6 +66,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
     root = cluster.vault.withToken(token);
     underShamir = await backUp();
     await migrateSeal([{ id: 'node1', vault: root }], {
+      backup: false,
       from: 'shamir',
       to: 'transit',
       shares,
@@ -86,7 +87,7 @@ describeOnServers('backups of a cluster that was migrated to auto-unseal', flavo
 
   it('bring back the old recovery shares if restored after a rekey', slow, async () => {
     const keyStore = memoryStore();
-    await rekeyCluster(root, { shares, secret_shares: 5, secret_threshold: 3, keyStore });
+    await rekeyCluster(root, { backup: false, shares, secret_shares: 5, secret_threshold: 3, keyStore });
     laterShares = keyStore.keys?.recovery_keys ?? [];
     expect((await rehearseShares(root, laterShares)).proven).toHaveLength(5);
     expect(await restoreSnapshot(root, underKms)).toMatchObject({

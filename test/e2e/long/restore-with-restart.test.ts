@@ -319,6 +319,7 @@ const rows: Record<string, (cluster: Cluster) => Promise<void>> = {
   async 'a backup from before a rekey'({ vault, keys, backUp, restore }) {
     const backup = await backUp();
     await rekeyCluster(vault, {
+      backup: false,
       shares: keys,
       secret_shares: 5,
       secret_threshold: 3,

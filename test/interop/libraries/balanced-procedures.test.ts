@@ -64,7 +64,11 @@ const procedures: Readonly<Record<string, Procedure>> = {
   rehearseShares: (vault, { shares }) => lifecycle.rehearseShares(vault, shares, { timeoutMs: 3000 }),
   async rekeyCluster(vault, site) {
     const keyStore = memoryStore();
-    await lifecycle.rekeyCluster(vault, { ...init, shares: site.shares, keyStore }, { timeoutMs: 3000 });
+    await lifecycle.rekeyCluster(
+      vault,
+      { backup: false, ...init, shares: site.shares, keyStore },
+      { timeoutMs: 3000 },
+    );
     site.shares = [...keyStore.keys!.keys];
   },
   bootstrapCluster: (vault, { token }) =>
@@ -78,7 +82,7 @@ const procedures: Readonly<Record<string, Procedure>> = {
   migrateSeal: (vault, { shares, restart }) =>
     lifecycle.migrateSeal(
       [{ id: 'node1', vault }],
-      { from: 'shamir', to: 'transit', shares, restart },
+      { backup: false, from: 'shamir', to: 'transit', shares, restart },
       { timeoutMs: 5000 },
     ),
   async 'a membership change'(vault, { spare, shares, cluster }) {

@@ -41,7 +41,13 @@ describeOnServer('vault-2.0.1', 'a cluster without raft', ({ id: flavor }) => {
     const vault = nodes[0].vault.withNodes(cluster.nodes.map(node => node.address)).withToken(old.root_token);
     await vault.kv1('kv').write('app', { colour: 'blue' });
     const newStore = await keyFile(join(cluster.folder, 'keys-2.json'));
-    const rekey = { shares: old.keys, secret_shares: 4, secret_threshold: 2, keyStore: newStore };
+    const rekey = {
+      backup: false as const,
+      shares: old.keys,
+      secret_shares: 4,
+      secret_threshold: 2,
+      keyStore: newStore,
+    };
     expect(await rekeyCluster(vault, rekey)).toMatchObject({ valid: 'new' });
 
     await Promise.all(cluster.nodes.map(node => node.restart()));

@@ -9,8 +9,10 @@
  * 6. Every node can restart in turn, and every voter can lead. Each time, every node applies a new write, and serves the
  *    expected secrets, including those that were written after the step.
  */
+
 import { verifySnapshot } from '../../../src/raft/archive/index.ts';
-import { combine, parseShare } from '../../../src/shamir/index.ts';
+import { parseShare } from '../../../src/shamir/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { type Backup, invariant, type Model, running, voidSets } from './model.ts';
 import { unsealNamespace } from './namespace.ts';
 import { bringBack, createToken, logIn, restart, unseal } from './operator.ts';
@@ -112,7 +114,9 @@ async function checkBackups({ backups, store }: Model): Promise<void> {
     invariant(4, names.includes(name), 'a backup was deleted, and no report mentioned it');
     invariant(2, !set.destroyed, 'the shares of a kept backup were destroyed');
     if (seal !== 'shamir' || opened.has(backup)) continue;
-    const { ok } = await verifySnapshot(store.read(name), { unsealKey: combine(set.shares.map(parseShare)) });
+    const { ok } = await verifySnapshot(store.read(name), {
+      unsealKey: combineAll(set.shares.map(parseShare)),
+    });
     invariant(2, ok, 'a backup cannot be decrypted with the shares of its time');
     opened.add(backup);
   }

@@ -4,10 +4,10 @@ import { InvalidInputError } from '../../../src/core/errors.ts';
 import type { Transport } from '../../../src/http/transport.ts';
 import type { BootstrapRun } from '../../../src/lifecycle/bootstrap/bootstrap-run.ts';
 import { findLockout } from '../../../src/lifecycle/bootstrap/changes/lockout.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { watchCluster } from '../../../src/lifecycle/watch/watch-cluster.ts';
 import { keepUnsealed } from '../../../src/seal/keep-unsealed.ts';
 import { readKeyGeneration } from '../../../src/seal/key-generation/read-key-generation.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { untilReplicated } from '../../../src/seal/until-replicated.ts';
 import { failure } from '../../support/failure.ts';
@@ -69,7 +69,13 @@ it.each([
   ['verifying a new key share', /\/verify$/],
 ])('rekeyCluster rethrows INVALID_INPUT from %s, instead of assuming a leader change', async (_, path) => {
   const { vault, keys } = openCluster(rejecting(path));
-  const plan = { secret_shares: 5, secret_threshold: 3, shares: keys, keyStore: memoryStore() };
+  const plan = {
+    backup: false as const,
+    secret_shares: 5,
+    secret_threshold: 3,
+    shares: keys,
+    keyStore: memoryStore(),
+  };
   expect(await failure(rekeyCluster(vault, plan))).toBe(mistake);
 });
 
@@ -81,14 +87,19 @@ it('rekeyCluster emits the step "not-cancelled" if INVALID_INPUT prevents it fro
     return await send(request);
   });
   const events: unknown[] = [];
-  const plan = { secret_shares: 5, secret_threshold: 3, shares: keys, keyStore: memoryStore() };
+  const plan = {
+    backup: false as const,
+    secret_shares: 5,
+    secret_threshold: 3,
+    shares: keys,
+    keyStore: memoryStore(),
+  };
   await failure(rekeyCluster(vault, plan, { onEvent: event => events.push(event) }));
   expect(events).toContainEqual(expect.objectContaining({ step: 'not-cancelled', detail: mistake.message }));
 });
 
-it('a planOnly bootstrap rethrows INVALID_INPUT from its check that a policy change does not lock the caller out', async () => {
-  const changes = [{ action: 'update', kind: 'policy', name: 'admin', fields: { policy: { to: '' } } }];
-  const run = { ledger: { planOnly: true, changes }, call: { timeoutMs: -1 } } as unknown as BootstrapRun;
+it('a bootstrap rethrows INVALID_INPUT from its check that a policy change does not lock the caller out', async () => {
+  const run = { plan: { policies: { admin: '' } }, call: { timeoutMs: -1 } } as unknown as BootstrapRun;
   expect((await failure(findLockout(run, openCluster().vault))).code).toBe('INVALID_INPUT');
 });
 

@@ -141,6 +141,7 @@ function plainSamples(): Samples {
     'nodesFromSrv.resolve': async () => [{ name: 'vault.invalid', port: 8200, priority: 0, weight: 0 }],
     'serveCertificate.server': { setSecureContext() {} },
     'renderServerConfig.nodeId': 'id',
+    'renderServerConfig.auditFiles': ['/var/log/audit.log'],
     'renderServerConfig.nodes': [
       { id: 'id', apiAddress: 'https://vault.invalid:8200', clusterAddress: 'https://vault.invalid:8201' },
     ],
@@ -154,6 +155,8 @@ function plainSamples(): Samples {
     'moveFolder.to': { mount: 'secret', path: 'other' },
     'certificate.role': 'web',
     'certificate.common_name': 'localhost',
+    'rekeyCluster.backup': false,
+    'migrateSeal.backup': false,
     'rekeyCluster.onKeys': () => {},
     'bootstrapCluster.onKeys': () => {},
     'backupSchedule.everyMs': 3_600_000,

@@ -98,7 +98,13 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s with auto-unseal', f
   it('a rekey completes after a single failure of the KMS at its verification', async () => {
     const { fake, vault, shares } = site();
     const onKeys = () => void fake.faults.kms().times(1);
-    const { valid } = await rekeyCluster(vault, { shares, secret_shares: 5, secret_threshold: 3, onKeys });
+    const { valid } = await rekeyCluster(vault, {
+      backup: false,
+      shares,
+      secret_shares: 5,
+      secret_threshold: 3,
+      onKeys,
+    });
     expect(valid).toBe('new');
   });
 
@@ -116,7 +122,13 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s with auto-unseal', f
 
     it('the rerun of a finished rekey gives no verdict on either set', async () => {
       const { fake, vault, shares } = site();
-      const plan = { shares, secret_shares: 5, secret_threshold: 3, keyStore: memoryStore() };
+      const plan = {
+        backup: false as const,
+        shares,
+        secret_shares: 5,
+        secret_threshold: 3,
+        keyStore: memoryStore(),
+      };
       await rekeyCluster(vault, plan);
       fake.faults.kms();
       expect(await failure(rekeyCluster(vault, plan))).toMatchObject(namesKms);
@@ -124,7 +136,13 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s with auto-unseal', f
 
     it('the verification of a rekey does not blame the new shares', async () => {
       const { fake, vault, shares } = site();
-      const plan = { shares, secret_shares: 5, secret_threshold: 3, onKeys: () => void fake.faults.kms() };
+      const plan = {
+        backup: false as const,
+        shares,
+        secret_shares: 5,
+        secret_threshold: 3,
+        onKeys: () => void fake.faults.kms(),
+      };
       expect(await failure(rekeyCluster(vault, plan))).toMatchObject({ ...namesKms, code: 'SERVER_ERROR' });
       fake.faults.clear();
       expect((await rehearseShares(vault, shares)).wrong).toEqual([]);

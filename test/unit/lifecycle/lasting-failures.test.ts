@@ -45,7 +45,7 @@ const procedures = {
   restoreSnapshot: async ({ vault, root }, call) =>
     lifecycle.restoreSnapshot(vault, await snapshotOf(root), call),
   rekeyCluster: ({ vault, shares }, call) =>
-    lifecycle.rekeyCluster(vault, { ...init, shares, keyStore: memoryStore() }, call),
+    lifecycle.rekeyCluster(vault, { backup: false, ...init, shares, keyStore: memoryStore() }, call),
   upgradeCluster: ({ vault, fake, shares }, call) =>
     lifecycle.upgradeCluster(vault, { shares, restart: ({ id }) => fake.restart(id) }, call),
   bootstrapCluster: (site, call) =>
@@ -58,6 +58,7 @@ const procedures = {
     lifecycle.migrateSeal(
       nodesOf(site),
       {
+        backup: false,
         from: 'shamir',
         to: 'transit',
         shares: site.shares,
@@ -191,7 +192,7 @@ describe('a procedure that stops halfway', () => {
 
   it('rekeyCluster does not call the old shares valid if a finished plan fails when it runs again', async () => {
     const site = await openSite();
-    const plan = { ...init, shares: site.shares, keyStore: memoryStore() };
+    const plan = { backup: false as const, ...init, shares: site.shares, keyStore: memoryStore() };
     await site.finish(lifecycle.rekeyCluster(site.vault, plan));
     site.token = 'expired';
     const { message } = await site.finish(failure(lifecycle.rekeyCluster(site.vault, plan)));

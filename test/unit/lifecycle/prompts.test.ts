@@ -100,19 +100,28 @@ const procedures: readonly (readonly [string, readonly (keyof typeof obstacles)[
   [
     'rekeyCluster',
     ofRekeys,
-    ({ vault }, shares) => lifecycle.rekeyCluster(vault, { ...scheme, shares, onKeys() {} }, call),
+    ({ vault }, shares) =>
+      lifecycle.rekeyCluster(vault, { backup: false, ...scheme, shares, onKeys() {} }, call),
   ],
   [
     'rekeyCluster with "compromised"',
     ['a token that may not rotate the keyring'],
     ({ vault }, shares) =>
-      lifecycle.rekeyCluster(vault, { ...scheme, shares, onKeys() {}, compromised: true }, call),
+      lifecycle.rekeyCluster(
+        vault,
+        { backup: false, ...scheme, shares, onKeys() {}, compromised: true },
+        call,
+      ),
   ],
   [
     'a resumed rekeyCluster',
     ofRekeys,
     ({ vault }, shares) =>
-      lifecycle.rekeyCluster(vault, { ...scheme, shares, keyStore: filledStore([wrongShare()]) }, call),
+      lifecycle.rekeyCluster(
+        vault,
+        { backup: false, ...scheme, shares, keyStore: filledStore([wrongShare()]) },
+        call,
+      ),
   ],
   [
     'a resumed rekeyCluster with "newShares"',
@@ -120,7 +129,7 @@ const procedures: readonly (readonly [string, readonly (keyof typeof obstacles)[
     ({ vault, join }, newShares) =>
       lifecycle.rekeyCluster(
         vault,
-        { ...scheme, shares: [wrongShare()], newShares, keyStore: filledStore(join.shares) },
+        { backup: false, ...scheme, shares: [wrongShare()], newShares, keyStore: filledStore(join.shares) },
         call,
       ),
   ],
@@ -147,6 +156,7 @@ const procedures: readonly (readonly [string, readonly (keyof typeof obstacles)[
       lifecycle.migrateSeal(
         members.map(id => ({ id, vault: vault.withNode(fake.node(id).url) })),
         {
+          backup: false,
           from: 'shamir',
           to: 'transit',
           shares,

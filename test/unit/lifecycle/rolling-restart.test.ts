@@ -46,7 +46,7 @@ async function site(procedure: Procedure) {
     if (procedure === 'upgradeCluster') return upgradeCluster(vault, plan, { ...options, pauseMs: 0 });
     if (procedure === 'restoreSnapshot') return restoreSnapshot(vault, snapshot, { ...plan, ...options });
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
-    return migrateSeal(nodes, { ...plan, from: 'shamir', to: 'transit' }, options);
+    return migrateSeal(nodes, { ...plan, backup: false, from: 'shamir', to: 'transit' }, options);
   }
   function afterRestart(act: () => void): void {
     hooks.restart = (_, restartNode) => {

@@ -43,6 +43,7 @@ const migrate: Run = ({ fake, allNodes, token, shares }, options) =>
   lifecycle.migrateSeal(
     allNodes({ token }),
     {
+      backup: false,
       from: 'shamir',
       to: 'transit',
       shares,
@@ -51,7 +52,7 @@ const migrate: Run = ({ fake, allNodes, token, shares }, options) =>
     options,
   );
 const rekey: Run = ({ vault, shares }, options) =>
-  lifecycle.rekeyCluster(vault, { ...init, shares, keyStore: memoryStore() }, options);
+  lifecycle.rekeyCluster(vault, { backup: false, ...init, shares, keyStore: memoryStore() }, options);
 
 const procedures: readonly (readonly [name: string, slowPath: string, run: Run])[] = [
   [

@@ -80,7 +80,7 @@ it.each<[string, (vault: VaultClient) => unknown, RegExp]>([
   ['keyStores without an array', () => lifecycle.keyStores(name), /^stores: .*array/],
   [
     'rekeyCluster with a path',
-    vault => lifecycle.rekeyCluster(vault, { ...scheme, shares: [], keyStore: name }),
+    vault => lifecycle.rekeyCluster(vault, { backup: false, ...scheme, shares: [], keyStore: name }),
     /^keyStore: .*keyFile/,
   ],
   [

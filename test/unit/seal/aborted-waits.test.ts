@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { askShares } from '../../../src/seal/stores/ask-shares.ts';
 import { responseOf } from '../../support/response-of.ts';
@@ -19,7 +19,13 @@ it('an abort ends the wait of generateRootToken for a new leader after the last 
 
 it('an abort ends the backoff of a resumed rekey whose key store keeps failing', async () => {
   const { vault, keys } = singleNode();
-  const plan = { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() };
+  const plan = {
+    backup: false as const,
+    secret_shares: 3,
+    secret_threshold: 2,
+    shares: keys,
+    keyStore: memoryStore(),
+  };
   // The first run never continues, so its rekey stays pending.
   await new Promise<void>(resolve => {
     const ask = () => new Promise<never>(() => resolve());

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { readKeyAges } from '../../../src/seal/read-key-ages.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { generateRootToken } from '../../../src/seal/root-token/generate-root-token.ts';
 import { revokeRootToken } from '../../../src/seal/root-token/revoke-root-token.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
@@ -23,7 +23,7 @@ type Procedure = (
 const rekey: Procedure = ({ vault, keys }, options) =>
   rekeyCluster(
     vault,
-    { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() },
+    { backup: false, secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() },
     options,
   );
 
@@ -94,7 +94,7 @@ describe("the caller's AbortSignal is passed to every abortable request", () => 
 
   it('that a rerun of rekeyCluster sends before its rekey init request', async () => {
     const { vault, direct, keys, probe } = probed(/update$/);
-    const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+    const plan = { backup: false as const, ...scheme, shares: keys, keyStore: memoryStore() };
     await failure(rekeyCluster(direct, { ...plan, newShares: [] }));
     await failureOf(rekeyCluster(vault, plan, { signal: probe.signal }));
     expect(probe.withoutSignal[0]).toBe('POST init');
@@ -106,7 +106,13 @@ describe("the caller's AbortSignal is passed to every abortable request", () => 
     ['waits for the old key to be deleted', /configuration( \S+)* snapshot$/],
   ])('of rekeyCluster with compromised: true, while it %s', async (_, at) => {
     const { vault, keys, probe } = probed(at);
-    const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
+    const plan = {
+      backup: false as const,
+      ...scheme,
+      shares: keys,
+      keyStore: memoryStore(),
+      compromised: true,
+    };
     await failure(rekeyCluster(vault, plan, { signal: probe.signal }));
     expect([probe.hasAbortedRequest, probe.withoutSignal]).toEqual([true, unabortedRekeyRequests]);
   });

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
-import { type CeremonyEvent, rekeyCluster } from '../../../src/seal/index.ts';
+import { type CeremonyEvent, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
 import { failure } from '../../support/failure.ts';
 import { networkError } from '../http/scripted-transport.ts';
@@ -78,7 +78,7 @@ it('rekeyCluster waits for a standby for as long as it catches up, and reports t
     });
   };
   const onProgress = vi.fn();
-  const plan = { shares: keys, secret_shares: 3, secret_threshold: 2, onKeys() {} };
+  const plan = { backup: false as const, shares: keys, secret_shares: 3, secret_threshold: 2, onKeys() {} };
   expect((await rekeyCluster(vault, plan, { onEvent, onProgress })).missedNodes).toEqual([]);
   expect(onProgress).toHaveBeenCalledWith(expect.objectContaining({ problem: expect.stringContaining(url) }));
 });
@@ -149,7 +149,7 @@ describe('rekeyCluster with a client that lists a stopped node', () => {
     fake.kill('node3');
     if (isRemoved) await direct.raft.removePeer('node3');
     if (!canListMembers) intercept(/raft\/configuration$/, failWith(403, 'permission denied'));
-    const plan = { shares: keys, secret_shares: 3, secret_threshold: 2, onKeys() {} };
+    const plan = { backup: false as const, shares: keys, secret_shares: 3, secret_threshold: 2, onKeys() {} };
     return { ...(await rekeyCluster(vault, plan)), url: fake.node('node3').url, vault };
   }
 

@@ -38,3 +38,9 @@ export function envelopeStore(): MemoryStore {
   const loadChecks = () => Promise.all((store.keys?.keys ?? []).map(key => shareCheck(parseShare(key))));
   return Object.assign(store, { sealed: true, loadChecks });
 }
+
+/** Yields the shares that the store has by then, as their holders do. */
+export async function* savedIn(store: MemoryStore | Pick<KeyStore, 'load'>): AsyncGenerator<string> {
+  const saved = 'keys' in store ? store.keys : await store.load();
+  yield* saved?.keys ?? [];
+}

@@ -1,6 +1,10 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
-import { type MigrateSealOptions, migrateSeal, type SealMigrationPlan } from '../../../src/seal/index.ts';
+import {
+  type MigrateSealOptions,
+  migrateSeal,
+  type SealMigrationPlan,
+} from '../../../src/lifecycle/index.ts';
 import { formatShare } from '../../../src/shamir/share-text.ts';
 import { split } from '../../../src/shamir/split.ts';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
@@ -51,7 +55,7 @@ function site(
     fake.restart(id, { seal: { type: to }, previousSeal });
   };
   const migrate = (plan: Partial<SealMigrationPlan> = {}, options: MigrateSealOptions = {}) =>
-    migrateSeal(nodes, { from, to, shares, restart, ...plan }, options);
+    migrateSeal(nodes, { backup: false, from, to, shares, restart, ...plan }, options);
   return { fake, nodes, shares, steps, edits, errors, restart, migrate };
 }
 
@@ -115,7 +119,7 @@ it('migrateSeal stops after one restart if two addresses reach the same standby'
 
 it("migrateSeal restarts standbys by node ID, whatever the caller's order", async () => {
   const { nodes, shares, restart, steps } = site();
-  await migrateSeal(nodes.toReversed(), { from: 'shamir', to: 'transit', shares, restart });
+  await migrateSeal(nodes.toReversed(), { backup: false, from: 'shamir', to: 'transit', shares, restart });
   expect(steps.slice(0, 2)).toEqual(['node2+', 'node3+']);
 });
 
@@ -462,6 +466,7 @@ it('migrateSeal does not mistake a node that restarts beside another for a secon
   const { fake, allNodes, token, shares, vault } = unsealedCluster({ nodes: 5 });
   const crashing = ['node5'];
   await migrateSeal(allNodes({ token }), {
+    backup: false,
     from: 'shamir',
     to: 'transit',
     shares,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { rekeyCluster, unsealNode } from '../../../src/seal/index.ts';
+import { rekeyCluster, unsealNode } from '../../../src/lifecycle/index.ts';
 import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { failWith, type Handler, interceptedCluster, nth, withFields } from './intercepted-cluster.ts';
@@ -15,7 +15,13 @@ describe.each([
     const { fake, vault, keys } = interceptedCluster();
     fake.kill('node3');
     const keyStore = memoryStore();
-    await rekeyCluster(vault, { shares: keys, secret_shares: 5, secret_threshold: 3, keyStore });
+    await rekeyCluster(vault, {
+      backup: false,
+      shares: keys,
+      secret_shares: 5,
+      secret_threshold: 3,
+      keyStore,
+    });
     fake.restart('node3', migrate ? transit : {});
     const shares = keyStore.keys?.keys?.slice(0, count) ?? [];
     return (await failure(unsealNode(vault.withNode(fake.node('node3').url), shares, { migrate }))).message;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
-import { migrateSeal, unsealNode } from '../../../src/seal/index.ts';
+import { migrateSeal, unsealNode } from '../../../src/lifecycle/index.ts';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
@@ -14,6 +14,7 @@ function site(flavor: FakeFlavor, first: Seal) {
   /** `before` runs before each restart, and learns whether that configures the transit seal. */
   const migrate = (from: Seal, to: Seal, before: (id: string, hasTransit: boolean) => void = () => {}) =>
     migrateSeal(nodes, {
+      backup: false,
       from,
       to,
       shares,

@@ -56,7 +56,14 @@ it('rekeyCluster with compromised: true warns of a node that missed the keyring 
     await unsealNode(vault.withNode(downAddress), shares);
     await save.call(keyStore, keys);
   };
-  const plan = { secret_shares: 3, secret_threshold: 2, shares, keyStore, compromised: true };
+  const plan = {
+    backup: false as const,
+    secret_shares: 3,
+    secret_threshold: 2,
+    shares,
+    keyStore,
+    compromised: true,
+  };
   const { missedNodes, nextSteps } = await rekeyCluster(vault, plan);
   expect(missedNodes).toEqual([]);
   expect(nextSteps).toContainEqual(

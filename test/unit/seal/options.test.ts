@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { type RekeyPlan, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { withRootToken } from '../../../src/seal/root-token/with-root-token.ts';
 import { askShares } from '../../../src/seal/stores/ask-shares.ts';
 import { shareCheck } from '../../../src/seal/stores/share-check.ts';
 import { vaultKeyStore } from '../../../src/seal/stores/vault-key-store.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
-import { memoryStore } from './memory-store.ts';
+import { memoryStore, savedIn } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
 
 const scheme = { secret_shares: 3, secret_threshold: 2 };
 
 function site() {
   const cluster = openCluster();
-  const plan: RekeyPlan = { ...scheme, shares: cluster.keys, keyStore: memoryStore() };
+  const plan: RekeyPlan = { ...scheme, backup: false, shares: cluster.keys, keyStore: memoryStore() };
   return { ...cluster, plan };
 }
 
@@ -21,6 +21,8 @@ describe('rekeyCluster', () => {
     ['plan.pgpKeys', { pgpKeys: ['AAAA', 'BBBB', 'CCCC'] }],
     ['plan.onKeys', { onKeys: 'keys.json' }],
     ['plan.recovery_shares', { recovery_shares: 3, recovery_threshold: 2 }],
+    ['backup', { backup: true }],
+    ['backup', { backup: undefined }],
     ['plan.takeOver', { takeOver: true }],
     ['plan.onKeys', { keyStore: undefined, onKeys: memoryStore() }],
     ['keyStore', { keyStore: undefined }],
@@ -47,7 +49,14 @@ describe('rekeyCluster', () => {
   it("accepts the spread of a key store's init", async () => {
     const { vault, keys } = site();
     const keyStore = Object.assign(memoryStore(), { init: scheme });
-    const report = await rekeyCluster(vault, { ...keyStore.init, shares: keys, keyStore });
+    const newShares = savedIn(keyStore);
+    const report = await rekeyCluster(vault, {
+      backup: false,
+      ...keyStore.init,
+      shares: keys,
+      keyStore,
+      newShares,
+    });
     expect(report.valid).toBe('new');
     expect(keyStore.keys?.keys).toHaveLength(3);
   });
@@ -55,6 +64,7 @@ describe('rekeyCluster', () => {
   it('verifies the newShares that onKeys has set', async () => {
     const { vault, keys } = site();
     const plan = {
+      backup: false as const,
       ...scheme,
       shares: keys,
       newShares: [] as readonly string[],

@@ -3,8 +3,8 @@
  * writes. `e2e/long/` cuts the requests of real servers.
  */
 import { describe, expect, it } from 'vitest';
+import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import type { KeyMark } from '../../../src/seal/key-generation/key-mark.ts';
-import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { askShares } from '../../../src/seal/stores/ask-shares.ts';
@@ -40,7 +40,7 @@ function site(options: FakeClusterOptions = {}, store: MemoryStore = memoryStore
   });
   const routes = () => rekeyRoutes(direct.withNode(fake.leader()?.url as string), 'test', {});
   const rekey = (plan: Partial<RekeyPlan> = {}, callOptions?: RekeyOptions) =>
-    rekeyCluster(vault, { ...scheme, shares: keys, keyStore, ...plan }, callOptions);
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore, ...plan }, callOptions);
   /** The server has tried the shares, and has kept the rekey pending. */
   const failWrite: Handler = async (send, request) => {
     await (await routes()).api.restartVerification();
@@ -49,7 +49,7 @@ function site(options: FakeClusterOptions = {}, store: MemoryStore = memoryStore
   };
   /** Leaves a cluster that accepts neither set, and has no pending rekey. */
   const loseBothSets = () =>
-    rekeyCluster(direct, { ...scheme, shares: keys, onKeys() {} }, { takeOver: true });
+    rekeyCluster(direct, { backup: false, ...scheme, shares: keys, onKeys() {} }, { takeOver: true });
   return {
     ...cluster,
     rekey,
@@ -143,6 +143,27 @@ describe.each([
     intercept(verify, failWith(502));
     const { code } = await failure(rekey({}, { takeOver: true }));
     expect([code, await isPending()]).toEqual(['NOT_CONVERGED', true]);
+  });
+
+  it('cancels a resumed rekey that no share can finish, because its last write has failed', async () => {
+    const { rekey, intercept, isPending, abandon } = site(options);
+    await abandon();
+    intercept(/^GET .*verify$/, withFields({ started: false }));
+    expect([(await rekey()).valid, await isPending()]).toEqual(['old', false]);
+  });
+
+  it('does not cancel its rekey after an abort if another run has left it with part of its keys', async () => {
+    const { rekey, intercept, failWrite, isPending } = site(options);
+    const stop = new AbortController();
+    intercept(verify, failWrite, count => isLastShare(count) && count <= 12);
+    async function* waiting(): AsyncGenerator<string> {
+      await failure(rekey());
+      stop.abort();
+      yield await new Promise<never>(() => {});
+    }
+    const { message } = await failure(rekey({ newShares: waiting() }, { signal: stop.signal }));
+    expect([message, await isPending()]).toEqual([expect.stringContaining('Do not cancel it'), true]);
+    expect((await rekey()).valid).toBe('new');
   });
 
   it('sends the new shares again if one write fails', async () => {
@@ -264,7 +285,7 @@ describe('a resumed rekey', () => {
     const { direct, rekey, newShares } = site();
     const plan = { secret_shares: 5 };
     await rekey(plan);
-    await rekeyCluster(direct, { ...scheme, shares: newShares(), onKeys() {} });
+    await rekeyCluster(direct, { backup: false, ...scheme, shares: newShares(), onKeys() {} });
     expect((await failure(rekey(plan))).code).toBe('SHARES_REJECTED');
   });
 

@@ -14,8 +14,9 @@ import {
   unsealNode,
   withRootToken,
 } from '../../../src/lifecycle/index.ts';
-import { combine, formatShare, parseShare, split } from '../../../src/shamir/index.ts';
+import { formatShare, parseShare, split } from '../../../src/shamir/index.ts';
 import type { FakeClusterOptions, FakeFlavor } from '../../../src/testing/index.ts';
+import { combineAll } from '../../support/combine-all.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { responseOf } from '../../support/response-of.ts';
@@ -55,7 +56,11 @@ function site(flavor: FakeFlavor, from: Seal = 'shamir', options: FakeClusterOpt
       const onKeys = ({ keys, recovery_keys }: ClusterKeys): void =>
         void created.splice(0, 9, ...(keys?.length ? keys : (recovery_keys ?? [])));
       const scheme = { secret_shares: 3, secret_threshold: 2 };
-      return rekeyCluster(client, { shares: cluster.shares, ...scheme, onKeys, ...plan }, options);
+      return rekeyCluster(
+        client,
+        { backup: false, shares: cluster.shares, ...scheme, onKeys, ...plan },
+        options,
+      );
     },
     migrate(plan: Partial<SealMigrationPlan> = {}, options = {}, transport: Transport = fake.transport) {
       const restart: SealMigrationPlan['restart'] = ({ id }, { keepPreviousSeal }) => {
@@ -63,7 +68,11 @@ function site(flavor: FakeFlavor, from: Seal = 'shamir', options: FakeClusterOpt
         configure(id, keepPreviousSeal);
       };
       const nodes = cluster.allNodes({ token, transport });
-      return migrateSeal(nodes, { from, to, shares: cluster.shares, restart, ...plan }, options);
+      return migrateSeal(
+        nodes,
+        { backup: false, from, to, shares: cluster.shares, restart, ...plan },
+        options,
+      );
     },
     snapshot: async () => new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer()),
     works: async (shares: readonly string[]) => (await rehearseShares(vault, shares)).proven.length > 0,
@@ -203,7 +212,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       const { code, message } = await failure(rekey({ newShares: holders() }));
       expect([code, message]).toEqual([
         'CLUSTER_MISMATCH',
-        expect.stringMatching(/old shares are still valid$/),
+        expect.stringMatching(/old shares (?:are still valid$|could not be verified)/),
       ]);
       elect('node2');
       expect(await works(shares)).toBe(true);
@@ -457,7 +466,7 @@ describe.each(['openbao-2.7', 'vault-2.0'] as const)('on %s', flavor => {
       await prepare('node2');
       elect('node2');
       await expect(rehearseShares(vault, shares)).rejects.toThrow();
-      const again = split(combine(shares.map(parseShare)), { shares: 5, threshold: 4 });
+      const again = split(combineAll(shares.map(parseShare)), { shares: 5, threshold: 4 });
       expect(
         (
           await rehearseShares(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import type { CeremonyEvent } from '../../../src/seal/ceremony-event.ts';
-import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure } from '../../support/failure.ts';
 import { responseOf } from '../../support/response-of.ts';
@@ -32,7 +32,7 @@ function site(cluster = singleNode()) {
     rekey: (plan: Partial<RekeyPlan> = {}, options: RekeyOptions = {}) =>
       rekeyCluster(
         vault,
-        { ...scheme, shares: keys, keyStore: memoryStore(), ...plan },
+        { backup: false, ...scheme, shares: keys, keyStore: memoryStore(), ...plan },
         { onEvent, ...options },
       ),
     /** Replaces any pending rekey with that of another operator, who enters `entered` shares. */
@@ -184,13 +184,13 @@ describe('the verification of new shares in rekeyCluster', () => {
     expect((await rekey()).valid).toBe('old');
   });
 
-  it('throws an error that says the old shares are still valid if the token expires before the last share', async () => {
+  it('names no set, which it cannot verify, if the token expires before the last share', async () => {
     const { intercept, rekey, direct } = site();
     intercept(verify, async () => {
       await direct.auth.token.revokeSelf();
       throw networkError('ECONNRESET');
     });
-    await expect(rekey()).rejects.toThrow(/the token expired.*The old shares are still valid/);
+    await expect(rekey()).rejects.toThrow(/the token expired.*Either set of shares may be valid/);
   });
 });
 

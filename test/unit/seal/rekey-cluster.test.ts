@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import type { KeyStore } from '../../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../../src/seal/stores/key-stores.ts';
@@ -30,7 +30,9 @@ async function leaveWaiting(vault: VaultClient, shares: readonly string[], store
 it('rekeyCluster throws NOT_CONVERGED if a write-only key store already has shares, and advises keeping the store', async () => {
   const { vault, keys } = openCluster();
   const keyStore = Object.assign(memoryStore(), { sealed: true, keys: { keys } });
-  await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toMatchObject({
+  await expect(
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore }),
+  ).rejects.toMatchObject({
     code: 'NOT_CONVERGED',
     message: expect.stringContaining('Keep both the old shares and that store'),
   });
@@ -41,7 +43,7 @@ it('rekeyCluster throws NOT_CONVERGED if the server rejects the shares in its ke
   const other = createFakeCluster({ flavor: 'openbao-2.7', seed: 2 }).initAndUnseal();
   const keyStore = Object.assign(memoryStore(), { keys: { keys: other.keys } });
   const shares = (async function* (): AsyncGenerator<string> {})();
-  expect(await failure(rekeyCluster(vault, { ...scheme, shares, keyStore }))).toMatchObject({
+  expect(await failure(rekeyCluster(vault, { backup: false, ...scheme, shares, keyStore }))).toMatchObject({
     code: 'NOT_CONVERGED',
     message: expect.stringContaining('Run this again with the old shares'),
   });
@@ -57,7 +59,7 @@ it('an aborted rekey throws ABORTED even if every node is sealed and cannot canc
     }
     return response;
   });
-  const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+  const plan = { backup: false as const, ...scheme, shares: keys, keyStore: memoryStore() };
   expect((await failure(rekeyCluster(vault, plan, { signal: stop.signal }))).code).toBe('ABORTED');
 });
 
@@ -68,7 +70,11 @@ describe.each(['first', 'resumed'])('an abort of a rekey (%s run)', run => {
     const store = memoryStore();
     if (run === 'resumed') await leaveWaiting(vault, keys, store);
     const keyStore: KeyStore = { ...store, save: newKeys => store.save(newKeys).then(() => stop.abort()) };
-    const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore }, { signal: stop.signal });
+    const rekey = rekeyCluster(
+      vault,
+      { backup: false, ...scheme, shares: keys, keyStore },
+      { signal: stop.signal },
+    );
     expect((await failure(rekey)).code).toBe('ABORTED');
     expect(await areValid(vault, keys)).toBe(true);
   });
@@ -86,7 +92,7 @@ describe.each(['first', 'resumed'])('an abort of a rekey (%s run)', run => {
     if (run === 'resumed') await leaveWaiting(vault, keys, keyStore);
     const { valid } = await rekeyCluster(
       vault,
-      { ...scheme, shares: keys, keyStore },
+      { backup: false, ...scheme, shares: keys, keyStore },
       { signal: stop.signal },
     );
     expect([valid, stop.signal.aborted]).toEqual(['new', true]);
@@ -98,7 +104,12 @@ it('a rerun of rekeyCluster finishes a pending rekey only once enough key stores
   const { vault, keys } = openCluster();
   const [first, second] = [memoryStore(), Object.assign(memoryStore(), { name: 'second' })];
   await leaveWaiting(vault, keys, first);
-  const plan = { ...scheme, shares: keys, keyStore: keyStores([first, second], { onProblem() {} }) };
+  const plan = {
+    backup: false as const,
+    ...scheme,
+    shares: keys,
+    keyStore: keyStores([first, second], { onProblem() {} }),
+  };
   second.fails = 'before';
   expect((await failure(rekeyCluster(vault, plan))).code).toBe('KEYS_NOT_HANDED_OVER');
   second.fails = undefined;
@@ -112,7 +123,7 @@ describe('a key store that requires a fixed share count and threshold', () => {
   it('makes rekeyCluster reject other values before any request, even if keyStores() wraps the store', async () => {
     const { vault, keys } = openCluster(() => () => expect.unreachable());
     for (const keyStore of [keyStores([Promise.resolve(store)]), keyStores([memoryStore(), store]), store]) {
-      const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore }));
+      const error = await failure(rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore }));
       expect(error.message).toMatch(/^secret_threshold: is 3, but .*envelopes needs 2/);
     }
   });
@@ -146,7 +157,7 @@ describe('rekeyCluster with compromised: true', () => {
       };
       const report = await rekeyCluster(
         vault,
-        { ...scheme, shares: keys, onKeys, compromised: true },
+        { backup: false, ...scheme, shares: keys, onKeys, compromised: true },
         { onProgress },
       );
       expect(report.nextSteps?.join()).toContain('The keyring was rotated first');
@@ -156,14 +167,14 @@ describe('rekeyCluster with compromised: true', () => {
   it('verifies the current shares first, and does not rotate the keyring if one is wrong', async () => {
     const { vault, keys } = openCluster();
     const shares = [...keys.slice(0, 2), wrongShare(...keys.slice(0, 2))];
-    const plan = { ...scheme, shares, keyStore: memoryStore(), compromised: true };
+    const plan = { backup: false as const, ...scheme, shares, keyStore: memoryStore(), compromised: true };
     expect((await failure(rekeyCluster(vault, plan))).code).toBe('SHARES_REJECTED');
     expect((await vault.sys.keyStatus()).term).toBe(1);
   });
 
   it('throws if "compromised" is passed in the options argument instead of the plan argument', async () => {
     const { vault, keys } = openCluster();
-    const rekey = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }, {
+    const rekey = rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore: memoryStore() }, {
       compromised: true,
     } as object);
     expect(await failure(rekey)).toMatchObject({ code: 'INVALID_INPUT', where: 'compromised' });
@@ -178,14 +189,21 @@ it('rekeyCluster advises keeping the old and new shares if the last verification
     await vault.auth.token.revokeSelf();
     throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
   });
-  const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }));
+  const error = await failure(
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore: memoryStore() }),
+  );
   expect(error.message).toMatch(/the token expired.*keep both/);
 });
 
 it('rekeyCluster reports the new shares as valid, with a warning in nextSteps, if the store cannot record their key generation', async () => {
   const { vault, keys } = openCluster();
   const keyStore = { ...memoryStore(), saveMark: () => Promise.reject(new Error('disk full')) };
-  const { valid, nextSteps } = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore });
+  const { valid, nextSteps } = await rekeyCluster(vault, {
+    backup: false,
+    ...scheme,
+    shares: keys,
+    keyStore,
+  });
   expect([valid, nextSteps?.at(-1)]).toEqual([
     'new',
     expect.stringContaining('could not record their key generation'),

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { isVaultError } from '../../../src/core/errors.ts';
 import type { Transport } from '../../../src/http/transport.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { unsealNode } from '../../../src/seal/unseal-node.ts';
 import { parseShare } from '../../../src/shamir/share-text.ts';
 import { seededRandom } from '../../../src/testing/controls/seeded-random.ts';
@@ -109,7 +109,13 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)(
           throw Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
         return response;
       };
-      const plan = { shares: old, secret_shares: 7, secret_threshold: 4, keyStore: store };
+      const plan = {
+        backup: false as const,
+        shares: old,
+        secret_shares: 7,
+        secret_threshold: 4,
+        keyStore: store,
+      };
       const run = (through: Transport, takeOver: boolean) =>
         rekeyCluster(
           clientOf(cluster, rootToken, through, () => dead && through === transport),

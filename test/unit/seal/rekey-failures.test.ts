@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
 import { rekeyId } from '../../../src/seal/rekey/store-evidence.ts';
 import { rotateKeyring } from '../../../src/seal/rotate-keyring.ts';
@@ -25,7 +25,7 @@ async function expectValid(vault: VaultClient, shares: readonly string[] = []): 
 it('rekeyCluster stores nothing if the old shares are too few or wrong', async () => {
   const { vault, keys } = openCluster();
   const two = keys.slice(0, 2);
-  const plan = { ...scheme, keyStore: memoryStore() };
+  const plan = { backup: false as const, ...scheme, keyStore: memoryStore() };
   await expect(rekeyCluster(vault, { ...plan, shares: two })).rejects.toThrow('2 given and 3 needed');
   const error = await failure(rekeyCluster(vault, { ...plan, shares: [...two, wrongShare(...two)] }));
   expect(error.code).toBe('SHARES_REJECTED');
@@ -36,7 +36,7 @@ it('rekeyCluster keeps the old shares valid if the store loses a new share', asy
   const { vault, keys } = openCluster();
   const store = memoryStore();
   const keyStore = { ...store, load: async () => store.keys?.keys && { keys: store.keys.keys.slice(1) } };
-  await expect(rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).rejects.toThrow(
+  await expect(rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore })).rejects.toThrow(
     'returned other shares',
   );
   await expectValid(vault, keys);
@@ -51,7 +51,7 @@ it('rekeyCluster keeps the old shares valid, and names the holder who enters a w
     yield { holder: 'erin', share: wrongShare(...four) };
   }
   await expect(
-    rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares: newShares() }),
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore, newShares: newShares() }),
   ).rejects.toThrow('check erin');
   await expectValid(vault, keys);
 });
@@ -64,7 +64,9 @@ it('rekeyCluster keeps the old shares valid if the server rejects the new shares
         ? responseOf(400, '{"errors":["rekey verification failed; incorrect key shares supplied"]}')
         : await send(request),
   );
-  const error = await failure(rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() }));
+  const error = await failure(
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore: memoryStore() }),
+  );
   expect(error.code).toBe('SHARES_REJECTED');
   await expectValid(vault, keys);
 });
@@ -78,7 +80,7 @@ it('rekeyCluster restarts the verification if the response to its first share is
     return response;
   });
   const keyStore = memoryStore();
-  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('new');
+  expect((await rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore })).valid).toBe('new');
   expect(sent).toBe(4);
   await expectValid(vault, keyStore.keys?.keys);
 });
@@ -90,7 +92,12 @@ it('rekeyCluster reports the new shares as valid, but no key generation, if the 
     if (sent === 3 && request.path.endsWith('/seal-status')) throw networkError('ECONNRESET');
     return await send(request);
   });
-  const report = await rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() });
+  const report = await rekeyCluster(vault, {
+    backup: false,
+    ...scheme,
+    shares: keys,
+    keyStore: memoryStore(),
+  });
   expect(report).toMatchObject({ valid: 'new', mark: undefined });
 });
 
@@ -104,7 +111,13 @@ it('rekeyCluster with compromised: true throws and keeps the old shares valid if
       JSON.stringify({ ...JSON.parse(await response.text()), active_time: new Date(term++) }),
     );
   });
-  const plan = { ...scheme, shares: keys, keyStore: memoryStore(), compromised: true };
+  const plan = {
+    backup: false as const,
+    ...scheme,
+    shares: keys,
+    keyStore: memoryStore(),
+    compromised: true,
+  };
   await expect(rekeyCluster(vault, plan)).rejects.toThrow(
     'the old encryption key can still decrypt the new one',
   );
@@ -121,7 +134,13 @@ it('rotateKeyring fails if the rotation does not change the key term', async () 
 
 it('rekeyCluster rejects a function as "newShares" before it creates any shares', async () => {
   const { vault, keys } = openCluster();
-  const plan = { ...scheme, shares: keys, keyStore: memoryStore(), newShares: (() => []) as never };
+  const plan = {
+    backup: false as const,
+    ...scheme,
+    shares: keys,
+    keyStore: memoryStore(),
+    newShares: (() => []) as never,
+  };
   await expect(rekeyCluster(vault, plan)).rejects.toThrow('newShares: must be an array');
   expect(plan.keyStore.keys).toBeUndefined();
 });
@@ -129,9 +148,9 @@ it('rekeyCluster rejects a function as "newShares" before it creates any shares'
 it('rekeyCluster rejects pgp_keys without "newShares", the decrypted shares that it needs to verify', async () => {
   const { vault, keys } = openCluster();
   const pgp_keys = keys.map(() => pgp.keys['ed25519 with a cv25519 subkey'].key);
-  await expect(rekeyCluster(vault, { ...scheme, shares: keys, pgp_keys, onKeys() {} })).rejects.toThrow(
-    'newShares: is missing',
-  );
+  await expect(
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, pgp_keys, onKeys() {} }),
+  ).rejects.toThrow('newShares: is missing');
 });
 
 it('rekeyCluster finishes an interrupted rekey with "newShares" if the key store cannot read its shares back', async () => {
@@ -144,7 +163,9 @@ it('rekeyCluster finishes an interrupted rekey with "newShares" if the key store
     if (update.complete) newShares = update.keys;
   }
   const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true });
-  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, newShares })).valid).toBe('new');
+  expect(
+    (await rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore, newShares })).valid,
+  ).toBe('new');
   await expectValid(vault, newShares);
 });
 
@@ -159,7 +180,7 @@ it('rekeyCluster throws and leaves the rekey pending for a rerun if the old shar
   }
   const loadMark = async () => ({ seal: 'shamir', shares: 5, threshold: 3, pendingRekey: rekeyId(nonce) });
   const keyStore = Object.assign(memoryStore(), { keys: { keys: newShares }, sealed: true, loadMark });
-  const plan = { ...scheme, shares: keys, keyStore };
+  const plan = { backup: false as const, ...scheme, shares: keys, keyStore };
   await expect(rekeyCluster(vault, { ...plan, newShares: keys })).rejects.toThrow(
     'Run this again with the new shares',
   );
@@ -172,14 +193,14 @@ it('rekeyCluster reports the old shares as valid if its key store has unrelated 
     formatShare(share, 'hex'),
   );
   const keyStore = Object.assign(memoryStore(), { keys: { keys: others } });
-  expect((await rekeyCluster(vault, { ...scheme, shares: keys, keyStore })).valid).toBe('old');
+  expect((await rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore })).valid).toBe('old');
 });
 
 it('rekeyCluster fails if the store loses a new recovery share', async () => {
   const { vault, keys } = interceptedCluster({ nodes: 1, seal: { type: 'transit' } });
   const store = memoryStore();
   const load = async () => store.keys?.recovery_keys && { recovery_keys: store.keys.recovery_keys.slice(1) };
-  const plan = { ...scheme, shares: keys, keyStore: { ...store, load } };
+  const plan = { backup: false as const, ...scheme, shares: keys, keyStore: { ...store, load } };
   await expect(rekeyCluster(vault, plan)).rejects.toThrow('returned other shares');
 });
 
@@ -190,7 +211,14 @@ it('rekeyCluster throws if the third new share of a 2-of-3 split is mistyped, al
     const two = keyStore.keys?.keys?.slice(0, 2) ?? [];
     yield* [...two, wrongShare(...two)];
   }
-  const plan = { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore, newShares: newShares() };
+  const plan = {
+    backup: false as const,
+    secret_shares: 3,
+    secret_threshold: 2,
+    shares: keys,
+    keyStore,
+    newShares: newShares(),
+  };
   await expect(rekeyCluster(vault, plan)).rejects.toThrow(
     'do not belong to one key; the old shares are still valid',
   );
@@ -204,7 +232,7 @@ it('rekeyCluster says once which shares are valid if it is aborted while holders
     stop.abort();
     yield* keyStore.keys?.keys ?? [];
   }
-  const plan = { ...scheme, shares: keys, keyStore, newShares: newShares() };
+  const plan = { backup: false as const, ...scheme, shares: keys, keyStore, newShares: newShares() };
   const { message } = await failure(rekeyCluster(vault, plan, { signal: stop.signal }));
   expect(message).toMatch(/; the old shares are still valid$/);
 });
@@ -212,7 +240,7 @@ it('rekeyCluster says once which shares are valid if it is aborted while holders
 it("rekeyCluster says what has become of the shares, whatever a server's error claims", async () => {
   const { vault, keys, intercept } = interceptedCluster();
   intercept(/^(?:PUT|POST) .*\/init$/, failWith(400, 'the old shares are still valid'));
-  const rekeying = rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore() });
+  const rekeying = rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore: memoryStore() });
   await expect(rekeying).rejects.toThrow('This run has replaced no share');
 });
 
@@ -220,7 +248,7 @@ it('rekeyCluster says only that the old shares are valid if it is aborted before
   const { vault, keys } = openCluster();
   const stop = new AbortController();
   const onProgress = ({ step }: { step: string }) => step === 'new-shares-stored' && stop.abort();
-  const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+  const plan = { backup: false as const, ...scheme, shares: keys, keyStore: memoryStore() };
   const { message } = await failure(rekeyCluster(vault, plan, { signal: stop.signal, onProgress }));
   expect(message).toMatch(/; the old shares are still valid$/);
 });

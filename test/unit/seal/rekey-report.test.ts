@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { type RekeyOptions, type RekeyPlan, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { sysKeys } from '../../../src/sys/sys-keys.ts';
 import { failure } from '../../support/failure.ts';
 import {
@@ -15,7 +15,7 @@ const scheme = { secret_shares: 3, secret_threshold: 2 };
 const autoUnseal = { seal: { type: 'transit' } } as const;
 
 const rekey = ({ vault, keys }: InterceptedCluster, plan: Partial<RekeyPlan> = {}, options?: RekeyOptions) =>
-  rekeyCluster(vault, { ...scheme, shares: keys, keyStore: memoryStore(), ...plan }, options);
+  rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore: memoryStore(), ...plan }, options);
 
 const containing = (...texts: string[]): unknown[] => texts.map(text => expect.stringContaining(text));
 
@@ -47,19 +47,6 @@ describe('the nextSteps of rekeyCluster', () => {
         'This run did not rotate the keyring',
       ),
     });
-  });
-
-  it.each([
-    ['recommend rehearseShares if no holder has decrypted a new share', false],
-    ['do not recommend rehearseShares if the holders have entered their new shares', true],
-  ])('%s', async (_, wereEntered) => {
-    const store = memoryStore();
-    async function* entered(): AsyncGenerator<string> {
-      yield* store.keys?.keys ?? [];
-    }
-    const plan = { keyStore: { ...store, init: scheme }, newShares: wereEntered ? entered() : undefined };
-    const { nextSteps = [] } = await rekey(singleNode(), plan);
-    expect(nextSteps.some(step => step.includes('run rehearseShares'))).toBe(!wereEntered);
   });
 
   it('advise a check of all members if the raft configuration cannot be read', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { askShares, type ShareQuestion } from '../../../src/seal/stores/ask-shares.ts';
 import { singleNode } from './intercepted-cluster.ts';
 import { envelopeStore, memoryStore } from './memory-store.ts';
@@ -24,7 +24,14 @@ it.each([
       return isMistyped ? `${share.startsWith('0') ? '1' : '0'}${share.slice(1)}` : share;
     };
     const newShares = askShares({ threshold: secret_threshold, holders, ask });
-    const plan = { secret_shares, secret_threshold, shares: keys, keyStore, newShares };
+    const plan = {
+      backup: false as const,
+      secret_shares,
+      secret_threshold,
+      shares: keys,
+      keyStore,
+      newShares,
+    };
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
     expect(retyped).toMatchObject(
       expected.map(holder => ({ holder, problem: expect.stringContaining(reason) })),

@@ -1,7 +1,7 @@
 /** The fake applies each request whole, so these tests imitate the responses of a server that fails in the middle of one. */
 import { expect, it } from 'vitest';
+import { type RekeyPlan, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import type { KeyMark } from '../../../src/seal/key-generation/key-mark.ts';
-import { type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { rekeyRoutes } from '../../../src/seal/rekey/rekey-routes.ts';
 import { askShares } from '../../../src/seal/stores/ask-shares.ts';
 import type { FakeClusterOptions } from '../../../src/testing/index.ts';
@@ -23,6 +23,7 @@ function site(options: FakeClusterOptions = {}) {
   });
   const rekey = (plan: Partial<RekeyPlan> = {}) =>
     rekeyCluster(cluster.vault, {
+      backup: false,
       secret_shares: 5,
       secret_threshold: 3,
       shares: cluster.keys,

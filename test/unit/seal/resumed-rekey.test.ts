@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../src/http/transport.ts';
+import { type RekeyPlan, rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { type KeyMark, parseMark } from '../../../src/seal/key-generation/key-mark.ts';
-import { type RekeyPlan, rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { rekeyId } from '../../../src/seal/rekey/store-evidence.ts';
 import { rehearseShares } from '../../../src/seal/shares/rehearse-shares.ts';
 import { askShares, type ShareQuestion } from '../../../src/seal/stores/ask-shares.ts';
@@ -55,7 +55,7 @@ function site(wrap = (transport: Transport): Transport => transport) {
   const transport = wrap(fake.transport);
   intercept(/./, (_, request) => transport(request));
   const rekey = (keyStore: KeyStore, plan: Partial<RekeyPlan>, takeOver = false) =>
-    rekeyCluster(vault, { ...scheme, shares: keys, keyStore, ...plan }, { takeOver });
+    rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore, ...plan }, { takeOver });
   return {
     vault,
     keys,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rekeyCluster } from '../../../src/seal/index.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { responseOf } from '../../support/response-of.ts';
 import { memoryStore } from './memory-store.ts';
 import { openCluster } from './open-cluster.ts';
@@ -15,17 +15,17 @@ it('a second rekey updates the share creation date in the policy named by "dateP
         : await send(request),
   );
   const keyStore = memoryStore();
-  await rekeyCluster(vault, { ...scheme, shares: keys, keyStore, datePolicy });
+  await rekeyCluster(vault, { backup: false, ...scheme, shares: keys, keyStore, datePolicy });
   const first = await vault.sys.policies.read(datePolicy);
   fake.clock.advance(1000);
   const shares = keyStore.keys?.keys ?? [];
-  await rekeyCluster(vault, { ...scheme, shares, keyStore: memoryStore(), datePolicy });
+  await rekeyCluster(vault, { backup: false, ...scheme, shares, keyStore: memoryStore(), datePolicy });
   expect((await vault.sys.policies.read(datePolicy)).policy).not.toBe(first.policy);
 });
 
 it('a rerun of a completed rekey writes the missing share creation date to the policy named by "datePolicy"', async () => {
   const { vault, keys } = openCluster();
-  const plan = { ...scheme, shares: keys, keyStore: memoryStore() };
+  const plan = { backup: false as const, ...scheme, shares: keys, keyStore: memoryStore() };
   await rekeyCluster(vault, plan);
   await rekeyCluster(vault, { ...plan, datePolicy });
   expect((await vault.sys.policies.read(datePolicy)).policy).toContain('were made at');

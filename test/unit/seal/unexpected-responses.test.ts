@@ -7,7 +7,7 @@ import {
   readKeyAges,
   rehearseShares,
   rekeyCluster,
-} from '../../../src/seal/index.ts';
+} from '../../../src/lifecycle/index.ts';
 import { readKeyGeneration } from '../../../src/seal/key-generation/read-key-generation.ts';
 import { failure } from '../../support/failure.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
@@ -44,7 +44,13 @@ it.each([
 
 describe('a rekey', () => {
   const rekey = ({ vault, keys }: ReturnType<typeof openCluster>) =>
-    rekeyCluster(vault, { secret_shares: 3, secret_threshold: 2, shares: keys, keyStore: memoryStore() });
+    rekeyCluster(vault, {
+      backup: false,
+      secret_shares: 3,
+      secret_threshold: 2,
+      shares: keys,
+      keyStore: memoryStore(),
+    });
 
   it('fails if every share submission gets a 500, and reports that it has replaced no share', async () => {
     await expect(rekey(clusterWith(/update$/, () => 500))).rejects.toThrow(
@@ -122,6 +128,7 @@ describe('a seal migration', () => {
     migrateSeal(
       fake.nodes.slice(0, count).map(({ id, url }) => ({ id, vault: vault.withNode(url) })),
       {
+        backup: false,
         from: 'shamir',
         to: 'transit',
         shares: keys,
@@ -194,7 +201,11 @@ describe('a seal migration', () => {
       isLost ||= step === 'shares-proven';
     };
     await expect(
-      migrateSeal(nodes, { from: 'shamir', to: 'transit', shares, restart }, { timeoutMs: 2000, onProgress }),
+      migrateSeal(
+        nodes,
+        { backup: false, from: 'shamir', to: 'transit', shares, restart },
+        { timeoutMs: 2000, onProgress },
+      ),
     ).rejects.toThrow('all nodes to be unsealed and up to date');
     expect(restart).not.toHaveBeenCalled();
   });
@@ -206,7 +217,7 @@ describe('a seal migration', () => {
     const restart = vi.fn();
     const migration = migrateSeal(
       nodes,
-      { from: 'shamir', to: 'transit', shares, restart },
+      { backup: false, from: 'shamir', to: 'transit', shares, restart },
       { signal: stop.signal, onProgress: ({ step }) => void (step === 'restarting' && stop.abort()) },
     );
     expect((await failure(migration)).code).toBe('ABORTED');
@@ -245,7 +256,13 @@ it('keepUnsealed leaves a node sealed when the "hold" callback throws', async ()
 
 it('after a rekey of recovery shares, nextSteps says that the old shares cannot decrypt a backup without the KMS key', async () => {
   const { vault, shares } = unsealedCluster({ seed: 1, seal: { type: 'transit' } });
-  const plan = { secret_shares: 3, secret_threshold: 2, shares, keyStore: memoryStore() };
+  const plan = {
+    backup: false as const,
+    secret_shares: 3,
+    secret_threshold: 2,
+    shares,
+    keyStore: memoryStore(),
+  };
   expect((await rekeyCluster(vault, plan)).nextSteps).toContainEqual(
     expect.stringContaining('Without the KMS key the old recovery shares cannot decrypt any backup'),
   );

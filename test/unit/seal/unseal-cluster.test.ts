@@ -8,7 +8,7 @@ import {
   type UnsealClusterReport,
   unsealCluster,
   unsealNode,
-} from '../../../src/seal/index.ts';
+} from '../../../src/lifecycle/index.ts';
 import type { FakeClusterOptions } from '../../../src/testing/index.ts';
 import { failure } from '../../support/failure.ts';
 import { emptyCluster, unsealedCluster } from '../../support/fake-cluster.ts';
@@ -63,6 +63,7 @@ async function missRekey(
   let keys: string[] = [];
   const secret_shares = secret_threshold === 1 ? 1 : 5;
   await rekeyCluster(root, {
+    backup: false,
     shares,
     secret_shares,
     secret_threshold,
@@ -159,7 +160,13 @@ describe('unsealCluster, while the leader keeps running,', () => {
     const { fake, root, shares: previous } = cluster;
     fake.kill('node3');
     const keyStore = memoryStore();
-    await rekeyCluster(root, { shares: previous, secret_shares: 5, secret_threshold: 3, keyStore });
+    await rekeyCluster(root, {
+      backup: false,
+      shares: previous,
+      secret_shares: 5,
+      secret_threshold: 3,
+      keyStore,
+    });
     fake.restart('node3');
     return { ...cluster, previous, current: keyStore.keys?.keys ?? [] };
   }
@@ -320,7 +327,7 @@ describe('unsealCluster, with a node that joins through retry_join,', () => {
     const { fake, connect, shares } = cluster;
     fake.kill('node5');
     const root = connect({ nodes: [] });
-    await rekeyCluster(root, { shares, secret_shares: 5, secret_threshold: 3, onKeys() {} });
+    await rekeyCluster(root, { backup: false, shares, secret_shares: 5, secret_threshold: 3, onKeys() {} });
     const { vault, sent } = await joiningSite(cluster);
     for (const id of ['node4', 'node5']) fake.restart(id);
     const { nodes } = await unsealCluster(vault, shares);

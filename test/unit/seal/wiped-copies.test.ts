@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
+import { rekeyCluster } from '../../../src/lifecycle/index.ts';
 import { unsealKeyOf } from '../../../src/lifecycle/snapshots/unseal-key.ts';
-import { rekeyCluster } from '../../../src/seal/rekey/rekey-cluster.ts';
 import { askShares, type ShareQuestion } from '../../../src/seal/stores/ask-shares.ts';
 import { keyStores } from '../../../src/seal/stores/key-stores.ts';
 import { type InterceptedCluster, interceptedCluster, singleNode } from './intercepted-cluster.ts';
@@ -46,13 +46,13 @@ it('rekeyCluster zeroes the bytes of the shares that holders have retyped', asyn
   };
   const newShares = askShares({ threshold: 2, holders, ask });
   const inMemory = watchAllocations(cluster);
-  await rekeyCluster(cluster.vault, { ...scheme, shares: cluster.keys, keyStore, newShares });
+  await rekeyCluster(cluster.vault, { backup: false, ...scheme, shares: cluster.keys, keyStore, newShares });
   expect([retyped.length, inMemory(retyped)]).toEqual([3, []]);
 });
 
 it('a rerun of a finished rekey zeroes the bytes of the old shares that it compares with the new ones', async () => {
   const cluster = singleNode();
-  const plan = { ...scheme, shares: cluster.keys, keyStore: memoryStore() };
+  const plan = { backup: false as const, ...scheme, shares: cluster.keys, keyStore: memoryStore() };
   await rekeyCluster(cluster.vault, plan);
   const inMemory = watchAllocations(cluster);
   await rekeyCluster(cluster.vault, plan);

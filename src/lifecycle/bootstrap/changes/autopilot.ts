@@ -1,17 +1,31 @@
 import type { VaultClient } from '../../../client.ts';
+import { readBeforeWrite } from '../../../http/ignore-failure.ts';
+import { isZero } from '../../../raft/autopilot-update.ts';
 import type { BootstrapRun } from '../bootstrap-run.ts';
+import type { Refusal } from './change.ts';
 import { compareFields, count, flag, type Normalizers, seconds, splitFields } from './compare-fields.ts';
 
-/** Servers treat 0 as their default value, so it is normalized to that. */
 const normalizers: Normalizers = {
   cleanup_dead_servers: flag,
-  dead_server_last_contact_threshold: value => seconds(value) || 86_400,
+  dead_server_last_contact_threshold: seconds,
   disable_upgrade_migration: flag,
-  last_contact_threshold: value => seconds(value) || 10,
-  max_trailing_logs: value => count(value) || 1000,
+  last_contact_threshold: seconds,
+  max_trailing_logs: count,
   min_quorum: count,
-  server_stabilization_time: value => seconds(value) || 10,
+  server_stabilization_time: seconds,
 };
+
+/** Servers cannot set `min_quorum` back to 0. */
+export async function findIgnoredQuorum(
+  { plan, call }: BootstrapRun,
+  vault: VaultClient,
+): Promise<Refusal[]> {
+  if (!isZero(plan.autopilot?.min_quorum)) return [];
+  const stored = await readBeforeWrite(call, read => vault.raft.autopilot.configuration(read));
+  if (!stored?.min_quorum) return [];
+  const message = `servers ignore a min_quorum of 0, and would keep ${stored.min_quorum}. Set it to 1 or more`;
+  return [{ kind: 'autopilot', name: '', message }];
+}
 
 /** Writes the settings of autopilot if any differs. */
 export async function applyAutopilot(run: BootstrapRun, vault: VaultClient): Promise<void> {
@@ -32,11 +46,5 @@ export async function applyAutopilot(run: BootstrapRun, vault: VaultClient): Pro
   await ledger.apply({ action: 'update', ...subject, fields }, () =>
     run.retryDuringElection('autopilot', call => autopilot.configure(wanted, call)),
   );
-  for (const [name, value] of Object.entries(wanted)) {
-    if (fields[name]?.from && value !== false && seconds(value) === 0)
-      ledger.notes.push(
-        `autopilot keeps its old ${name} until the next election, because the plan sets it to 0`,
-      );
-  }
   run.report('autopilot', 'done');
 }

@@ -39,6 +39,9 @@ export interface Conflict extends Omit<BootstrapChange, 'action'> {
   readonly message: string;
 }
 
+/** A reason to apply nothing of the plan. A dry run lists it as a conflict. */
+export type Refusal = Pick<Conflict, 'kind' | 'name' | 'message'>;
+
 /** Returns the path of a mount or an audit device as servers list it, with one trailing slash. */
 export function slashed(path: string): string {
   return `${path.replace(/^\/+|\/+$/g, '')}/`;

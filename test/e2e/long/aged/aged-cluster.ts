@@ -147,7 +147,13 @@ export class AgedCluster {
   /** Rekeys the cluster, and takes the new shares if they are valid. */
   async rekey(): Promise<'old' | 'new'> {
     const keyStore = await keyFile(this.path(`keys-${++this.#keyFiles}.json`));
-    const plan = { secret_shares: 5, secret_threshold: 3, shares: this.shares, keyStore };
+    const plan = {
+      backup: false as const,
+      secret_shares: 5,
+      secret_threshold: 3,
+      shares: this.shares,
+      keyStore,
+    };
     const { valid } = await lifecycle.rekeyCluster(this.vault, plan);
     const stored = await keyStore.load();
     if (valid === 'new')

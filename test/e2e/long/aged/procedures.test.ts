@@ -234,6 +234,7 @@ describeOnServers('an aged cluster', flavor => {
 
   besideWriter('migrates to auto-unseal', async () => {
     const report = await lifecycle.migrateSeal(cluster.nodes, {
+      backup: false,
       from: 'shamir',
       to: 'transit',
       shares: cluster.shares,

@@ -30,6 +30,7 @@ async function migrate(ledger: Ledger, to: SealType, remedy: Remedy, kill?: Kill
         model.product.migrateSeal(
           model.members.map(node),
           {
+            backup: false,
             from: otherSeal(to),
             to,
             shares,

@@ -37,6 +37,7 @@ function planRekey(ledger: Ledger, scheme: Scheme): (attempt: Attempt) => Promis
       model,
       async ({ vault }) => {
         const plan = {
+          backup: false as const,
           shares,
           secret_shares: scheme.shares,
           secret_threshold: scheme.threshold,

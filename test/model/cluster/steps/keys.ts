@@ -32,6 +32,7 @@ function runRekey(model: Model, { shares }: ShareSet, path: string, { scheme, co
     model,
     async ({ vault }, again) => {
       const plan = {
+        backup: false as const,
         shares,
         secret_shares: scheme.shares,
         secret_threshold: scheme.threshold,
@@ -135,6 +136,7 @@ export const keySteps: readonly Step[] = [
       const { seal: from, site, product, members, valid } = model;
       const to = from === 'shamir' ? 'transit' : 'shamir';
       const plan: Parameters<typeof product.migrateSeal>[1] = {
+        backup: false,
         from,
         to,
         shares: valid.shares,

@@ -140,7 +140,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
   rehearseShares: { run: ({ vault, shares }, call) => lifecycle.rehearseShares(vault, shares, call) },
   rekeyCluster: {
     run: ({ vault, shares }, call) =>
-      lifecycle.rekeyCluster(vault, { ...init, shares, keyStore: memoryStore() }, call),
+      lifecycle.rekeyCluster(vault, { backup: false, ...init, shares, keyStore: memoryStore() }, call),
   },
   revokeRootToken: prepared({
     prepare: ({ root }) => root.auth.token.create({ policies: ['root'] }),
@@ -152,7 +152,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     run(site, call) {
       const restart = ({ id }: lifecycle.ClusterNode): void =>
         site.fake.restart(id, { seal: { type: 'transit' } });
-      const plan = { from: 'shamir', to: 'transit', shares: site.shares, restart };
+      const plan = { backup: false as const, from: 'shamir', to: 'transit', shares: site.shares, restart };
       return lifecycle.migrateSeal(
         members.map(id => site.node(id)),
         plan,

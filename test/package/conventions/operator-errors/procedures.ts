@@ -190,7 +190,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
   },
   rekeyCluster: {
     run: withClient((vault, { shares, emptyStore }) =>
-      lifecycle.rekeyCluster(vault, { ...newScheme, shares, keyStore: emptyStore }, wait),
+      lifecycle.rekeyCluster(vault, { backup: false, ...newScheme, shares, keyStore: emptyStore }, wait),
     ),
     outcomes: { ...ceremony, ...provesShares, otherKeyStoreForNewKeys: 'no effect' },
   },
@@ -207,6 +207,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       lifecycle.migrateSeal(
         nodesOf(given, network, given.token),
         {
+          backup: false,
           from: network.seal,
           to: 'transit',
           shares: given.shares,

@@ -24,7 +24,8 @@ const reset = (): Error => Object.assign(new Error('socket hang up'), { code: 'E
 function rekey(site: Site, plan: Partial<RekeyPlan> = {}): Operator {
   let { keyStore = site.addStore() } = plan;
   return {
-    run: () => rekeyCluster(site.vault, { ...scheme, shares: site.shares, ...plan, keyStore }, briefly),
+    run: () =>
+      rekeyCluster(site.vault, { backup: false, ...scheme, shares: site.shares, ...plan, keyStore }, briefly),
     follow(said) {
       if (said.includes('empty key store')) keyStore = site.addStore();
     },
@@ -95,7 +96,7 @@ export const keyRows: readonly Row[] = [
     advice: 'run the same plan with "takeOver"',
     cause: 'the token expires during each rekey',
     arrange(site) {
-      const plan = { ...scheme, shares: site.shares, keyStore: site.addStore() };
+      const plan = { backup: false as const, ...scheme, shares: site.shares, keyStore: site.addStore() };
       return withExpiringToken(site, (vault, options) => rekeyCluster(vault, plan, options));
     },
   },
@@ -231,7 +232,13 @@ export const keyRows: readonly Row[] = [
         site.fake.clock.advance('1m');
         site.fake.elect(site.fake.node('node1').active ? 'node2' : 'node1');
       };
-      const plan = { ...scheme, shares: site.shares, keyStore: site.addStore(), compromised: true };
+      const plan = {
+        backup: false as const,
+        ...scheme,
+        shares: site.shares,
+        keyStore: site.addStore(),
+        compromised: true,
+      };
       return { run: () => rekeyCluster(site.vault, plan, { onProgress }) };
     },
   },

@@ -14,6 +14,7 @@ function migrate({ fake, nodes, shares }: Site, faulty = working, from = 'shamir
     migrateSeal(
       nodes,
       {
+        backup: false,
         from,
         to,
         shares,

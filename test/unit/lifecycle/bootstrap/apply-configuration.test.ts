@@ -123,13 +123,10 @@ describe('the autopilot settings of a bootstrap plan', () => {
     });
   });
 
-  it('cause a warning only for a value reset to 0, which takes effect at the next election', async () => {
-    const { run, root } = runningServers();
-    await root.raft.autopilot.configure({ cleanup_dead_servers: true, min_quorum: 3, max_trailing_logs: 50 });
-    const autopilot = { cleanup_dead_servers: false, min_quorum: 5, max_trailing_logs: 0 };
-    expect((await run({ ...keepRoot, autopilot }, planOnly)).nextSteps).toEqual([
-      expect.stringContaining('keeps its old max_trailing_logs until the next election'),
-    ]);
+  it('are rejected before any request if one is 0, which servers ignore', async () => {
+    const { run, sent } = runningServers();
+    await expect(run({ autopilot: { max_trailing_logs: 0 } })).rejects.toThrow('must be at least 1');
+    expect(sent).toEqual([]);
   });
 
   it('are written again if there is briefly no active node', async () => {

@@ -50,11 +50,11 @@ describe('a dry run of bootstrapCluster whose plan changes the policy of its own
   }
 
   it('warns that the token will lose the permission to write policies, even if the plan grants it to an unrelated policy', async () => {
-    expect(await (await withLogin(writer)).dryRun()).toContain('may no longer write policies');
+    expect(await (await withLogin(writer)).dryRun()).toContain('could not undo the run');
   });
 
   it('does not warn of losing the permission to write policies if the token never had it', async () => {
-    expect(await (await withLogin(reader)).dryRun()).not.toContain('may no longer write policies');
+    expect(await (await withLogin(reader)).dryRun()).not.toContain('could not undo the run');
   });
 
   it('throws, instead of skipping the lockout check, if reading a policy fails with an error other than 403', async () => {

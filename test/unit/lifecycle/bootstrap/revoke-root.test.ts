@@ -100,7 +100,8 @@ describe('the warning that child tokens and leases are revoked with the root tok
 
   it.each<[string, boolean, typeof emptyServers, Partial<BootstrapPlan>, boolean]>([
     ['the advice to add "admin"', true, runningServers, {}, false],
-    ['a dry run on an existing cluster', true, runningServers, administrator(), true],
+    ['a dry run that has found none', false, runningServers, administrator(), true],
+    ['a dry run that asks for it', true, runningServers, { ...administrator(), revokeRootToken: true }, true],
     ['a first dry run with "configure"', true, emptyServers, vouched, true],
     ['a first dry run without "configure"', false, emptyServers, administrator(), true],
     ['a first run', false, emptyServers, administrator(), false],
@@ -126,7 +127,10 @@ describe('the warning that child tokens and leases are revoked with the root tok
     const { run, root } = runningServers();
     const stop = new AbortController();
     const onEvent = ({ detail }: BootstrapEvent): unknown => detail?.includes('child tokens') && stop.abort();
-    expect((await failure(run(administrator(), { onEvent, signal: stop.signal }))).code).toBe('ABORTED');
+    expect(
+      (await failure(run({ ...administrator(), revokeRootToken: true }, { onEvent, signal: stop.signal })))
+        .code,
+    ).toBe('ABORTED');
     await expectValid(root);
   });
 });

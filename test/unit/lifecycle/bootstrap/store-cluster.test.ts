@@ -2,19 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { VaultClient } from '../../../../src/client.ts';
-import {
-  type BootstrapEvent,
-  type KeyStore,
-  keyStores,
-  rekeyCluster,
-  vaultKeyStore,
-} from '../../../../src/lifecycle/index.ts';
+import { type KeyStore, keyStores, rekeyCluster, vaultKeyStore } from '../../../../src/lifecycle/index.ts';
 import { holderFiles, keyFile } from '../../../../src/node/index.ts';
 import { type KeyMark, parseMark } from '../../../../src/seal/key-generation/key-mark.ts';
 import { readKeyGeneration } from '../../../../src/seal/key-generation/read-key-generation.ts';
 import { failure } from '../../../support/failure.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
+import { memoryStore, savedIn } from '../../seal/memory-store.ts';
 import { emptyServers, init, runningServers, storeOf } from './servers.ts';
 
 const here = 'http://127.0.0.1:8200';
@@ -25,7 +19,7 @@ const foreign = { ...otherKeys, addresses: [elsewhere] };
 /** Returns a running cluster, and a plan whose read-only store has that cluster's mark with these changes. */
 async function withMark(changes: Partial<KeyMark>, nodes = 1) {
   const servers = runningServers({ nodes });
-  const mark = { ...(await readKeyGeneration(servers.root)), addresses: [here], ...changes };
+  const mark = { ...(await readKeyGeneration(servers.root)), ...changes };
   const saveMark = vi.fn(() => Promise.reject(new Error('read-only')));
   const keys = { keys: [...servers.shares], root_token: 'stored-token' };
   const keyStore = storeOf(keys, { loadMark: async () => mark, saveMark });
@@ -42,18 +36,18 @@ async function withMark(changes: Partial<KeyMark>, nodes = 1) {
   };
 }
 
-describe('a bootstrap whose key store has another cluster ID and other addresses', () => {
+describe('a bootstrap whose key store has another cluster ID', () => {
   it.each([
     ["that cluster's token", {}],
     ['no token', { token: undefined }],
-    ['an empty list of shares', { shares: [] }],
+    ['shares', { shares: ['00'.repeat(33)] }],
   ])('throws after reading only the status, given %s', async (_, options) => {
     const { run, plan, sent, hasSentCredentials } = await withMark(foreign);
     expect(await failure(run(plan, options))).toMatchObject({
       code: 'CLUSTER_MISMATCH',
       message: expect.stringContaining(`the safe is for the cluster staging at ${elsewhere}`),
     });
-    expect(sent.map(({ path }) => path)).toEqual(['/v1/sys/seal-status', '/v1/sys/leader']);
+    expect(sent.map(({ path }) => path)).toEqual(['/v1/sys/seal-status']);
     expect(hasSentCredentials()).toBe(false);
   });
 
@@ -80,32 +74,7 @@ describe('a bootstrap whose key store has another cluster ID and other addresses
       expect([writes(), hasSentCredentials()]).toEqual([[], false]);
     },
   );
-
-  it('warns and applies the plan if it is given shares', async () => {
-    const { run, plan, shares, warnings } = await withMark(foreign);
-    expect((await run(plan, { shares })).changes).toHaveLength(1);
-    expect(warnings).toEqual([expect.stringContaining('is for the cluster staging')]);
-  });
 });
-
-it.each([
-  ['wrong shares', elsewhere, true],
-  ['no shares', elsewhere, true],
-  ['wrong shares', here, false],
-])(
-  'on a sealed cluster, the error for a store with %s and the address %s warns of "shares": %s',
-  async (kind, address, warns) => {
-    const { fake, run, plan } = await withMark({ ...otherKeys, addresses: [address] });
-    fake.restart('node1');
-    const keys = kind === 'no shares' ? [] : [...runningServers({ seed: 5 }).shares];
-    const keyStore = { ...plan.keyStore, load: async () => ({ keys, root_token: 'stored-token' }) };
-    const { message } = await failure(run({ ...plan, keyStore }));
-    expect([message.includes('as "shares"'), message.includes('may be the wrong cluster')]).toEqual([
-      true,
-      warns,
-    ]);
-  },
-);
 
 it('a bootstrap with the nodes of two clusters says which addresses belong to which', async () => {
   const { run, edit } = runningServers({ nodes: 3 });
@@ -113,53 +82,31 @@ it('a bootstrap with the nodes of two clusters says which addresses belong to wh
   expect((await failure(run())).message).toMatch(/:8200, \S+:8220 to blue; \S+:8210 to green/);
 });
 
+it.each<[string, Partial<KeyMark>]>([
+  ['another ID, and the same address', { ...otherKeys, addresses: [here] }],
+  ['another ID, and no addresses', otherKeys],
+  ['no ID, and other shares', { ...otherKeys, clusterId: undefined }],
+])('a bootstrap whose key store has %s writes nothing', async (_, mark) => {
+  const { run, plan, writes } = await withMark(mark);
+  expect([(await failure(run(plan))).code, writes()]).toEqual(['CLUSTER_MISMATCH', []]);
+});
+
 describe('a bootstrap applies its plan', () => {
-  it.each<[string, Partial<KeyMark>]>([
-    ['only the ID differs, as after a restore', otherKeys],
-    ['the ID and some addresses differ', { ...otherKeys, addresses: [elsewhere, here] }],
-    ['the ID differs, and the store has no addresses', { ...otherKeys, addresses: undefined }],
-    ['the ID differs, and the list of addresses is empty', { ...otherKeys, addresses: [] }],
-    [
-      'the store is of a restored and rekeyed copy',
-      { generation: otherKeys.generation, addresses: [elsewhere] },
-    ],
-    ['the store has no ID, and other shares', { ...otherKeys, clusterId: undefined, addresses: undefined }],
-  ])('with one warning before the first write if %s', async (_, mark) => {
-    const { run, plan, warnings, writes } = await withMark(mark);
-    const writesAtWarning: string[][] = [];
-    const onEvent = ({ detail }: BootstrapEvent): unknown =>
-      detail?.includes('the safe') && writesAtWarning.push(writes());
-    expect((await run(plan, { onEvent })).changes).toHaveLength(1);
-    expect(writesAtWarning).toEqual([[]]);
-    expect(warnings).toEqual([expect.stringContaining('another cluster')]);
+  it("with an outdated store without an ID, if the cluster accepts that store's root token", async () => {
+    const { run, plan, token } = await withMark({ ...otherKeys, clusterId: undefined });
+    const keyStore = { ...plan.keyStore, load: async () => ({ root_token: token }) };
+    expect((await run({ ...plan, keyStore })).nextSteps).toEqual([expect.stringContaining('is outdated')]);
   });
 
   it.each<[string, Partial<KeyMark>]>([
     ['its own store', {}],
     ['a store from before a move', { addresses: [elsewhere] }],
-    ['a store without addresses', { addresses: undefined }],
   ])('with %s, which it only reads, and the next dry run is clean', async (_, mark) => {
     const { run, plan, warnings, hasSentCredentials } = await withMark(mark);
     expect((await run(plan, { token: undefined })).changes).toHaveLength(1);
     expect(await run(plan, { planOnly: true })).toMatchObject({ changes: [], conflicts: [], nextSteps: [] });
     expect([warnings, hasSentCredentials()]).toEqual([[], true]);
     expect(plan.keyStore.saveMark).not.toHaveBeenCalled();
-  });
-
-  it('with a warning if the ID differs, and only one standby has a recorded address', async () => {
-    const { run, plan, warnings } = await withMark(
-      { ...otherKeys, addresses: [elsewhere, 'http://127.0.0.1:8210'] },
-      3,
-    );
-    expect((await run(plan)).changes).toHaveLength(1);
-    expect(warnings).toEqual([expect.stringContaining('is for the cluster staging')]);
-  });
-
-  it("with a warning if the ID differs, and a rekey has recorded only the leader's api_addr", async () => {
-    const { run, plan, edit, warnings } = await withMark(foreign);
-    edit('/leader', body => Object.assign(body, { leader_address: `${elsewhere}/` }));
-    expect((await run(plan)).changes).toHaveLength(1);
-    expect(warnings).toEqual([expect.stringContaining('is for the cluster staging')]);
   });
 
   it('with a warning if the store is empty, as when its path is mistyped', async () => {
@@ -197,7 +144,7 @@ describe('a bootstrap applies its plan', () => {
   );
 });
 
-describe("the nodes' addresses in a mark", () => {
+describe('the marks of key stores', () => {
   const holders = [
     'age13y07647wjp4lnyh6zg4d7tpvatxqcddxlknds3j9g5kwdkerrs0ssdhgf4',
     'age1werud40mv008hstl0srnsa8m5maugqax0vnha9nsp6zvw92mspzqttvm06',
@@ -222,33 +169,19 @@ describe("the nodes' addresses in a mark", () => {
     const [first, second] = [await open(join(folder, 'first')), await open(join(folder, 'second'))];
     await emptyServers({ seed: 1 }).run({ keyStore: first });
     const { root, shares, run } = runningServers({ seed: 2 });
-    await rekeyCluster(root, { ...init, shares, keyStore: second });
+    const holding = memoryStore();
+    const plan = { ...init, shares, keyStore: second, onKeys: holding.save, newShares: savedIn(holding) };
+    await rekeyCluster(root, { ...plan, backup: false });
     expect((await run({ keyStore: second, revokeRootToken: false })).nextSteps).toEqual([]);
 
     const other = runningServers({ seed: 3, basePort: 9200 });
     for (const keyStore of [first, second]) {
-      expect((await keyStore.loadMark?.())?.addresses).toEqual([here]);
       expect((await failure(other.run({ keyStore }))).code).toBe('CLUSTER_MISMATCH');
     }
     expect(warnings).toEqual([]);
   });
 
-  it("include each node's own during and after a rekey through a load balancer", async () => {
-    const { fake, root, token, shares } = runningServers({ nodes: 3 });
-    const vault = new VaultClient({
-      address: elsewhere,
-      token,
-      clock: root.clock,
-      transport: request => fake.transport({ ...request, origin: here }),
-    });
-    const marks: KeyMark[] = [];
-    const keyStore = storeOf(undefined, { saveMark: async mark => void marks.push(mark) });
-    await rekeyCluster(vault, { ...init, shares, keyStore });
-    const addresses = [elsewhere, ...fake.nodes.map(({ url }) => url)];
-    expect(marks).toMatchObject([{ addresses, pendingRekey: expect.any(String) }, { addresses }]);
-  });
-
-  it('are found in any copy of keyStores', async () => {
+  it('have the addresses of any copy in keyStores', async () => {
     const mark = { seal: 'shamir', shares: 3, threshold: 2, ...otherKeys };
     const copies = [mark, { ...mark, addresses: [here] }].map((one, at) =>
       storeOf(undefined, { name: `copy ${at}`, loadMark: async () => one }),
@@ -256,7 +189,7 @@ describe("the nodes' addresses in a mark", () => {
     expect((await keyStores(copies).loadMark?.())?.addresses).toEqual([here]);
   });
 
-  it.each([[here], [null], [[here, 1]]])('are ignored if they are damaged: %j', addresses => {
+  it.each([[here], [null], [[here, 1]]])('load without damaged addresses: %j', addresses => {
     const mark = { seal: 'shamir', shares: 3, threshold: 2 };
     expect(parseMark({ ...mark, addresses })).toEqual(mark);
   });

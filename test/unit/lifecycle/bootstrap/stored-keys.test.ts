@@ -62,14 +62,13 @@ describe('a bootstrap whose key store does not record which key generation (init
       { openShares: () => [] },
     ],
     ['is outdated', 'just enough shares, of another key', () => ({ keys: [1, 2].map(other) }), {}],
-  ])('warns that the store %s if it has %s', async (verdict, _, keysOf, plan) => {
+  ])('says that the store %s if it has %s', async (verdict, _, keysOf, plan) => {
     const { run, shares } = runningServers();
-    const { nextSteps } = await run({
-      ...keepRoot,
-      ...plan,
-      keyStore: storeOf(keysOf(shares), { loadMark }),
-    });
-    expect(nextSteps).toEqual([expect.stringContaining(`the safe ${verdict}`)]);
+    const running = run({ ...keepRoot, ...plan, keyStore: storeOf(keysOf(shares), { loadMark }) });
+    const text = expect.stringContaining(`the safe ${verdict}`);
+    if (verdict === 'is outdated')
+      await expect(running).rejects.toMatchObject({ code: 'CLUSTER_MISMATCH', message: text });
+    else expect((await running).nextSteps).toEqual([text]);
   });
 
   it('does not warn of outdated shares if the store cannot record a generation and has fewer shares than the threshold', async () => {

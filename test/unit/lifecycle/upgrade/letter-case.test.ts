@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { type OldFake, oldFake, type Shape } from './old-fake.ts';
 
@@ -55,7 +54,6 @@ it.each([
 ])(
   'a dry run warns of a policy with %s exactly if the upgrade changes its effect',
   async (_, policy, changes) => {
-    const warnings = captureWarnings();
     const old = await withMounts();
     await old.root.write('auth/apps/role/orderservice', {});
     await old.root.sys.policies.write('pipeline', policy);
@@ -66,12 +64,9 @@ it.each([
         .write(secretId)
         .then(Boolean, () => false);
     const [isWarned, before] = [(await warningOf(old)) !== undefined, await deploy()];
-    await old.upgrade({}, { pauseMs: 0 });
-    expect([isWarned, warnings.length, (await deploy()) !== before]).toEqual([
-      changes,
-      Number(changes),
-      changes,
-    ]);
+    if (changes) await expect(old.upgrade({}, { pauseMs: 0 })).rejects.toThrow('"allowAccessChanges"');
+    await old.upgrade({ allowAccessChanges: changes }, { pauseMs: 0 });
+    expect([isWarned, (await deploy()) !== before]).toEqual([changes, changes]);
   },
 );
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Transport } from '../../../../src/http/transport.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { type OldFake, oldFake } from './old-fake.ts';
 import { createTemplatedIdentities } from './templated-identities.ts';
@@ -11,26 +10,28 @@ async function dryRun(old: OldFake, transport?: Transport, to = old.plan.to): Pr
   return (await old.upgrade({ to }, { planOnly: true }, old.connect(transport))).nextSteps.join('\n');
 }
 
-it.each([true, false])(
-  'upgradeCluster warns before its backup, and goes on (planOnly: %s)',
-  async planOnly => {
-    const warnings = captureWarnings();
-    const { root, upgrade } = await oldFake();
-    await root.write('identity/entity', { name: 'shop/api' });
-    let early: readonly string[] = [];
-    const { changed, nextSteps } = await upgrade(
-      {},
-      {
-        planOnly,
-        onProgress({ step }) {
-          if (step === 'shares') early = [...warnings];
-        },
-      },
-    );
-    expect(early).toEqual(planOnly ? [] : [expect.stringContaining('"shop/api"')]);
-    expect([changed, nextSteps[0]]).toEqual([!planOnly, expect.stringContaining('"shop/api"')]);
-  },
-);
+it('upgradeCluster restarts no node while an identity would lose access, until "allowAccessChanges" is set', async () => {
+  const old = await oldFake();
+  await old.root.write('identity/entity', { name: 'shop/api' });
+  const refusal = /"shop\/api".*"allowAccessChanges"/s;
+  expect(await dryRun(old)).toMatch(refusal);
+  const steps: string[] = [];
+  await expect(old.upgrade({}, { onProgress: ({ step }) => steps.push(step) })).rejects.toThrow(refusal);
+  expect(new Set(steps)).toEqual(new Set(['check']));
+  const { changed, nextSteps } = await old.upgrade({ allowAccessChanges: true }, {});
+  expect([changed, nextSteps[0]]).toEqual([true, expect.stringContaining('"shop/api"')]);
+});
+
+it('upgradeCluster rejects that also if one node is already upgraded', async () => {
+  const old = await oldFake();
+  const stop = new AbortController();
+  const onProgress = ({ done }: { done: number }) => done === 1 && stop.abort();
+  await expect(old.upgrade({}, { signal: stop.signal, onProgress })).rejects.toMatchObject({
+    code: 'ABORTED',
+  });
+  await old.root.write('identity/entity', { name: 'shop/api' });
+  await expect(old.upgrade({}, {})).rejects.toThrow('"allowAccessChanges"');
+});
 
 describe('the dry run of an upgrade', () => {
   // test/e2e/long/upgrade.test.ts shows that these are the ones that real servers deny.

@@ -43,7 +43,13 @@ async function site(shape?: Shape) {
     migrate: () =>
       migrateSeal(
         nodes,
-        { from: 'shamir', to: 'transit', shares, restart: restart({ seal: { type: 'transit' } }) },
+        {
+          backup: false,
+          from: 'shamir',
+          to: 'transit',
+          shares,
+          restart: restart({ seal: { type: 'transit' } }),
+        },
         { timeoutMs: 40_000 },
       ),
     /** After a step-down, no node is active for as long as `elected` names one. */
@@ -114,17 +120,17 @@ describe('an OpenBao standby that forwards reads after its restart', () => {
   });
 });
 
-it('replaceNode removes nobody for a new node whose setup fails, and addNode warns of it', async () => {
+it('replaceNode removes nobody for a new node whose setup fails, and addNode throws too', async () => {
   const { fake, admin, shares, responses, redirect } = await site();
   const { id, url } = fake.add();
   const change = { oldId: 'node3', node: { id, vault: admin.withNodes([url]) }, join: { shares } };
   responses['internal/ui/mounts'] = queried => queried === id && redirect;
   await expect(replaceNode(admin, change)).rejects.toThrow(/node4 is unsealed but.*node3 was not removed/);
-  const { nextSteps } = await addNode(admin, change.node, change.join);
-  expect(nextSteps).toEqual([expect.stringContaining('cannot become active')]);
+  await expect(addNode(admin, change.node, change.join)).rejects.toThrow('cannot become active');
 
   // This is how a node with "disable_standby_reads" responds.
   responses['host-info'] = () => redirect;
+  expect((await addNode(admin, change.node, change.join)).nextSteps).toEqual([]);
   expect((await replaceNode(admin, change)).changed).toBe(true);
 });
 

@@ -153,7 +153,13 @@ export function describeStore(title: string, emptyPlace: () => Promise<string | 
       await restoreSnapshot(vault, source);
       expect(await canary(vault)).toBe(true);
 
-      const rekey = await rekeyCluster(vault, { shares, secret_shares: 3, secret_threshold: 2, onKeys() {} });
+      const rekey = await rekeyCluster(vault, {
+        backup: false,
+        shares,
+        secret_shares: 3,
+        secret_threshold: 2,
+        onKeys() {},
+      });
       await takeBackup(vault, store);
       const marks = (await listBackups(store)).backups.map(({ mark }) => mark);
       // A backup's mark has no addresses.

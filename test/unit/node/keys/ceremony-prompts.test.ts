@@ -1,14 +1,14 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { openSnapshot } from '../../../../src/lifecycle/index.ts';
-import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
 import {
   generateRootToken,
   migrateSeal,
+  openSnapshot,
   rehearseShares,
   rekeyCluster,
   unsealNode,
-} from '../../../../src/seal/index.ts';
+} from '../../../../src/lifecycle/index.ts';
+import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
 import { withReusableShares } from '../../../../src/seal/shares/reusable-shares.ts';
 import { askShares, type ShareQuestion } from '../../../../src/seal/stores/ask-shares.ts';
 import { failure } from '../../../support/failure.ts';
@@ -36,7 +36,13 @@ function ceremony(attendance: Partial<Attendance> = {}, keyStore: MemoryStore = 
   const prompt = () => promptShares({ ...terminal, holders: holderNames });
   const scheme = { secret_shares: 5, secret_threshold: 3 };
   const rekey = () =>
-    rekeyCluster(cluster.vault, { ...scheme, shares: prompt(), keyStore, newShares: prompt() });
+    rekeyCluster(cluster.vault, {
+      backup: false,
+      ...scheme,
+      shares: prompt(),
+      keyStore,
+      newShares: prompt(),
+    });
   return {
     ...cluster,
     prompted: people.prompted,
@@ -94,7 +100,14 @@ describe('a share holder who was skipped at the prompt', () => {
     async function* wrapped() {
       yield* lateDan(holder => keyStore.keys?.keys?.[holderNames.indexOf(holder)] ?? '');
     }
-    const plan = { secret_shares: 5, secret_threshold: 3, shares, keyStore, newShares: wrapped() };
+    const plan = {
+      backup: false as const,
+      secret_shares: 5,
+      secret_threshold: 3,
+      shares,
+      keyStore,
+      newShares: wrapped(),
+    };
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
@@ -153,7 +166,13 @@ describe('when a well-formed share may be mistyped', () => {
     const { vault, fake, prompt, prompted } = ceremony({ typos, present: three });
     const nodes = fake.nodes.map(({ id, url }) => ({ id, vault: vault.withNode(url) }));
     const restart = ({ id }: { readonly id: string }) => fake.restart(id, { seal: { type: 'transit' } });
-    const report = await migrateSeal(nodes, { from: 'shamir', to: 'transit', shares: prompt(), restart });
+    const report = await migrateSeal(nodes, {
+      backup: false,
+      from: 'shamir',
+      to: 'transit',
+      shares: prompt(),
+      restart,
+    });
     expect(report.wrongShares).toEqual([]);
     expect(prompted).toEqual(current(...holderNames, 'Dan', 'Eve', ...three));
   });
@@ -175,7 +194,14 @@ describe('when a well-formed share may be mistyped', () => {
       return holder === 'Bob' && problem === undefined ? mistyped(share) : share;
     };
     const newShares = askShares({ threshold: 3, holders: three, ask });
-    const plan = { secret_shares: 3, secret_threshold: 3, shares: keys, keyStore, newShares };
+    const plan = {
+      backup: false as const,
+      secret_shares: 3,
+      secret_threshold: 3,
+      shares: keys,
+      keyStore,
+      newShares,
+    };
     expect((await rekeyCluster(vault, plan)).valid).toBe('new');
   });
 
@@ -205,7 +231,13 @@ describe('when a well-formed share may be mistyped', () => {
   it('unsealNode throws SHARES_REJECTED without prompting again if another node has accepted the same shares', async () => {
     const { vault, fake, prompt, prompted } = ceremony({ present: three });
     const other = openCluster();
-    const plan = { secret_shares: 5, secret_threshold: 3, shares: other.keys, keyStore: memoryStore() };
+    const plan = {
+      backup: false as const,
+      secret_shares: 5,
+      secret_threshold: 3,
+      shares: other.keys,
+      keyStore: memoryStore(),
+    };
     await rekeyCluster(other.vault, plan);
     for (const each of [fake, other.fake]) each.restart('node2');
     await withReusableShares(prompt(), async (shares = []) => {

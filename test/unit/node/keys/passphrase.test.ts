@@ -113,7 +113,11 @@ it('the signal of rekeyCluster aborts the passphrase prompt and restores the ter
   const stop = new AbortController();
   const keyStore = storeWith({ input, output: { write: () => stop.abort({ wasRaw: input.isRaw }) } });
   const error = await failure(
-    rekeyCluster(vault, { ...keyStore.init, shares, keyStore }, { signal: stop.signal }),
+    rekeyCluster(
+      vault,
+      { backup: false, ...keyStore.init, shares, keyStore, newShares: [] },
+      { signal: stop.signal },
+    ),
   );
   expect(error).toMatchObject({ code: 'ABORTED', cause: { wasRaw: true } });
   expect(input.isRaw).toBe(false);

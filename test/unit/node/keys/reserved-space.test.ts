@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts';
+import { rekeyCluster } from '../../../../src/lifecycle/index.ts';
 import { keyFile } from '../../../../src/node/keys/index.ts';
-import { rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
 import { unsealNode } from '../../../../src/seal/unseal-node.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
@@ -30,7 +30,7 @@ it('a keyFile passed as "onKeys" reserves disk space before init and rekey gener
   const { keys, root_token } = await initCluster({ id: 'node1', vault }, scheme, { onKeys: first });
   await unsealNode(vault, keys);
   const onKeys = await keyFile(join(folder, 'second'));
-  await rekeyCluster(vault.withToken(root_token), { ...scheme, shares: keys, onKeys });
+  await rekeyCluster(vault.withToken(root_token), { backup: false, ...scheme, shares: keys, onKeys });
   expect([...reserved]).toEqual(['first', 'second']);
   expect(readdirSync(folder)).toEqual(['first', 'second']);
 });

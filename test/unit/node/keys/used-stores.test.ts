@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { type RekeyPlan, rekeyCluster } from '../../../../src/lifecycle/index.ts';
 import { holderFiles } from '../../../../src/node/keys/holder-files.ts';
 import { keyFile } from '../../../../src/node/keys/key-file.ts';
-import { type RekeyPlan, rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
 import type { KeyStore } from '../../../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { failure } from '../../../support/failure.ts';
@@ -30,11 +30,16 @@ function site() {
     /** Uses the cluster's first shares, unless the plan has others. */
     async rekey(keyStore: KeyStore, plan: Partial<RekeyPlan> = {}) {
       const created: string[] = [];
+      async function* decrypted(): AsyncGenerator<string> {
+        yield* created;
+      }
       const report = await rekeyCluster(vault, {
+        backup: false,
         secret_shares: 2,
         secret_threshold: 2,
         shares: keys,
         keyStore,
+        newShares: decrypted(),
         onKeys: fresh => void created.push(...(fresh.keys ?? [])),
         ...plan,
       });
@@ -101,7 +106,11 @@ it('rekeyCluster with compromised: true rejects a key store that already holds t
   );
 });
 
-it('the nextSteps of rekeyCluster recommend rehearseShares if no holder has decrypted their new share', async () => {
-  const { envelopes, rekey } = site();
-  expect((await rekey(envelopes('a'))).nextSteps?.[0]).toContain('rehearseShares');
+it('rekeyCluster needs "newShares" for holderFiles, also beside another store, but not to examine a used one', async () => {
+  const { file, envelopes, rekey } = site();
+  const newShares = undefined;
+  for (const keyStore of [envelopes('a'), keyStores([file('copy'), envelopes('a')])])
+    expect(await failure(rekey(keyStore, { newShares }))).toMatchObject({ where: 'newShares' });
+  await failure(rekey(envelopes('a'), { newShares: [] }));
+  expect((await rekey(envelopes('a'), { newShares })).valid).toBe('old');
 });

@@ -1,9 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { bootstrapCluster } from '../../../../src/lifecycle/index.ts';
-import { rehearseShares, rekeyCluster } from '../../../../src/seal/index.ts';
+import { bootstrapCluster, rehearseShares, rekeyCluster } from '../../../../src/lifecycle/index.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { storedShares } from '../../../../src/seal/stores/stored-shares.ts';
-import { type MemoryStore, memoryStore } from '../memory-store.ts';
+import { type MemoryStore, memoryStore, savedIn } from '../memory-store.ts';
 import { openCluster } from '../open-cluster.ts';
 
 const scheme = { secret_shares: 5, secret_threshold: 3 };
@@ -69,7 +68,8 @@ it('a rerun of bootstrapCluster lists a key store that lacks the keys in nextSte
 it('a rerun of rekeyCluster names the store that has the shares, and lists the empty one in nextSteps', async () => {
   const { vault, keys: shares, office, safe } = site();
   office.keys = undefined;
-  const rekey = () => rekeyCluster(vault, { ...scheme, shares, keyStore: keyStores([office, safe]) });
+  const rekey = () =>
+    rekeyCluster(vault, { backup: false, ...scheme, shares, keyStore: keyStores([office, safe]) });
   expect((await rekey()).nextSteps?.join()).not.toContain('is missing');
   safe.keys = undefined;
   const { detail, nextSteps } = await rekey();
@@ -94,7 +94,12 @@ it('rekeyCluster does not report the keys as missing from a write-only store tha
   const { vault, keys: shares, office, safe, warnings } = site();
   office.keys = undefined;
   safe.sealed = true;
-  const { nextSteps } = await rekeyCluster(vault, { ...scheme, shares, keyStore: keyStores([office, safe]) });
+  const { nextSteps } = await rekeyCluster(vault, {
+    backup: false,
+    ...scheme,
+    shares,
+    keyStore: keyStores([office, safe]),
+  });
   expect([...warnings(), ...(nextSteps ?? [])].join()).not.toContain('is missing');
 });
 
@@ -103,7 +108,13 @@ it('rekeyCluster reports the keys as missing from a write-only store that failed
   office.keys = undefined;
   Object.assign(safe, { sealed: true, init: scheme, fails: 'before' });
   const keyStore = keyStores([office, safe], { atLeast: 1 });
-  const { nextSteps } = await rekeyCluster(vault, { ...scheme, shares, keyStore });
+  const { nextSteps } = await rekeyCluster(vault, {
+    backup: false,
+    ...scheme,
+    shares,
+    keyStore,
+    newShares: savedIn(office),
+  });
   expect(nextSteps).toContainEqual(expect.stringContaining('is missing: safe.json'));
 });
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { bootstrapCluster, type KeyStore, keyStores, rekeyCluster } from '../../../../src/lifecycle/index.ts';
 import { emptyCluster, unsealedCluster } from '../../../support/fake-cluster.ts';
 import { captureWarnings } from '../../../support/process-warnings.ts';
-import { envelopeStore, memoryStore } from '../memory-store.ts';
+import { envelopeStore, memoryStore, savedIn } from '../memory-store.ts';
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 const file = (): KeyStore => Object.assign(memoryStore(), { name: 'keys.json' });
@@ -25,10 +25,13 @@ it.each<[string, () => Parameters<typeof keyStores>[0]]>([
 it('rekeyCluster lists a plaintext copy of encrypted shares in nextSteps', async () => {
   captureWarnings();
   const { vault, shares } = unsealedCluster({ nodes: 1 });
+  const keyStore = keyStores([envelopes(), file()]);
   const { nextSteps } = await rekeyCluster(vault, {
+    backup: false,
     ...init,
     shares,
-    keyStore: keyStores([envelopes(), file()]),
+    keyStore,
+    newShares: savedIn(keyStore),
   });
   expect(nextSteps).toContainEqual(warning);
 });

@@ -4,7 +4,7 @@ import { type Clock, systemClock } from '../../../../src/core/clock.ts';
 import { InvalidInputError, VaultError } from '../../../../src/core/errors.ts';
 import { bootstrapCluster } from '../../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { initCluster } from '../../../../src/lifecycle/bootstrap/init-cluster.ts';
-import { rekeyCluster } from '../../../../src/seal/rekey/rekey-cluster.ts';
+import { rekeyCluster } from '../../../../src/lifecycle/index.ts';
 import { type ClusterKeys, type KeyStore, keysExist } from '../../../../src/seal/stores/key-store.ts';
 import { keyStores } from '../../../../src/seal/stores/key-stores.ts';
 import { reservesSpace } from '../../../../src/seal/stores/reserve-space.ts';
@@ -57,7 +57,7 @@ describe.each([false, true])('after a transient key store error (write applied: 
       const [first, second] = [flaky([reset], { applies }), flaky([reset], { applies })];
       await bootstrapCluster([node], { init, [field]: asFunction(first) });
       const { keys: shares = [], root_token } = (await first.load()) ?? {};
-      const plan = { ...init, shares, [field]: asFunction(second) };
+      const plan = { backup: false as const, ...init, shares, [field]: asFunction(second) };
       expect(await rekeyCluster(node.vault.withToken(root_token), plan)).toMatchObject({ valid: 'new' });
       expect((await second.load())?.keys).toHaveLength(3);
       for (const { save } of [first, second]) expect(save).toHaveBeenCalledTimes(2);

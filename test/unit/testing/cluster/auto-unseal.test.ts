@@ -36,7 +36,7 @@ describe.each(['openbao-2.7', 'vault-1.21'] as const)('auto-unseal in a fake of 
     }
     async function rekey(): Promise<void> {
       const keyStore = memoryStore();
-      await rekeyCluster(vault, { shares, secret_shares: 5, secret_threshold: 3, keyStore });
+      await rekeyCluster(vault, { backup: false, shares, secret_shares: 5, secret_threshold: 3, keyStore });
       shares = keyStore.keys?.recovery_keys ?? keyStore.keys?.keys ?? [];
     }
     function join(): Promise<unknown> {

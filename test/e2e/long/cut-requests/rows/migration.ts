@@ -35,6 +35,7 @@ async function cutMigration(cell: Cell, from: string, to: string): Promise<void>
   const bothSeals = kms.seal('unseal', to === 'shamir');
   const newSeal = to === 'shamir' ? '' : bothSeals;
   const plan: SealMigrationPlan = {
+    backup: false,
     from,
     to,
     shares,

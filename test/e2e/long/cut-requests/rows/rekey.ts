@@ -39,7 +39,13 @@ async function cutRekey(
   const before = await readRecords(cluster);
   const cut = cluster.cut({ ...aim, request: /^(PUT|POST) .*\/verify$/, nth: threshold });
   const keyStore = await keyFile(join(cluster.servers.folder, 'new-keys.json'));
-  const plan = { shares: cluster.shares, secret_shares: 3, secret_threshold: threshold, keyStore };
+  const plan = {
+    backup: false as const,
+    shares: cluster.shares,
+    secret_shares: 3,
+    secret_threshold: threshold,
+    keyStore,
+  };
   const rekey = (): Promise<Settled<RekeyReport>> =>
     settle(cell, rekeyCluster(cluster.client(cut), plan, { timeoutMs }), ({ valid }) => `valid: ${valid}`);
   let outcome = await rekey();
