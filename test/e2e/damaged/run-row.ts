@@ -7,8 +7,7 @@ import type { State } from './states.ts';
 import type { StartTestbed } from './testbed.ts';
 
 /** The warnings that the states cause. Other tests check them, because rows can run side by side. */
-export const expectedWarnings: RegExp =
-  /at its raft address|appears to be of another cluster|still has the seal/;
+export const expectedWarnings: RegExp = /at its raft address|still has the seal/;
 
 /** Starts a cluster, takes its backup, and brings it into the state. */
 export async function enterState({ shape = {}, enter }: State, start: StartTestbed): Promise<Scene> {

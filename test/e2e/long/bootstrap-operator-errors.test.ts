@@ -12,7 +12,6 @@ import { startCluster } from '../../servers/index.ts';
 import { startPostgres } from '../../servers/start-postgres.ts';
 import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 
 const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
 const clean = { changes: [], conflicts: [], nextSteps: [] };
@@ -45,7 +44,7 @@ async function environment(name: string, options: Parameters<typeof startCluster
 }
 
 describeOnServers('bootstrapCluster on three nodes', ({ id: flavor }) => {
-  it("rejects another cluster's key store, but accepts either store after a restore from that cluster", async () => {
+  it("rejects another cluster's key store, also after a restore from that cluster, and applies the plan without it", async () => {
     const [production, staging] = await Promise.all([
       environment('production', { flavor }),
       environment('staging', { flavor }),
@@ -65,14 +64,19 @@ describeOnServers('bootstrapCluster on three nodes', ({ id: flavor }) => {
       restart: ({ id }) => staging.cluster.node(id).restart(),
     });
     await findLeader(staging.root, { timeoutMs: 60_000 });
-    const warnings = captureWarnings();
     expect(await bootstrapCluster(staging.nodes, production.plan)).toMatchObject({
       conflicts: [],
       nextSteps: [],
     });
-    const { changes } = await bootstrapCluster(staging.nodes, staging.plan, { token });
+    expect((await failure(bootstrapCluster(staging.nodes, staging.plan, { token }))).code).toBe(
+      'CLUSTER_MISMATCH',
+    );
+    const { changes } = await bootstrapCluster(
+      staging.nodes,
+      { ...staging.plan, keyStore: undefined },
+      { token },
+    );
     expect(changes).toMatchObject([{ kind: 'policy', name: 'app' }]);
-    expect(warnings).toEqual([expect.stringContaining(`is for the cluster ${staging.report.clusterId}`)]);
   });
 
   it('warns in a dry run that child tokens are revoked with the root token, and an orphan survives', async () => {

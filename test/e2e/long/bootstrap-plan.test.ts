@@ -6,10 +6,7 @@ import { runProgram } from '../../interop/libraries/manual-reader.ts';
 import { checkDrift } from '../../package/examples/operator-diff.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
-import { allowWarnings } from '../../support/process-warnings.ts';
 import { planEachStep } from '../../unit/lifecycle/bootstrap/planned-life.ts';
-
-allowWarnings(/autopilot.configure: .* has no effect below 1/);
 
 describeOnServers('a dry run of bootstrapCluster', flavor => {
   it("predicts each step of a cluster's bootstrap", { timeout: 400_000 }, async () => {

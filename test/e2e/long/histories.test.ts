@@ -2,10 +2,6 @@ import { it } from 'vitest';
 import { compareHistory, previousVersion } from '../../model/cluster/compare-history.ts';
 import { nightlySeeds } from '../../model/cluster/history.ts';
 import { describeOnServer, describeOnServers } from '../../servers/vitest/index.ts';
-import { allowWarnings } from '../../support/process-warnings.ts';
-
-// One step restores into another cluster.
-allowWarnings(/has another cluster ID/);
 
 /** A history that begins on the previous version of a product is upgraded, and rolled back. */
 describeOnServers('random sequences of 15 cluster procedures', ({ id }) => {

@@ -2,11 +2,7 @@ import { afterAll, beforeAll, it } from 'vitest';
 import { playHistories } from '../../model/cluster/play.ts';
 import { serverSite } from '../../model/cluster/server-site.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
-import { allowWarnings } from '../../support/process-warnings.ts';
 import { startTransitSeal, type TransitSeal } from '../live/transit-seal.ts';
-
-// One step restores into another cluster.
-allowWarnings(/has another cluster ID/);
 
 describeOnServers('short random sequences of cluster procedures', flavor => {
   let kms: TransitSeal;

@@ -4,10 +4,7 @@ import { serverSite } from '../../model/cluster/server-site.ts';
 import { cases, expectOutcome } from '../../model/cluster/without-advice.ts';
 import { selectedFlavors } from '../../servers/flavors.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
-import { allowWarnings } from '../../support/process-warnings.ts';
 import { startTransitSeal } from '../live/transit-seal.ts';
-
-allowWarnings(/appears to be of another cluster/);
 
 // The cases need the newest version of a product.
 for (const id of selectedFlavors().filter(one => one in previousVersion)) {

@@ -4,7 +4,7 @@ import { fakeSite } from './fake-site.ts';
 import { ciHistory, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 
-allowWarnings(/is outdated, or belongs to another cluster|does not say which cluster|has another cluster ID/);
+allowWarnings(/does not say which cluster/);
 
 it('a fake cluster stays unsealable, restorable and administrable through 14 random sequences of operations', {
   timeout: 600_000,

@@ -1,13 +1,9 @@
 /** `VAULT_LIFECYCLE_HISTORIES=5000` plays more histories, and `VAULT_LIFECYCLE_SEED` other ones. */
 import { expect, it } from 'vitest';
-import { allowWarnings } from '../../support/process-warnings.ts';
 import { fakeSite } from './fake-site.ts';
 import { nightlySeeds, playHistory } from './history.ts';
 import { allSteps, playHistories } from './play.ts';
 import { type Product, today } from './product.ts';
-
-// One step restores into another cluster.
-allowWarnings(/has another cluster ID/);
 
 const numRuns = Number(process.env['VAULT_LIFECYCLE_HISTORIES'] ?? 60);
 const situations = [

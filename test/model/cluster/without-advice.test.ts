@@ -1,11 +1,8 @@
 // @module-tag heavy
 
 import { it } from 'vitest';
-import { allowWarnings } from '../../support/process-warnings.ts';
 import { fakeSite } from './fake-site.ts';
 import { cases, expectOutcome } from './without-advice.ts';
-
-allowWarnings(/appears to be of another cluster/);
 
 const flavors = { openbao: 'openbao-2.7', vault: 'vault-2.0' } as const;
 

@@ -12,6 +12,7 @@ import { rebuild } from './joins.ts';
 export interface Restore {
   readonly force?: boolean;
   readonly allowDowntime?: boolean;
+  readonly rejectOtherCluster?: false;
   /** With the shares, the script reloads the standbys of OpenBao itself. With `restart`, it gets the backup's shares too. */
   readonly given?: 'shares' | 'restart' | undefined;
   readonly kill?: Kill | undefined;
@@ -48,7 +49,7 @@ export async function restoreBackup(model: Model, backup: Backup, how: Restore =
 function runRestore(
   model: Model,
   { name, set }: Backup,
-  { force = false, allowDowntime, given, kill }: Restore,
+  { force = false, rejectOtherCluster, allowDowntime, given, kill }: Restore,
 ) {
   const restart = async ({ id }: { readonly id: string }): Promise<void> => {
     await model.site.terminate(id);
@@ -56,6 +57,7 @@ function runRestore(
   };
   const options = {
     force,
+    rejectOtherCluster,
     ...(given === 'shares' && { shares: model.valid.shares }),
     ...(given === 'restart' && { shares: set.shares, restart, allowDowntime }),
   };

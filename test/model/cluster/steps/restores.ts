@@ -37,7 +37,7 @@ export async function restoreIntoAnotherCluster(model: Model, how?: Restore): Pr
   model.logins['emergency'] = emergency;
   model.messages = [];
   await logIn(model);
-  await restoreBackup(model, backup, how);
+  await restoreBackup(model, backup, { ...how, rejectOtherCluster: false });
 }
 
 /** @param down - Picks a member that misses the restore. */

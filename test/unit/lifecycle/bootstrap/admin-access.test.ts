@@ -14,7 +14,7 @@ import { createFakeVault } from '../../../support/fakes.ts';
 import { movingClock } from '../../../support/moving-clock.ts';
 import { allowWarnings } from '../../../support/process-warnings.ts';
 
-allowWarnings(/^bootstrapCluster: envelopes (?:is for the cluster|is outdated|does not say)/);
+allowWarnings(/^bootstrapCluster: envelopes does not say/);
 
 const init = { secret_shares: 3, secret_threshold: 2 };
 const everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';

@@ -5,7 +5,7 @@ import { failure } from '../../../support/failure.ts';
 import { allowWarnings } from '../../../support/process-warnings.ts';
 import { init, runningServers, storeOf } from './servers.ts';
 
-allowWarnings(/^bootstrapCluster: the safe (?:is outdated|does not say)/);
+allowWarnings(/^bootstrapCluster: the safe does not say/);
 
 const keepRoot = { revokeRootToken: false };
 
