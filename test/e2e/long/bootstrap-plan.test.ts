@@ -15,7 +15,7 @@ describeOnServers('a dry run of bootstrapCluster', flavor => {
     await planEachStep(subject, flavor.id.startsWith('vault'));
   });
 
-  it('detects configuration drift, and reports that an autopilot value of 0 applies only after an election', {
+  it('detects configuration drift, and rejects an autopilot value of 0, which has no effect', {
     timeout: 400_000,
   }, async () => {
     await using cluster = await startCluster({ flavor: flavor.id });
@@ -25,16 +25,14 @@ describeOnServers('a dry run of bootstrapCluster', flavor => {
 
     const vault = new VaultClient({ address, token });
     await vault.raft.autopilot.configure({ min_quorum: 3, max_trailing_logs: 5 });
-    const plan = {
-      init: { secret_shares: 1, secret_threshold: 1 },
-      onKeys() {},
-      autopilot: { min_quorum: 0, max_trailing_logs: 0 },
-    };
-    const run = () => bootstrapCluster([{ id, vault }], plan, { token, shares });
-    expect((await run()).nextSteps.join()).toContain('until the next election');
+    const init = { secret_shares: 1, secret_threshold: 1 };
+    const run = (min_quorum: number) =>
+      bootstrapCluster([{ id, vault }], { init, onKeys() {}, autopilot: { min_quorum } }, { token, shares });
+    await expect(run(0)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    const plan = { init, onKeys() {}, autopilot: { max_trailing_logs: 6 } };
     const given = { nodes: [{ id, vault }], plan: { ...plan, admin: () => vault } };
     expect(await runProgram('bootstrap', 'planOnly', { given, keep: 'preview.changes' })).toHaveLength(1);
     await vault.sys.seal();
-    expect((await run()).changes).toMatchObject([{ kind: 'member' }]);
+    expect((await run(3)).changes).toMatchObject([{ kind: 'member' }]);
   });
 });

@@ -23,7 +23,6 @@ import { freePort } from '../../servers/free-port.ts';
 import { flavors, selectedFlavors, startCluster } from '../../servers/index.ts';
 import { describeOnServer } from '../../servers/vitest/index.ts';
 import { failure } from '../../support/failure.ts';
-import { captureWarnings } from '../../support/process-warnings.ts';
 import { createTemplatedIdentities } from '../../unit/lifecycle/upgrade/templated-identities.ts';
 
 const timeout = 600_000;
@@ -166,14 +165,19 @@ for (const [from, to] of upgrades) {
       });
 
       it('names in its dry run exactly the identities that lose access', { timeout }, async () => {
-        const warnings = captureWarnings();
         const { root, upgrader, plan } = await startOldCluster(from, to, { nodes: 1 });
         const { expected, namedIn, denied } = await createTemplatedIdentities(root, product);
         expect(await denied()).toEqual(product === 'openbao' ? expect.not.arrayContaining(['shop/api']) : []);
         const { nextSteps, unchecked } = await upgradeCluster(upgrader, plan, { planOnly: true });
         expect([namedIn(nextSteps), unchecked]).toEqual([expected, []]);
-        await upgradeCluster(upgrader, { ...plan, allowDowntime: true });
-        expect([namedIn(warnings), await denied()]).toEqual([expected, expected]);
+        const { message } = await failure(upgradeCluster(upgrader, { ...plan, allowDowntime: true }));
+        expect([namedIn([message]), await versionsOf(root)]).toEqual([expected, [old.version]]);
+        const done = await upgradeCluster(upgrader, {
+          ...plan,
+          allowDowntime: true,
+          allowAccessChanges: true,
+        });
+        expect([namedIn(done.nextSteps), await denied()]).toEqual([expected, expected]);
       });
 
       it('of a single node drops only the expected plugins, and its backup restores on both versions', {
