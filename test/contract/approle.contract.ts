@@ -401,7 +401,7 @@ describe('rotateSecretId', () => {
       role,
       mount,
       old: { secretId: old.secret_id },
-      store: () => stop.abort(),
+      store: id => void (id.reveal() && stop.abort()),
       signal: stop.signal,
     });
     expect(rotated).toMatchObject({

@@ -69,7 +69,7 @@ it.for(['the same limits', 'no limits'])(
       ...request,
       role_name: 'app',
     });
-    await rotateSecretId(root, { mount, role: 'app', request, store() {} });
+    await rotateSecretId(root, { mount, role: 'app', request, store: id => void id.reveal() });
     const accessors = await roles.listSecretIdAccessors('app');
     const created = await Promise.all(accessors.map(each => roles.lookupSecretIdAccessor('app', each)));
     expect([created, warnings]).toMatchObject([Array(5).fill({ ...limits, cidr_list }), []]);

@@ -11,12 +11,6 @@ async function withAppRole() {
   return { root, mount, approle: root.auth.approle(mount) };
 }
 
-async function ownAutopilot() {
-  const subject = await startReady();
-  onTestFinished(() => subject.stop());
-  return subject.root.raft.autopilot;
-}
-
 it('token.create warns that a token for a year is capped, and of a policy that does not exist', async () => {
   const { token } = (await sharedNode()).root.auth;
   const warnings = captureWarnings();
@@ -46,35 +40,6 @@ it('writeRole warns that a token_max_ttl above the maximum of the mount is trunc
   const warnings = captureWarnings();
   await approle.writeRole('app', { token_max_ttl: '8760h' });
   expect(warnings).toEqual([expect.stringMatching(/^approle\.writeRole: .*token_max_ttl/)]);
-});
-
-it('autopilot.configure warns of each setting that servers take for "not set", but not of a read that is written back', async () => {
-  const autopilot = await ownAutopilot();
-  const before = await autopilot.configuration();
-  const warnings = captureWarnings();
-  await autopilot.configure({ ...before });
-  expect(warnings).toEqual([]);
-
-  await autopilot.configure({
-    server_stabilization_time: 0,
-    last_contact_threshold: '500ms',
-    max_trailing_logs: 0,
-  });
-  expect(await autopilot.configuration()).toEqual(before);
-  expect(warnings.map(text => text.split('"')[1])).toEqual([
-    'last_contact_threshold',
-    'server_stabilization_time',
-    'max_trailing_logs',
-  ]);
-});
-
-it('autopilot.configure warns that a min_quorum of 0 does not replace an earlier one', async () => {
-  const autopilot = await ownAutopilot();
-  await autopilot.configure({ min_quorum: 3 });
-  const warnings = captureWarnings();
-  await autopilot.configure({ min_quorum: 0 });
-  expect(await autopilot.configuration()).toMatchObject({ min_quorum: 3 });
-  expect(warnings).toEqual([expect.stringContaining('"min_quorum"')]);
 });
 
 it('a broker whose tokens each have their own TTL is warned once, and still hears of a missing policy', async () => {

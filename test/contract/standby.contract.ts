@@ -126,7 +126,7 @@ describe('a standby', () => {
       .withNode(standby.address);
     for (const secret_id_num_uses of [0, 1]) {
       await subject.root.auth.approle(path).writeRole(role, { secret_id_num_uses });
-      await rotateSecretId(waiting, { role, mount: path, store: () => {} });
+      await rotateSecretId(waiting, { role, mount: path, store: id => void id.reveal() });
     }
   });
 

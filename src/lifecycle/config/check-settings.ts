@@ -1,13 +1,14 @@
 import { InvalidInputError } from '../../core/errors.ts';
+import { formOf } from '../../core/options/form.ts';
 
 /**
  * Rejects unknown settings, because a misspelt one would leave a server less protected than its operator
  * thinks.
  */
 export function checkKeys(where: string, value: unknown, known: readonly string[]): void {
-  if (typeof value !== 'object' || value === null) throw new InvalidInputError(where, 'must be an object');
-  const unknown = Object.keys(value).find(
-    key => !known.includes(key) && Reflect.get(value, key) !== undefined,
+  if (formOf(value) !== undefined) throw new InvalidInputError(where, 'must be an object');
+  const unknown = Object.keys(value as object).find(
+    key => !known.includes(key) && Reflect.get(value as object, key) !== undefined,
   );
   if (unknown !== undefined) {
     throw new InvalidInputError(where, `has no setting ${JSON.stringify(unknown)}; use ${known.join(', ')}`);

@@ -26,7 +26,6 @@ const clusterEvents = {
 
 /** For a line of the changelog, the tests of the warnings that it replaces, each with a part of its failure. */
 const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[] = [
-  ['stores the text `[secret]`', [/a store that logs it and writes it to Vault/, 'how a Secret prints']],
   [
     'for a token whose role lacks it',
     [/a broker that ends each token|credential-(?:ends|limits).*\brole/, 'a renewal would replace'],
@@ -87,6 +86,27 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
   [
     'disables or deletes an entity by a name',
     [/warns if disabling a login name/, 'nobody would be locked out'],
+  ],
+  [
+    'has a `store` for `rotateSecretId` that keeps or prints the `Secret` without revealing it',
+    [/(?:approle|credential-ends).*rotateSecretId > /, 'without calling secretId.reveal()'],
+    [/approle.*rotateSecretId > with a store that/, 'save secretId.reveal()'],
+    [/warns that a saved copy no longer works/, 'the reload failed'],
+  ],
+  ['calls `findRootTokens` or `readKeyAges` with a namespace', [/may search only that namespace/, '403']],
+  ['or with outdated shares and no ID', [/even if the file has no metadata/, 'is outdated']],
+  [
+    'reads `addresses` of a new mark',
+    [/both record which set of key shares is current/, 'to deeply equal'],
+    [/reports no key generation ID/, 'to deeply equal'],
+  ],
+  [
+    'sets an autopilot value to 0 or below a second',
+    [/a setting that configure sets to zero|autopilot.configure warns/, 'must be at least 1'],
+  ],
+  [
+    'delivers credentials in a namespace',
+    [/with a namespace > warns once before it delivers/, 'was not applied'],
   ],
 ];
 
@@ -243,6 +263,20 @@ export const replacements: readonly {
     reason: 'Without a threshold, too few shares gave a wrong secret.',
     changelog: 'calls `combine` without a threshold',
   },
+  ...['approle', 'credential-limits', 'standby'].map(name => ({
+    file: `test/contract/${name}.contract.ts`,
+    from: /\bstore(?:\(\)|: (?:async )?\(\) =>) \{\}/g,
+    to: 'store: id => void id.reveal()',
+    reason: 'A store that never reveals the secret ID may not have saved it.',
+    changelog: 'Call `reveal()` first',
+  })),
+  {
+    file: 'test/contract/procedures.contract.ts',
+    from: /\bconst lasting\b.*\{\n/,
+    to: '$&revokeRootToken: true,',
+    reason: 'The root token has child tokens, which would be revoked with it.',
+    changelog: 'bootstraps with `admin` while child tokens or leases exist',
+  },
   {
     file: 'test/contract/wrapping.contract.ts',
     from: /new TokenApi\(/,
@@ -281,6 +315,7 @@ export const indirectWording: Readonly<Record<string, RegExp>> = {
   'pki.contract.ts': /\((?:warnings|outcome)\)/,
   'procedures.contract.ts': /refused\(|\(weak\)/,
   'rekey.contract.ts': /refused\(/,
+  'rekey-effects.contract.ts': /\(outcome\)/,
   'rekey-mishaps.contract.ts': /inspect\(error/,
   'standby.contract.ts': /\(own\)/,
   'transit.contract.ts': /\(failed\)/,

@@ -50,7 +50,7 @@ const procedures: Readonly<Record<string, Procedure>> = {
   surveyCluster: vault => lifecycle.surveyCluster(vault),
   findRootTokens: vault => lifecycle.findRootTokens(vault),
   readKeyAges: vault => lifecycle.readKeyAges(vault),
-  rotateSecretId: vault => lifecycle.rotateSecretId(vault, { role: 'app', store() {} }),
+  rotateSecretId: vault => lifecycle.rotateSecretId(vault, { role: 'app', store: id => void id.reveal() }),
   saveSnapshot: vault => lifecycle.saveSnapshot(vault, new MemoryStore().put('a')),
   takeBackup: vault => lifecycle.takeBackup(vault, new MemoryStore()),
   async recoverSecrets(vault, site) {

@@ -180,7 +180,7 @@ describe('an argument after the last one', () => {
     `checkClusterKeys explainAutopilot formatNdjson formatShare parseClusterKeys parseManifest parseShare
     parseTransitValue renderRunbook Secret shareCheck writePeersJson`.split(/\s+/);
   /** These take any number of arguments. */
-  const variadic = ['firstOf'];
+  const variadic = ['firstOf', 'cluster.partition'];
   const addsListener = ({ name }: Callee): boolean => /\.on(?:Event|Change|DatabaseUser)$/.test(name);
   const isLongest = ({ name, parameters }: Callee): boolean =>
     !callees.some(other => other.name === name && other.parameters.length > parameters.length);

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { commitOf } from '../../../compat/git-history.ts';
+import { allowWarnings } from '../../../support/process-warnings.ts';
 import { bundle } from '../../credentials/comparison/builds.ts';
 import { fakeSite } from '../fake-site.ts';
 import { type Product, today } from '../product.ts';
@@ -20,6 +21,9 @@ it('the reported shares and data hold after each kind of half-done operation', a
     ]),
   );
 });
+
+// That release has no backup before a rekey or a migration.
+allowWarnings(/"backup" has no effect/);
 
 /** The last release whose procedures trusted the key of a migrating node. */
 const trusting = bundle<Product>(`export * from './src/lifecycle/index.ts';`, commitOf('0.11.0'));

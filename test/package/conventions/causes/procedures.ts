@@ -54,7 +54,8 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     run: ({ vault }, call) => assertCapabilities(vault, { 'secret/data/a': ['read'] }, call),
   },
   rotateSecretId: {
-    run: ({ vault }, call) => lifecycle.rotateSecretId(vault, { role: 'app', store() {} }, call),
+    run: ({ vault }, call) =>
+      lifecycle.rotateSecretId(vault, { role: 'app', store: id => void id.reveal() }, call),
   },
   tokenEntries: {
     prepare: ({ root }) => root.sys.audit.enable('file', { type: 'file', options: { file_path: 'discard' } }),

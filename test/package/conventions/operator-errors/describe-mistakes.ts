@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import * as lifecycle from '../../../../src/lifecycle/index.ts';
 import { heavyUnless } from '../../../support/heavy-tag.ts';
 import { type Inputs, mistakes, type Scene } from './mistakes.ts';
@@ -54,19 +54,6 @@ function describeProcedure(procedure: Procedure, seal: Seal): void {
       const stored = () =>
         Promise.all([own, other].flatMap(({ keyStore }) => [keyStore.load(), keyStore.loadMark?.()]));
       const keys = await stored();
-
-      if (outcome === 'warns') {
-        const uploadsAtWarnings: number[] = [];
-        const spy = vi
-          .spyOn(process, 'emitWarning')
-          .mockImplementation(() => void uploadsAtWarnings.push(network.uploads));
-        onTestFinished(() => spy.mockRestore());
-        await procedure.run(given, network).catch(error => error.code ?? Promise.reject(error));
-        return expect({ uploadsAtWarnings, uploads: network.uploads }).toEqual({
-          uploadsAtWarnings: [0],
-          uploads: 1,
-        });
-      }
 
       const code = await procedure.run(given, network).then(
         () => undefined,

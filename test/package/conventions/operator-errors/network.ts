@@ -40,8 +40,6 @@ export class Network {
   readonly seal: Seal;
   /** The restarts of members. */
   restarts = 0;
-  /** The snapshots that clients have uploaded. */
-  uploads = 0;
 
   constructor(usesBootstrap: boolean, seal: Seal) {
     this.usesBootstrap = usesBootstrap;
@@ -134,7 +132,6 @@ export class Network {
     };
     const transport: Transport = request => {
       const { fake, id } = this.#machines.get(request.origin)!;
-      if (request.method !== 'GET' && request.path.includes('/raft/snapshot')) this.uploads++;
       return fake.transport({ ...request, origin: fake.node(id).url });
     };
     return new VaultClient({ address, nodes, token, transport, clock, random: () => 0.5 });

@@ -12,10 +12,9 @@ import { ids, type Network } from './network.ts';
  * - An error code: the procedure refuses, and has changed and restarted nothing.
  * - `harmless`: it has the same effect as without the mistake.
  * - `no effect`: it resolves, and has changed nothing.
- * - `warns`: it warns before it uploads a snapshot, and goes on. Only this outcome may change the other cluster.
  * - `stops safely`: it fails midway with all nodes up, and a run without the mistake finishes the job.
  */
-type Outcome = 'harmless' | 'no effect' | 'warns' | 'stops safely' | VaultError['code'];
+type Outcome = 'harmless' | 'no effect' | 'stops safely' | VaultError['code'];
 
 export interface Procedure {
   /** Set if the key store must be one that a bootstrap has filled. */
@@ -77,7 +76,10 @@ const onFirstAddress = {
 } as const;
 const provesShares = { otherAddressAndToken: 'SHARES_REJECTED', otherShares: 'SHARES_REJECTED' } as const;
 const readsNoShares = { otherShares: 'harmless' } as const;
-const takesAnySnapshot = { otherAddressAndToken: 'warns', otherSnapshot: 'warns' } as const;
+const comparesOrigin = {
+  otherAddressAndToken: 'CLUSTER_MISMATCH',
+  otherSnapshot: 'CLUSTER_MISMATCH',
+} as const;
 const addsBackup = { otherAddressAndToken: 'harmless', otherBackups: 'harmless' } as const;
 const joins = {
   otherAddressAndToken: 'NOT_CONVERGED',
@@ -199,7 +201,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     outcomes: ceremony,
   },
   rotateSecretId: {
-    run: withClient(vault => lifecycle.rotateSecretId(vault, { role: 'app', store() {} })),
+    run: withClient(vault => lifecycle.rotateSecretId(vault, { role: 'app', store: id => void id.reveal() })),
     outcomes: onLeader,
   },
   migrateSeal: {
@@ -323,7 +325,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       otherAddressAndToken: 'RESTORE_NOT_APPLIED',
       otherSnapshot: 'RESTORE_NOT_APPLIED',
     },
-    withAutoUnseal: takesAnySnapshot,
+    withAutoUnseal: comparesOrigin,
   },
   'restoreSnapshot, with rejectOtherCluster': {
     prepare: changeSecret,
@@ -355,7 +357,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       standbyTwice: 'CLUSTER_MISMATCH',
       clone: 'QUORUM_AT_RISK',
     },
-    withAutoUnseal: { ...takesAnySnapshot, ...readsNoShares },
+    withAutoUnseal: { ...comparesOrigin, ...readsNoShares },
   },
   restoreDrill: {
     run(given, network) {

@@ -8,7 +8,6 @@ import {
   takeBackup,
 } from '../../../../src/lifecycle/index.ts';
 import { moveFolder } from '../../../../src/secrets/index.ts';
-import { captureWarnings } from '../../../support/process-warnings.ts';
 import { responseOf } from '../../../support/response-of.ts';
 import { MemoryStore } from '../../../unit/lifecycle/memory-store.ts';
 import { briefly, type Operator, type Row, type Site } from './site.ts';
@@ -29,12 +28,11 @@ async function recovery(site: Site, beginsWithPlan: boolean): Promise<Operator> 
 export const dataRows: readonly Row[] = [
   {
     advice: 'and repeat the rotation',
-    cause: 'the store of a secret ID saves its placeholder',
+    cause: 'the store of a secret ID does not reveal it',
     arrange({ fake, vault }) {
       const login = { role_id: 'app', secret_id: 'old' };
       fake.seed({ approle: { app: login } });
-      captureWarnings();
-      const plan = { role: 'app', old: { secretId: 'old' }, store: (id: unknown) => void JSON.stringify(id) };
+      const plan = { role: 'app', old: { secretId: 'old' }, store() {} };
       return {
         run: async () => ({ detail: (await rotateSecretId(vault, plan)).problem }),
         finish: async () => void (await vault.auth.approle().login(login)),
