@@ -1,12 +1,10 @@
 // @module-tag heavy
 
-import { inspect } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { AppRoleApi } from '../../src/auth/approle.ts';
 import type { VaultClient } from '../../src/client.ts';
 import { Secret } from '../../src/core/secret.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadySubject, sharedNode, unique } from './shared.ts';
@@ -414,39 +412,16 @@ describe('rotateSecretId', () => {
     expect(await approle.listSecretIdAccessors(role)).toEqual([rotated.accessor]);
   });
 
-  it.for<[string, boolean, (id: Secret) => unknown]>([
-    ['serializes the Secret', false, secret_id => JSON.stringify({ secret_id })],
-    ['puts it into a template', false, id => `SECRET_ID=${id}`],
-    ['prints it', false, id => inspect(id)],
-    ['logs and reveals it', true, id => [`stored ${id}`, id.reveal()]],
-    ['only keeps the object', true, () => {}],
-    [
-      'logs it and writes it to Vault',
-      true,
-      id => root.write('cubbyhole/rotated', { id, log: `stored ${id}` }),
-    ],
-  ])('with a store that %s, oldDestroyed is %s and the new secret ID works', async ([, isStored, use]) => {
+  it.for<[string, (id: Secret) => unknown]>([
+    ['serializes the Secret', secret_id => JSON.stringify({ secret_id })],
+    ['puts it into a template', id => `SECRET_ID=${id}`],
+  ])('throws, and leaves only the old secret ID, if store %s before it reveals it', async ([, use]) => {
     const role = unique('stored');
     await approle.writeRole(role, { role_id: role });
     const old = await approle.createSecretId(role);
-    const warnings = captureWarnings();
-    let kept!: Secret;
-    const { oldDestroyed, oldAccessor, problem } = await rotateSecretId(root, {
-      role,
-      mount,
-      old: { secretId: old.secret_id },
-      async store(id) {
-        kept = id;
-        await use(id);
-      },
-    });
-    await root.delete('cubbyhole/rotated');
-    const advice = expect.stringContaining('reveal()');
-    expect([oldDestroyed, oldAccessor, problem, warnings]).toEqual(
-      isStored ? [true, undefined, undefined, []] : [false, old.secret_id_accessor, advice, [advice]],
-    );
-    expect(await approle.listSecretIdAccessors(role)).toHaveLength(isStored ? 1 : 2);
-    await approle.login({ role_id: role, secret_id: kept });
+    const plan = { role, mount, old: { secretId: old.secret_id }, store: (id: Secret) => void use(id) };
+    expect((await failure(rotateSecretId(root, plan))).message).toContain('save secretId.reveal()');
+    expect(await approle.listSecretIdAccessors(role)).toEqual([old.secret_id_accessor]);
   });
 
   it('rejects the old secret ID as a plain string instead of { secretId }, and keeps it out of the error', async () => {

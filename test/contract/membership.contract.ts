@@ -157,6 +157,19 @@ describe('autopilot', () => {
     expect(state?.servers['node2']).toMatchObject({ status: 'voter', healthy: true });
   });
 
+  it('rejects each setting that servers would ignore, but not a read that is written back', async () => {
+    const { autopilot } = root.raft;
+    const before = await autopilot.configuration();
+    await autopilot.configure({ ...before });
+    for (const change of [
+      { server_stabilization_time: 0 },
+      { last_contact_threshold: '500ms' },
+      { max_trailing_logs: 0 },
+    ])
+      await expect(autopilot.configure(change)).rejects.toMatchObject({ where: Object.keys(change)[0] });
+    expect(await autopilot.configuration()).toEqual(before);
+  });
+
   it('stores durations in whole seconds, and changes only the given settings', async () => {
     const { autopilot } = root.raft;
     const before = await autopilot.configuration();
