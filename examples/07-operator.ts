@@ -22,6 +22,7 @@ import { doctor } from './07-operator/doctor.ts';
 import { log } from './07-operator/log.ts';
 import { peers } from './07-operator/peers.ts';
 import { plain, printReport } from './07-operator/print.ts';
+import { rebuild } from './07-operator/rebuild.ts';
 import { recover } from './07-operator/recover.ts';
 import { rekey } from './07-operator/rekey.ts';
 import { restore } from './07-operator/restore.ts';
@@ -37,6 +38,7 @@ const commands: Readonly<Record<string, Command>> = {
   unseal,
   backup,
   restore,
+  rebuild,
   recover,
   rekey,
 };

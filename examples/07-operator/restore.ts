@@ -258,7 +258,7 @@ async function confirm(signal: AbortSignal): Promise<boolean> {
 }
 
 /** A node's name comes from the server, so it is passed in a variable and never becomes part of the command. */
-function restartWith(command: string): RestoreSnapshotOptions['restart'] {
+export function restartWith(command: string): NonNullable<RestoreSnapshotOptions['restart']> {
   return ({ id, address }, { signal }) => {
     const node = { NODE_ID: id, NODE_ADDRESS: address, NODE_HOST: new URL(address).hostname };
     return promisify(exec)(command, { env: { ...process.env, ...node }, signal });

@@ -1,31 +1,30 @@
-import type { Session, VaultClient } from '@org/vault-lifecycle';
 import {
   type BackupStore,
   type ClusterNode,
   findGoodBackup,
-  restoreSnapshot,
+  type RebuildPlan,
+  rebuildCluster,
 } from '@org/vault-lifecycle/lifecycle';
 import { backupFolder, promptShares } from '@org/vault-lifecycle/node';
 
 /**
- * Fills a running staging cluster with one of production's backups, by default the newest intact one.
+ * Builds a staging cluster on empty servers from one of production's backups, by default the newest intact one.
  *
  * Staging must reach nothing but its KMS, or it revokes and rotates credentials in production's databases.
  * With auto-unseal, it needs production's KMS key. On OpenBao, it needs production's `auditFiles`, or audit
  * devices with other names. See docs/restore.md#fill-a-staging-copy.
  */
 export async function fillStaging(
-  staging: VaultClient | Session,
-  restart: (node: ClusterNode & { address: string }) => unknown,
+  nodes: readonly ClusterNode[],
+  restart: RebuildPlan['restart'],
   chosen?: string,
 ): Promise<void> {
   const store = backupFolder('backups');
   const name = chosen ?? (await newest(store));
   console.log(`Restoring ${name}`);
-  const report = await restoreSnapshot(staging, () => store.read(name), {
+  const report = await rebuildCluster(nodes, () => store.read(name), {
     restart,
     shares: promptShares({ threshold: 3 }), // production's
-    force: true,
   });
   for (const step of report.nextSteps) console.log(step);
 }

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import type { Transport } from '../../src/http/transport.ts';
 import {
@@ -10,6 +10,7 @@ import {
   findLeader,
   joinNode,
   type RestoreReport,
+  rebuildCluster,
   restoreDrill,
   restoreSnapshot,
   saveSnapshot,
@@ -340,7 +341,25 @@ describe('backups', () => {
     expect(report.nodes).toHaveLength(3);
     expect([...probed].sort()).toEqual([...report.nodes].sort());
     const steps = report.steps.map(({ step }) => step);
-    expect(steps.slice(-6)).toEqual(['join', 'join', 'canary', 'canary', 'canary', 'stop']);
+    expect(steps.slice(2, 6)).toEqual(['initialize', 'join', 'join', 'restore']);
+  });
+
+  it('become a cluster of three voters through rebuildCluster, which then rejects these servers', async () => {
+    const { probe } = await withCanary(subject.root, 'rebuilt');
+    const source = await saved(subject.root);
+    const servers = await start({ nodes: 3, timing: 'restore' });
+    onTestFinished(() => servers.stop());
+    const nodes = restartable(servers);
+    const rebuild = () =>
+      rebuildCluster(nodes, source, {
+        shares: subject.unsealKeys,
+        restart: ({ id }) => nodes.find(node => node.id === id)?.restart(),
+      });
+    await whileTimePasses(servers, rebuild());
+    expect((await failure(rebuild())).code).toBe('ALREADY_INITIALIZED');
+    const root = servers.vault.withToken(subject.rootToken);
+    expect((await root.raft.configuration()).servers.map(({ voter }) => voter)).toEqual([true, true, true]);
+    for (const { vault } of nodes) expect(await probe(vault.withToken(subject.rootToken))).toBe(true);
   });
 
   it('are not restored by restoreDrill on an initialized server or with shares of another cluster', async () => {
@@ -361,7 +380,7 @@ describe('backups', () => {
     });
     const used = await failure(restoreDrill({ source, start, login, canary }));
     expect(used.code).toBe('INVALID_INPUT');
-    expect(used.message).toContain('is initialized already; a drill needs empty servers');
+    expect(used.message).toContain('start: needs empty servers');
     expect(stopped).toBe(true);
     const foreign = [`${'00'.repeat(32)}01`, `${'11'.repeat(32)}02`];
     const never = async (): Promise<DrillServers> => {
@@ -372,22 +391,23 @@ describe('backups', () => {
   });
 });
 
+function restartable({ nodes, vault }: Subject): DrillNode[] {
+  return nodes.map(node => ({
+    id: node.id,
+    vault: vault.withNode(node.address),
+    async restart() {
+      await node.kill();
+      await node.start();
+    },
+  }));
+}
+
 async function drill(
   plan: Omit<Parameters<typeof restoreDrill>[0], 'start'>,
   count = 1,
 ): Promise<Awaited<ReturnType<typeof restoreDrill>>> {
   const sandbox = await start({ nodes: count, timing: 'restore' });
-  const nodes = sandbox.nodes.map((node): DrillNode => {
-    return {
-      id: node.id,
-      vault: sandbox.vault.withNode(node.address),
-      async restart() {
-        await node.kill();
-        await node.start();
-      },
-    };
-  });
-  const servers = { nodes, stop: () => sandbox.stop() };
+  const servers = { nodes: restartable(sandbox), stop: () => sandbox.stop() };
   return await whileTimePasses(sandbox, restoreDrill({ ...plan, start: async () => servers }));
 }
 

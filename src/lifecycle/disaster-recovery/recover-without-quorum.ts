@@ -68,28 +68,22 @@ export function planWithoutSurvivors({
     ]);
   }
   if (!sharesAtHand) return planFindShares(nodes);
-  const target = first?.id ?? 'a new node';
+  const removed = remaining.filter(node => node.state === 'removed');
   return {
     ...plan(
       'restore',
       on,
       `no node has its data any more; the snapshot of ${snapshot.takenAt} is the newest`,
       [
-        `verify ${snapshot.place} once more (verifySnapshot)`,
-        ...(first?.state === 'removed'
-          ? [`stop ${target}, move ${storageOf(first)} aside, which has its earlier data, and start it`]
-          : []),
-        `stop every node except ${target}, and keep them stopped until the last step: with retry_join they would join the temporary cluster`,
-        `initialize ${target} as a new cluster of one node, with the snapshot's product and seal and no older version; keep its root token for the next step`,
-        `restore ${snapshot.place} on it with force (restoreSnapshot, force: true); with a Shamir seal it seals itself`,
-        ...(autoUnseal
-          ? [`restart ${target}; it unseals itself if its seal has the KMS key of the lost cluster`]
-          : [
-              `restart ${target}: until then it keeps its own threshold, and can reject even the right key shares`,
-              `unseal ${target} with the key shares of the lost cluster, as they were on ${snapshot.takenAt}; with auto-unseal it needs that cluster's KMS key instead`,
-            ]),
+        ...removed.map(
+          node => `stop ${node.id}, move ${storageOf(node)} aside, which has its earlier data, and start it`,
+        ),
+        "start every server of the new cluster with an empty data directory, the snapshot's product and seal, and no older version",
+        `rebuild the cluster from ${snapshot.place} (rebuildCluster); ` +
+          (autoUnseal
+            ? 'the servers need the KMS key of the lost cluster'
+            : `it needs the key shares of the lost cluster, as they were on ${snapshot.takenAt}, or with auto-unseal that cluster's KMS key`),
         'read a secret that you know',
-        'start the other nodes, each with an empty data directory, and join them (addNode)',
       ],
     ),
     dataLoss: `everything written after ${snapshot.takenAt} (index ${snapshot.index})`,

@@ -27,13 +27,9 @@ export async function checkAuditDevices(
   cluster: readonly StoredDevice[] | undefined,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  if (snapshot.length === 0) return undefined;
-  const declared = cluster?.filter(({ isDeclared }) => isDeclared) ?? (await requestDeclared(leader, signal));
-  if (declared === undefined)
+  const conflicts = await findAuditConflicts(leader, snapshot, cluster, signal);
+  if (conflicts === undefined)
     return 'a read of sys/audit or sys/config/state/sanitized was denied or blocked';
-  const conflicts = declared.flatMap(device =>
-    snapshot.flatMap(stored => describeConflict(device, stored) ?? []),
-  );
   if (conflicts.length === 0) return undefined;
   // No endpoint shows the options in the configuration, but a new name shows in the table and fits both sets of data.
   throw new VaultError(
@@ -42,6 +38,18 @@ export async function checkAuditDevices(
       'Give each such "audit" block a new name in the configuration of every node, do a rolling restart, and retry. ' +
       `If every node has already reloaded a configuration with the snapshot's settings, which this check cannot see, set "allowAuditMismatch"`,
   );
+}
+
+/** Describes each conflict. Returns `undefined` if the cluster's devices cannot be read. */
+export async function findAuditConflicts(
+  leader: VaultClient,
+  snapshot: readonly StoredDevice[],
+  cluster: readonly StoredDevice[] | undefined,
+  signal: AbortSignal | undefined,
+): Promise<string[] | undefined> {
+  if (snapshot.length === 0) return [];
+  const declared = cluster?.filter(({ isDeclared }) => isDeclared) ?? (await requestDeclared(leader, signal));
+  return declared?.flatMap(device => snapshot.flatMap(stored => describeConflict(device, stored) ?? []));
 }
 
 /** Rejects a rollback across a change of the devices that could not be compared. Only an `audit` block can conflict. */

@@ -14,7 +14,7 @@ export class DrillFailedError extends VaultError {
   readonly step: DrillStep;
 
   constructor(step: DrillStep, cause: unknown) {
-    const reason = messageOf(cause);
+    const reason = messageOf(cause).replace(/^restoreDrill: /, '');
     super('RESTORE_NOT_APPLIED', `restoreDrill: "${step}" failed: ${reason}`, { cause });
     this.step = step;
   }

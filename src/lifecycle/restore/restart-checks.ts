@@ -45,6 +45,7 @@ export async function proveShares(
   contents: SnapshotContents,
   mark: KeyMark,
   { shares, signal }: RestoreSnapshotOptions,
+  caller: string = where,
 ): Promise<readonly string[]> {
   if (shares === undefined)
     throw new InvalidInputError(
@@ -52,7 +53,7 @@ export async function proveShares(
       `are required with "restart"; the snapshot needs ${describeKeyGeneration(mark)}`,
     );
   const { proven } = await trySnapshotShares(
-    { shares, option: 'shares', where, signal },
+    { shares, option: 'shares', where: caller, signal },
     mark,
     async (key, set) =>
       (await unseals(key, contents))

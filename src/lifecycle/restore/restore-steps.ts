@@ -44,11 +44,16 @@ export interface RestartStep {
   readonly hasBegun?: boolean;
 }
 
-export type RestoreStep =
-  | RestartStep
+export type FollowUp =
   | ({ readonly do: 'reconcile' } & ExternalState)
   | { readonly do: 'set-role'; readonly ids: readonly string[]; readonly voter: boolean }
-  | { readonly do: 'unseal' | 'check-logs' | 'confirm-restart' | 'add'; readonly nodes: readonly string[] }
+  | { readonly do: 'confirm-restart'; readonly nodes: readonly string[] }
+  | { readonly do: 'unseal-namespaces' };
+
+export type RestoreStep =
+  | RestartStep
+  | FollowUp
+  | { readonly do: 'unseal' | 'check-logs' | 'add'; readonly nodes: readonly string[] }
   | { readonly do: 'bring-back' | 'replace'; readonly node: RestoredNode }
   | {
       readonly do:
@@ -61,8 +66,7 @@ export type RestoreStep =
         | 'log-in'
         | 'rejoin-removed'
         | 'verify'
-        | 'check-data'
-        | 'unseal-namespaces';
+        | 'check-data';
     };
 
 export function planRestoreSteps(result: RestoreResult): RestoreStep[] {

@@ -18,15 +18,16 @@ export async function verifySource(
     readonly unsealKey?: Uint8Array | undefined;
     /** Is filled in while the snapshot is read. */
     readonly contents?: SnapshotContents;
+    readonly onFile?: Parameters<typeof archiveReader>[2];
     readonly time?: SnapshotTime;
     readonly onProgress?: (archiveBytes: number) => void;
   },
 ): Promise<GoodSnapshot> {
-  const { signal, unsealKey, contents, time, onProgress } = options;
+  const { signal, unsealKey, contents, time, onFile, onProgress } = options;
   const where = 'verifySnapshot';
   const verdict = await readThrough(
     time === undefined ? open() : time.observe(chunksOf(open(), { signal, where })),
-    archiveReader({ ...nativeChecksums, unsealKey }, contents),
+    archiveReader({ ...nativeChecksums, unsealKey }, contents, onFile),
     { signal, onProgress: ({ archiveBytes }) => onProgress?.(archiveBytes) },
     where,
   );

@@ -68,13 +68,13 @@ export function readArchive(
   const members = tarMembers(unzip(file), options.facts);
   const checksums = members.get('SHA256SUMS');
   if (checksums !== undefined) verifyChecksums(members, checksums);
-  if (
-    !options.force &&
-    !sealedChecksumsMatch(members.get('SHA256SUMS.sealed'), checksums, options.unsealKey)
-  ) {
-    throw errorResponse(
-      `could not verify hash file, possibly the snapshot is using a different ${options.byKms ? 'autoseal key' : 'set of unseal keys'}; use the snapshot-force API to bypass this check`,
-    );
+  if (!options.force) {
+    const opened = openChecksums(members.get('SHA256SUMS.sealed'), options.unsealKey);
+    if (opened === undefined)
+      throw errorResponse(
+        `could not verify hash file, possibly the snapshot is using a different ${options.byKms ? 'autoseal key' : 'set of unseal keys'}; use the snapshot-force API to bypass this check`,
+      );
+    verifyChecksums(members, Buffer.from(opened));
   }
   return readEntries(members.get('state.bin') ?? Buffer.alloc(0));
 }
@@ -170,14 +170,9 @@ function tarMembers({ tar, isTruncated }: Unzipped, facts: Facts): Map<string, B
   }
 }
 
-function sealedChecksumsMatch(
-  blob: Buffer | undefined,
-  checksums: Buffer | undefined,
-  unsealKey: Uint8Array,
-): boolean {
+function openChecksums(blob: Buffer | undefined, unsealKey: Uint8Array): Uint8Array | undefined {
   const sealed = blob && readBlob(blob);
-  const plain = sealed && openBytes(unsealKey, sealed);
-  return plain !== undefined && checksums?.equals(plain) === true;
+  return sealed && openBytes(unsealKey, sealed);
 }
 
 function readEntries(state: Buffer): RawEntry[] {

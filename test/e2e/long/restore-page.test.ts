@@ -61,14 +61,6 @@ describeOnServers('the programs of docs/restore.md', flavor => {
       const cwd = cluster.folder;
       const store = backupFolder(join(cwd, 'backups'));
       const input = kms ? '' : `${keys.slice(0, 3).join('\n')}\n`;
-      const login = { VAULT_ROLE_ID: 'admin', VAULT_SECRET_ID: crypto.randomUUID() };
-      await vault.sys.policies.write(
-        'admin',
-        'path "*" { capabilities = ["create", "read", "update", "delete", "sudo"] }',
-      );
-      await vault.write('sys/auth/approle', { type: 'approle' });
-      await vault.write('auth/approle/role/admin', { role_id: 'admin', token_policies: ['admin'] });
-      await vault.write('auth/approle/role/admin/custom-secret-id', { secret_id: login.VAULT_SECRET_ID });
       await vault.sys.mounts.enable('kv', { type: 'kv' });
       await vault.write('kv/app', { word: 'good' });
       const night = await takeBackup(vault, store);
@@ -88,16 +80,17 @@ describeOnServers('the programs of docs/restore.md', flavor => {
         rmSync(node.dataDir, { recursive: true });
         mkdirSync(node.dataDir);
       }
-      await cluster.first.start();
-      await run('every disk is lost', { ...production, env: login });
+      for (const node of cluster.nodes) await node.start();
+      await run('every disk is lost', { ...production, env: {} });
       await expectServed(vault, 'newest');
       expect((await rehearseShares(vault, (recovery_keys ?? keys).slice(0, 3))).proven).toHaveLength(3);
 
       // A stopped cluster is as unreachable for the copy as a firewall can make it.
       for (const node of cluster.nodes) await node.kill();
       await using staging = await start();
-      const env = { VAULT_TOKEN: (await staging.bootstrap(plan)).root_token };
-      expect(await run('staging recipe', { cluster: staging, cwd, input, env })).toContain(newest.snapshot);
+      expect(await run('staging recipe', { cluster: staging, cwd, input, env: {} })).toContain(
+        newest.snapshot,
+      );
       await expectServed(staging.vault.withToken(token), 'newest');
     },
   );

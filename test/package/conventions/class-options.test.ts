@@ -56,6 +56,7 @@ const allOptions: {
   joinNode: waits,
   migrateSeal: { ...waits, takeOver: _ },
   promoteNode: membership,
+  rebuildCluster: { ...restore, probe: _ },
   rehearseShares: ceremony,
   rekeyCluster: { ...ceremony, onProgress: _ },
   removeNode: membership,

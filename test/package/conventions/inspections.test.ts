@@ -8,8 +8,8 @@ import { procedures } from './causes/procedures.ts';
 /** The exports that are no inspection and have no dry run, by the reason. */
 const others = {
   'change a cluster or a store': `backupSchedule copyFolder generateRootToken initCluster joinNode keepUnsealed keyStores
-    migrateSeal moveFolder patchMetadata rekeyCluster remount restoreDrill restoreSnapshot revokeRootToken rotateKeyring
-    rotateSecretId unsealCluster unsealNode vaultKeyStore withRootToken`,
+    migrateSeal moveFolder patchMetadata rebuildCluster rekeyCluster remount restoreDrill restoreSnapshot revokeRootToken
+    rotateKeyring rotateSecretId unsealCluster unsealNode vaultKeyStore withRootToken`,
   'get secrets for a service': `certificate certificateFiles httpsServer LeaseSet loadConfig openSession pgPool
     secretCache watchSecret`,
   'send single requests': 'sysKeys VaultClient',

@@ -12,13 +12,13 @@ export type RestoreProgram = 'first call' | 'every disk is lost' | 'rollback rec
 
 const programs: Record<RestoreProgram, string> = {
   'first call': programOf('restore.md', 'restoreSnapshot('),
-  'every disk is lost': programOf('restore.md', 'temporary'),
+  'every disk is lost': programOf('restore.md', 'rebuildCluster('),
   'rollback recipe': `
     import { rollBack } from '../../../examples/recipes/roll-back.ts';
     await rollBack(vault, restart, process.argv[2]);`,
   'staging recipe': `
     import { fillStaging } from '../../../examples/recipes/fill-staging.ts';
-    await fillStaging(vault, restart, process.argv[2]);`,
+    await fillStaging(nodes, restart, process.argv[2]);`,
 };
 
 /** Builds a program or recipe of docs/restore.md, with the variables that the page assumes. */
@@ -33,7 +33,6 @@ export function restorePageIn(
     const vault = new VaultClient({ ...${JSON.stringify(options)}, token: process.env.VAULT_TOKEN });
     const nodes = vault.nodes.map((address, at) => ({ id: 'node' + (at + 1), vault: vault.withNode(address) }));
     const restart = ({ id }) => fetch('${restartUrl}/' + id);
-    const start = restart;
     ${programs[name]}`;
   return programIn(folder, contents);
 }

@@ -307,7 +307,7 @@ it('findLeader names the failed login of a session that has no token', async () 
 it.each([
   [
     'never becomes active',
-    'login',
+    'unseal',
     'NO_ACTIVE_NODE',
     /sys\/leader/,
     200,

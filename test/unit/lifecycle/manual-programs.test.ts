@@ -38,7 +38,7 @@ it('the programs of docs/backup.md fail for a truncated snapshot, and for the sh
 
 it('the drill of docs/backup.md restores a snapshot and reads its canary', { tags: 'heavy' }, async () => {
   const { token, shares, source } = await backedUpCluster();
-  const fake = createFakeCluster({ nodes: 1 });
+  const fake = createFakeCluster({ nodes: 1, timing: { restoreMs: 0 } });
   const sandbox = new VaultClient({
     address: fake.node('node1').url,
     transport: fake.transport,

@@ -74,7 +74,7 @@ async function rollBackInPlace(model: Model, touched: readonly string[]): Promis
   return true;
 }
 
-/** This is "Every disk is lost" of docs/restore.md, on the old version. */
+/** Restores the backup on one empty server of the old version, and joins the others. */
 async function rollBackByRestore(model: Model, backup: Backup): Promise<void> {
   model.met('rollback by restore');
   const { site, product } = model;

@@ -222,6 +222,17 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     prepare: snapshot,
     run: ({ vault }, call, bytes) => lifecycle.restoreSnapshot(vault, bytes, call),
   }),
+  rebuildCluster: prepared({
+    needs: ['network'],
+    prepare: snapshot,
+    run: (site, call, source) =>
+      lifecycle.rebuildCluster(
+        [site.node('node4')],
+        source,
+        { shares: site.shares, restart: () => site.fake.restart('node4') },
+        call,
+      ),
+  }),
   restoreDrill: prepared({
     needs: ['network'],
     prepare: async site => ({ source: await snapshot(site), token: site.token }),

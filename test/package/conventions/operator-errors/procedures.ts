@@ -359,6 +359,21 @@ export const procedures: Readonly<Record<string, Procedure>> = {
     },
     withAutoUnseal: { ...comparesOrigin, ...readsNoShares },
   },
+  rebuildCluster: {
+    run: (given, network) =>
+      lifecycle.rebuildCluster([spareOf(given, network)], given.snapshot, {
+        shares: given.shares,
+        restart: () => network.restart(given.spare.address),
+      }),
+    outcomes: {
+      otherShares: 'SHARES_REJECTED',
+      otherSnapshot: 'SHARES_REJECTED',
+      spareIsForeign: 'ALREADY_INITIALIZED',
+      spareIsMember: 'ALREADY_INITIALIZED',
+      spareIsClone: 'ALREADY_INITIALIZED',
+    },
+    withAutoUnseal: { otherShares: 'harmless', otherSnapshot: 'no effect' },
+  },
   restoreDrill: {
     run(given, network) {
       const nodes = [

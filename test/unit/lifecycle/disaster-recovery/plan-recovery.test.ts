@@ -251,7 +251,7 @@ describe('renderRunbook', () => {
       /^# restore: node1\n\nWhy: no node has its data any more; the snapshot of 2026-11-24T03:00:00Z is the newest\.\n/,
     );
     expect(page).toContain('**Data loss: everything written after 2026-11-24T03:00:00Z (index 900).**');
-    expect(page).toContain('2. stop every node except node1, and keep them stopped');
-    expect(page).toContain('5. restart node1: until then it keeps its own threshold');
+    expect(page).toContain('1. start every server of the new cluster with an empty data directory');
+    expect(page).toMatch(/^2\. rebuild the cluster from .* \(rebuildCluster\)/m);
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
+import type { RebuildProgress } from '../../../../src/lifecycle/index.ts';
 import { restoreDrill } from '../../../../src/lifecycle/restore/restore-drill.ts';
 import type {
   RestoreDrillOptions,
   RestoreDrillPlan,
 } from '../../../../src/lifecycle/restore/restore-drill-plan.ts';
-import type { RestoreProgress } from '../../../../src/lifecycle/restore/restore-options.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';
@@ -112,19 +112,17 @@ describe('restoreDrill', () => {
     expect(nextSteps?.[0]).toContain('written by the other product');
   });
 
-  it('fails at the step "unseal" if it gets no key shares for a snapshot with a Shamir seal', async () => {
-    const error = await failure(
-      sandboxFor({ ...shamirPlan, shares: undefined }).drill({ timeoutMs: 15_000 }),
-    );
-    expect(error.message).toContain('does not unseal itself; it needs the key shares');
-    expect([error.toJSON()['step'], error.cause]).toMatchObject(['unseal', { code: 'NOT_CONVERGED' }]);
+  it('rejects a snapshot with a Shamir seal before the init if it gets no key shares', async () => {
+    const { node, drill } = sandboxFor({ ...shamirPlan, shares: undefined });
+    expect(await failure(drill())).toMatchObject({ code: 'INVALID_INPUT', where: 'shares' });
+    expect((await node.vault.sys.sealStatus()).initialized).toBe(false);
   });
 
-  it('names the required seal in its error if a server with auto-unseal does not respond after its restart', async () => {
+  it('points to the seal in its error if a server with auto-unseal does not respond after its restart', async () => {
     const { fake, node, drill } = sandboxFor(transitPlan, transit);
     node.restart.mockImplementation(async () => void fake.kill('node1'));
     const { message } = await failure(drill({ timeoutMs: 15_000 }));
-    expect(message).toContain('does not respond after its restart; it needs the seal "transit"');
+    expect(message).toMatch(/node1 did not come back.* its "seal" block/);
   });
 
   it('fails after a quarter of timeoutMs if the "canary" callback, which checks the restored data, keeps returning false', async () => {
@@ -135,11 +133,7 @@ describe('restoreDrill', () => {
 
   it('reports what a join waits for, and each node that has the data', async () => {
     const { fake, clock, allNodes } = emptyCluster({ seed: 2, nodes: 2, timing: { restoreMs: 0 } });
-    let backAtMs = 0;
-    const login: RestoreDrillPlan['login'] = node => {
-      backAtMs ||= fake.clock.now() + 60_000;
-      return shamirPlan.login(node);
-    };
+    const backAtMs = fake.clock.now() + 60_000;
     const transport: Transport = async request => {
       if (request.path.endsWith('raft/join') && fake.clock.now() < backAtMs)
         throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
@@ -149,10 +143,10 @@ describe('restoreDrill', () => {
       ...node,
       restart: async () => void fake.restart(node.id),
     }));
-    const events: RestoreProgress[] = [];
+    const events: RebuildProgress[] = [];
     await restoreDrill(
-      { ...shamirPlan, login, start: async () => ({ nodes, stop: async () => {} }) },
-      { clock, onProgress: event => void (backAtMs > 0 && events.push(event)) },
+      { ...shamirPlan, start: async () => ({ nodes, stop: async () => {} }) },
+      { clock, onProgress: event => void events.push(event) },
     );
     expect(events.map(({ problem }) => problem)).toContainEqual(expect.stringContaining('ECONNREFUSED'));
     expect(events.at(-1)?.appliedNodes).toEqual(fake.nodes.map(({ url }) => url));

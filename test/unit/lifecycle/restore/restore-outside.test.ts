@@ -238,7 +238,7 @@ describe('the comparison of audit devices', () => {
 
   it('can be overruled in a drill', { tags: 'heavy' }, async () => {
     const { snapshot: source, shares } = await backUpWith(file);
-    const { fake, nodeOf } = emptyCluster({ nodes: 1, audit: [moved] });
+    const { fake, nodeOf } = emptyCluster({ nodes: 1, audit: [moved], timing: { restoreMs: 0 } });
     const nodes = [{ ...nodeOf('node1'), restart: async () => fake.restart('node1') }];
     const start = async () => ({ nodes, stop: async () => {} });
     const drill = restoreDrill(
@@ -248,13 +248,13 @@ describe('the comparison of audit devices', () => {
     expect((await drill).nodes).toHaveLength(1);
   });
 
-  it('fails a drill in its restore step', async () => {
+  it('fails a drill right after its init', async () => {
     const { snapshot: source, shares } = await backUpWith(file);
     const node = { ...emptyCluster({ nodes: 1, audit: [moved] }).nodeOf('node1'), restart: async () => {} };
     const start = async () => ({ nodes: [node], stop: async () => {} });
     const drill = restoreDrill({ source, shares, start, login: vault => vault, canary: async () => true });
     expect(await failure(drill)).toMatchObject({
-      step: 'restore',
+      step: 'initialize',
       message: expect.stringContaining('differs in file_path'),
     });
   });

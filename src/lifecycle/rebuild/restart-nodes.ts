@@ -1,0 +1,159 @@
+/** Brings up the nodes of a rebuild after the upload. They serve nobody yet, so no quorum has to be kept. */
+import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { describeNode, type NodeState, readNode } from '../../cluster/node-state.ts';
+import { type NodeWaits, pollSlowNode } from '../../cluster/poll-nodes.ts';
+import { expectPause } from '../../cluster/report-silence.ts';
+import { writeProbeWithoutToken } from '../../cluster/spare-node.ts';
+import { expectStandbySetup } from '../../cluster/standby-setup.ts';
+import { hasApplied, latestIndex, untilApplied } from '../../cluster/until-applied.ts';
+import { isVaultError, VaultError } from '../../core/errors.ts';
+import type { KeyMark } from '../../seal/key-generation/key-mark.ts';
+import { type Restart, restartNode, unsealRestarted } from '../../seal/restart-node.ts';
+import { hasSentinel } from '../restore/sentinel.ts';
+
+type Call = NodeWaits['call'];
+
+/** What is known about one node. */
+export interface Member {
+  readonly node: ClusterNode;
+  /** Whether there is evidence that it has stored the snapshot. */
+  hasSnapshot: boolean;
+  /** Whether its old process was seen to end, or it has loaded the restored keys by an unseal. */
+  isRestarted: boolean;
+  /** Why it is not a working member. */
+  failure?: VaultError;
+}
+
+/** Waits until each node has stored the snapshot, whose raft index is at least `index`. A timeout is no error. */
+export async function untilStored(members: readonly Member[], index: bigint, call: Call): Promise<void> {
+  const lacking = (): readonly Member[] => members.filter(({ hasSnapshot }) => !hasSnapshot);
+  const poll = (): Promise<NodeState[]> =>
+    Promise.all(
+      lacking().map(async member => {
+        const state = await expectPause(call.signal, () => readNode(member.node.vault, call.signal));
+        // A node seals itself if it cannot decrypt what it has stored.
+        member.hasSnapshot = state.status?.sealed === true || hasApplied(state, index);
+        // A node does not respond while it loads a snapshot.
+        return { ...state, error: undefined };
+      }),
+    );
+  await pollSlowNode(
+    waitsFor(members[0] as Member, call),
+    poll,
+    () => lacking().length === 0,
+    () => `the snapshot is not yet on ${idsOf(lacking())}`,
+  );
+}
+
+/** Restarts a node, which otherwise keeps the temporary threshold and raft TLS key in memory. */
+export function restartMember(member: Member, restart: Restart, call: Call): Promise<void> {
+  return recordFailure(member, async () => {
+    const { node } = member;
+    const address = addressOf(node);
+    const { status } = await readNode(node.vault, call.signal);
+    const before = { id: node.id, address, status, isAtApiAddress: false };
+    member.isRestarted = await restartNode(waitsFor(member, call), before, {
+      restart: (_, options) => restart({ ...node, address }, options),
+    });
+  });
+}
+
+export function unsealMember(
+  member: Member,
+  mark: KeyMark,
+  shares: readonly string[] | undefined,
+  call: Call,
+): Promise<void> {
+  return recordFailure(member, async () => {
+    const { id } = member.node;
+    const rejected = (cause?: unknown): VaultError => {
+      member.hasSnapshot = false;
+      return new VaultError('NOT_CONVERGED', `${call.where}: ${id} still has the temporary keys`, { cause });
+    };
+    const started = await unsealRestarted(
+      waitsFor(member, call),
+      { id, address: addressOf(member.node) },
+      {
+        shares,
+        check({ t }) {
+          if (shares !== undefined && t !== mark.threshold) throw rejected();
+        },
+      },
+    ).catch((error: unknown) => {
+      // The shares were proven against the snapshot.
+      throw isVaultError(error, 'SHARES_REJECTED') ? rejected(error) : error;
+    });
+    member.isRestarted ||= started.sealed;
+    member.hasSnapshot ||= started.sealed && shares !== undefined;
+  });
+}
+
+/**
+ * Waits for a leader, and records a failure for each node that does not apply its next entry. Returns whether that
+ * leader has the snapshot, or else why there is none.
+ */
+export async function confirmMembers(
+  members: readonly Member[],
+  sentinel: string,
+  call: Call,
+): Promise<boolean | VaultError> {
+  const { signal, where } = call;
+  const readNodes = (): Promise<NodeState[]> =>
+    Promise.all(members.map(({ node }) => readNode(node.vault, signal)));
+  const poll = async (): Promise<{ readonly index?: bigint; readonly error?: VaultError; isOld?: true }> => {
+    const states = await readNodes();
+    const leader = members[states.findIndex(({ active }) => active)]?.node.vault;
+    if (leader === undefined) return {};
+    try {
+      if (await hasSentinel(leader, sentinel, { signal, repeat: 'never' })) return { isOld: true };
+      await writeProbeWithoutToken(leader, { signal });
+      return { index: await latestIndex(leader, { signal }) };
+    } catch (error) {
+      if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+      return { error };
+    }
+  };
+  const waits = waitsFor(members[0] as Member, call);
+  const { index, isOld, error } = await pollSlowNode(
+    waits,
+    poll,
+    seen => seen.index !== undefined || seen.isOld === true,
+    () => 'no node serves requests',
+  );
+  if (isOld) return false;
+  if (index === undefined) {
+    const problem = error ? `the active node fails (${error.message})` : 'no node becomes active';
+    return new VaultError('NO_ACTIVE_NODE', `${where}: ${problem}`, { cause: error });
+  }
+  const { nodes } = await untilApplied(index, { ...call, clock: waits.vault.clock, readNodes });
+  for (const [at, member] of members.entries())
+    await recordFailure(member, async () => {
+      const state = nodes[at] as NodeState;
+      if (!hasApplied(state, index))
+        throw new VaultError(
+          'NOT_CONVERGED',
+          `${where}: ${describeNode(state)}, and does not follow the leader`,
+        );
+      member.hasSnapshot = true;
+      await expectStandbySetup(waitsFor(member, call), { id: member.node.id, address: state.address });
+    });
+  return true;
+}
+
+export function idsOf(members: readonly Member[]): string {
+  return members.map(({ node }) => node.id).join(', ');
+}
+
+/** One node's failure must not keep the others down, because they may have a quorum without it. */
+async function recordFailure(member: Member, work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (!isVaultError(error) || error.code === 'ABORTED') throw error;
+    member.failure = error;
+  }
+}
+
+function waitsFor({ node: { vault } }: Member, call: Call): NodeWaits {
+  return { vault, call };
+}
