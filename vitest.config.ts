@@ -58,7 +58,7 @@ const config: ViteUserConfigFnObject = ({ mode }) => {
             test?.setupFiles ?? [],
           ].flat(),
           // Without the cache, each project compiles all sources again.
-          experimental: { fsModuleCache: true },
+          fsModuleCache: true,
         },
       })),
       sequence: { sequencer: LongFirstSequencer },

@@ -25,7 +25,7 @@ async function load(checkout: string): Promise<Package> {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     write: false,
   });
   return await import(

@@ -20,7 +20,7 @@ export async function runPlain<Result>(program: string, given: readonly string[]
       outfile,
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       logLevel: 'error',
     });
     const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', outfile, ...given]);

@@ -67,7 +67,7 @@ describe('with the fake’s fetch', () => {
 describe('with MSW', () => {
   const server = setupServer(...mswHandlers(vault, http, 'https://vault.internal'));
   // MSW 3 calls this option `onUnhandledFrame`. Without it, an unhandled request reaches the real host.
-  beforeAll(() => server.listen({ onUnhandledRequest: 'error' }));
+  beforeAll(() => server.listen({ onUnhandledFrame: 'error' }));
   afterAll(() => server.close());
 
   it('reads a secret through global fetch', async () => {

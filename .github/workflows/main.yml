@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci --ignore-scripts && npm pack
       - uses: actions/upload-artifact@v4
         with: { name: package, path: "*.tgz", if-no-files-found: error }
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci && npm ci --prefix site && CHROMIUM="$(command -v google-chrome)" npm test --prefix site
       - uses: actions/upload-pages-artifact@v4
         with: { path: site/dist }

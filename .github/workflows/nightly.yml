@@ -24,7 +24,7 @@ jobs:
         # Earlier releases are built from the history.
         with: { persist-credentials: false, fetch-depth: 0 }
       - uses: actions/setup-node@v5
-        with: { node-version: 20 }
+        with: { node-version: 26 }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - uses: mamba-org/setup-micromamba@v2
@@ -45,7 +45,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - run: npm test
       - run: npm run test:heavy

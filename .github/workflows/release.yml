@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci --ignore-scripts
       - run: npx tsx scripts/release/check.ts "$TAG" "$GITHUB_REPOSITORY"
         env:
@@ -46,7 +46,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 20 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v5
         with: { name: package }
       - run: npm ci --ignore-scripts
@@ -67,7 +67,7 @@ jobs:
       id-token: write
     steps:
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v5
         with: { name: package }
       # npm applies that dist-tag by itself, but its log would name `latest`.

@@ -31,7 +31,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 20 }
+        with: { node-version: 26 }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - uses: mamba-org/setup-micromamba@v2

@@ -10,29 +10,21 @@ permissions:
 
 jobs:
   stage:
-    name: ${{ matrix.stage }} on Node ${{ matrix.node }}
+    name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         stage: [unit, package, contract, cluster, site]
-        node: [20]
-        include:
-          - { stage: unit, node: 22 }
-          - { stage: unit, node: 24 }
     steps:
       - uses: actions/checkout@v5
         # Earlier releases are built from the history.
         with: { persist-credentials: false, fetch-depth: 0 }
       - uses: actions/setup-node@v5
-        with:
-          node-version: ${{ matrix.node }}
+        with: { node-version: 26 }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - uses: mamba-org/setup-micromamba@v2
       # The script runs as root, so that it can install the programs that the tests use.
       - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.stage }}
-      # The stage `package` runs these only on Node 20.
-      - if: matrix.node != 20
-        run: sudo env "PATH=$PATH" sh -c 'npm run test:heavy && npm run test:contract'

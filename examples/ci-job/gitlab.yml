@@ -1,6 +1,6 @@
 # Save as .gitlab-ci.yml
 deploy:
-  image: node:24
+  image: node:26
   rules:
     - if: $CI_COMMIT_BRANCH == "main"
   id_tokens:

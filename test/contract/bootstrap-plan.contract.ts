@@ -1,6 +1,6 @@
 /** `VAULT_LIFECYCLE_PLANS=300` plays more pairs of random plans. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { type BootstrapPlan, bootstrapCluster } from '../../src/lifecycle/index.ts';
@@ -64,7 +64,7 @@ it('bootstrapCluster applies exactly the changes of its dry run, and the next dr
   timeout: 60_000 * numRuns,
 }, async () => {
   const met = new Set<string>();
-  const property = fc.asyncProperty(fc.tuple(randomSettings, randomSettings), async plans => {
+  const property = fc.property(fc.tuple(randomSettings, randomSettings), async plans => {
     await clear();
     let state = await stateOf(root);
     for (const settings of plans) {

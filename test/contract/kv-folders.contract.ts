@@ -9,7 +9,6 @@ import {
   readFolder,
   readSubkeys,
 } from '../../src/secrets/index.ts';
-import { collect } from './collect.ts';
 import { failure, responseError } from './errors.ts';
 import { clientWithCapabilities, clientWithHook, kvWith } from './kv-fixtures.ts';
 import { RawClient } from './raw-client.ts';
@@ -33,7 +32,10 @@ const aToB = (mount: string, other = mount) => ({
 /** Reads from the leader, because other clients write too. */
 const contentOf = async (mount: string) =>
   Object.fromEntries(
-    (await collect(readFolder(root.withReads('leader'), mount))).map(({ path, data }) => [path, data]),
+    (await Array.fromAsync(readFolder(root.withReads('leader'), mount))).map(({ path, data }) => [
+      path,
+      data,
+    ]),
   );
 
 async function leftBy(work: Promise<unknown>) {
@@ -68,7 +70,9 @@ describe.each([1, 2])('a folder in KV version %i', version => {
     expect(await listFolder(root, `${mount}/`, '/a/')).toEqual(Object.keys(tree('a')));
     expect(await listFolder(root, mount, 'none')).toEqual([]);
     const progress: unknown[] = [];
-    const read = await collect(readFolder(root, mount, 'a', { onProgress: seen => progress.push(seen) }));
+    const read = await Array.fromAsync(
+      readFolder(root, mount, 'a', { onProgress: seen => progress.push(seen) }),
+    );
     expect(read.map(({ path, data }) => [path, data])).toEqual(Object.entries(tree('a')));
     expect(progress.at(-1)).toEqual({ done: 3, total: 3 });
   });
@@ -167,7 +171,9 @@ describe('moveFolder in KV version 2', () => {
     });
     await responseError('PERMISSION_DENIED', listFolder(vault, mount));
     const denied: string[] = [];
-    const read = await collect(readFolder(vault, mount, '', { onError: (_, path) => denied.push(path) }));
+    const read = await Array.fromAsync(
+      readFolder(vault, mount, '', { onError: (_, path) => denied.push(path) }),
+    );
     expect([read.length, denied]).toEqual([1, ['a/closed/', 'a/hidden']]);
     expect(await leftBy(moveFolder(vault, aToB(mount)))).toEqual({
       'a/closed/': 'PERMISSION_DENIED',

@@ -1,8 +1,8 @@
 // @module-tag heavy
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { captureWarnings } from '../support/process-warnings.ts';
-import { sharedNode, startReady, unique } from './shared.ts';
+import { sharedNode, unique } from './shared.ts';
 
 async function withAppRole() {
   const { root } = await sharedNode();

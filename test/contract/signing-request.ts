@@ -1,4 +1,4 @@
-import { constants, generateKeyPairSync, type KeyPairKeyObjectResult, sign } from 'node:crypto';
+import { constants, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { der, integer, objectId, sequence } from '../../src/testing/x509/der.ts';
 import { toPem } from '../../src/testing/x509/pem.ts';
 
@@ -14,7 +14,7 @@ export interface CsrParts {
   readonly subject?: readonly Buffer[];
   readonly sans?: readonly Buffer[];
   readonly extensions?: readonly Buffer[];
-  readonly keys?: KeyPairKeyObjectResult;
+  readonly keys?: Record<'publicKey' | 'privateKey', KeyObject>;
   readonly algorithm?: Algorithm;
   readonly hasWrongSignature?: boolean;
 }

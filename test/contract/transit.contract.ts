@@ -12,7 +12,6 @@ import {
   type TransitResults,
   transit,
 } from '../../src/engines/transit/index.ts';
-import { collect } from './collect.ts';
 import { failure, responseError } from './errors.ts';
 import { sharedNode, unique } from './shared.ts';
 
@@ -28,7 +27,7 @@ beforeAll(async () => {
 
 const newKey = async (request?: TransitKeyRequest) => (await engine.keys.create(unique('key'), request)).name;
 const values = async <Value>(results: TransitResults<unknown, Value>) =>
-  (await collect(results)).map(({ value }) => value);
+  (await Array.fromAsync(results)).map(({ value }) => value);
 const texts = async (results: TransitResults<unknown, Uint8Array>) =>
   (await values(results)).map(bytes => Buffer.from(bytes).toString());
 const material = async (name: string, type: 'encryption-key' | 'hmac-key') =>
@@ -188,7 +187,7 @@ describe('transit batches', () => {
       context: `tenant ${id % 3}`,
       associated_data: `${id}`,
     }));
-    const sealed = await collect(engine.encryptMany(key, rows));
+    const sealed = await Array.fromAsync(engine.encryptMany(key, rows));
     const stored = sealed.map(({ item, value }) => ({ ...item, ciphertext: value }));
     expect(await texts(engine.decryptMany(key, stored))).toEqual(rows.map(row => row.plaintext));
   }, 60_000);
@@ -208,18 +207,20 @@ describe('transit batches', () => {
       const items = [good, ...bad, good];
       const run: (...args: Parameters<Transit['decryptMany']>) => TransitResults<unknown, unknown> =
         engine[method].bind(engine);
-      expect((await failure(collect(run(key, items)))).message).toContain(
+      expect((await failure(Array.fromAsync(run(key, items)))).message).toContain(
         'items[1]: cipher: message authentication failed',
       );
       const failed: unknown[] = [];
-      const done = await collect(run(key, items, { onError: (_, item) => failed.push(item) }));
+      const done = await Array.fromAsync(run(key, items, { onError: (_, item) => failed.push(item) }));
       expect([done.map(({ item }) => item), failed]).toEqual([[good, good], bad]);
     },
   );
 
   it('throw if the transit key does not exist, even if onError is given', async () => {
     const results = engine.decryptMany('missing', ['vault:v1:AAAA'], { onError() {} });
-    expect((await responseError('INVALID_REQUEST', collect(results))).message).toContain('key not found');
+    expect((await responseError('INVALID_REQUEST', Array.fromAsync(results))).message).toContain(
+      'key not found',
+    );
   });
 });
 
@@ -240,7 +241,7 @@ describe('only the bad item goes to onError when the server fails the entire bat
     const key = await newKey({ derived: true });
     const items = ['a', undefined, '', 'b'].map(context => ({ plaintext: 'x', context }));
     const failed: unknown[] = [];
-    const results = await collect(
+    const results = await Array.fromAsync(
       engine.encryptMany(key, items, { onError: (_, item) => failed.push(item) }),
     );
     expect(results.map(({ item }) => item.context)).toEqual(['a', 'b']);

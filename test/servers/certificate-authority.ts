@@ -1,4 +1,4 @@
-import type { KeyObject, KeyPairKeyObjectResult } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 
 export interface IssuedCertificate {
@@ -35,7 +35,7 @@ export function createCertificateAuthority(commonName = 'vault-lifecycle test CA
 
 function authority(
   commonName: string,
-  parent?: { issuer: Buffer; ca: KeyPairKeyObjectResult },
+  parent?: { issuer: Buffer; ca: Record<'publicKey' | 'privateKey', KeyObject> },
 ): ParentAuthority {
   const ca = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const issuer = name(commonName);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isVaultError } from '../../src/core/errors.ts';
 
 const insertions: readonly string[] = [

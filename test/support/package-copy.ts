@@ -24,7 +24,7 @@ async function load(contents: string): Promise<unknown> {
     write: false,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
   });
   const module = { exports: {} };
   compileFunction(`'use strict';${outputFiles[0]?.text}`, ['module', 'require'])(

@@ -1,5 +1,5 @@
 /** Property tests and fakes use fixed seeds, so that a failure is reproducible. `VAULT_LIFECYCLE_SEED` overrides them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach } from 'vitest';
 import { beginFile, beginTest } from './fake-seeds.ts';
 

@@ -1,4 +1,4 @@
-import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto';
+import { createPublicKey, type KeyObject } from 'node:crypto';
 
 /** Exports a copy of the key, because exporting a JWK from a result of `generateKeyPairSync` can deadlock Node. */
 export function publicJwk(publicKey: KeyObject): JsonWebKey {

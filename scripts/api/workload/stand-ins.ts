@@ -55,7 +55,7 @@ const ldapResponseTags: Readonly<Record<number, number>> = {
 
 function serveLdap(socket: Socket): void {
   socket.on('error', () => {});
-  socket.on('data', data => {
+  socket.on('data', (data: Buffer) => {
     // A message: sequence, its length, then the id as an integer, then the operation.
     const start = 2 + ((data[1] ?? 0) > 0x80 ? (data[1] ?? 0) - 0x80 : 0);
     const id = data.subarray(start, start + 2 + (data[start + 1] ?? 0));

@@ -61,8 +61,7 @@ export function findSystemCas([file, folders]: CaPaths): { readonly version: str
     if (isLinux) {
       if (certificates.length + problems.length === 0)
         problems.push('no CA of the system can be read in /etc/ssl');
-    } else if (listed === undefined)
-      problems.push("this runtime cannot list the system's CAs, which needs Node 22.15 or later");
+    } else if (listed === undefined) problems.push("this runtime cannot list the system's CAs");
     else if (!certificates.some(({ pem }) => fromStore.has(pem)))
       problems.push("the runtime lists no root CA of the system's store");
     return { certificates, problems, isComplete: !sources.flat().includes(undefined) };

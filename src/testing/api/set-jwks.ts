@@ -1,4 +1,4 @@
-import { createPublicKey, type JsonWebKey } from 'node:crypto';
+import { createPublicKey, type webcrypto } from 'node:crypto';
 import { InvalidInputError } from '../../core/errors.ts';
 import type { PublishedKey } from '../cluster/world.ts';
 import type { Harness } from '../dispatch/harness.ts';
@@ -19,7 +19,7 @@ export function setJwks(harness: Harness, url: string, jwks: { readonly keys: re
   harness.jwks = new Map(harness.jwks).set(url, keys);
 }
 
-function readJwk(jwk: JsonWebKey | undefined, where: string): PublishedKey {
+function readJwk(jwk: (webcrypto.JsonWebKey & { kid?: unknown }) | undefined, where: string): PublishedKey {
   const invalid = (): InvalidInputError =>
     new InvalidInputError(
       where,

@@ -34,7 +34,7 @@ function bundleSources(checkout: string): (path: string) => Exports {
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
   });
   const load: (name: string) => Exports = createRequire(import.meta.url)(outfile);
   return path => load(path.slice('src/'.length, -'.ts'.length));

@@ -277,6 +277,13 @@ export const replacements: readonly {
     reason: 'The root token has child tokens, which would be revoked with it.',
     changelog: 'bootstraps with `admin` while child tokens or leases exist',
   },
+  ...['contract/bootstrap-plan.contract.ts', 'unit/lifecycle/survey/random-roles.ts'].map(name => ({
+    file: `test/${name}`,
+    from: /import fc from/,
+    to: 'import * as fc from',
+    reason: 'fast-check 5 has no default export.',
+    changelog: false as const,
+  })),
   {
     file: 'test/contract/wrapping.contract.ts',
     from: /new TokenApi\(/,

@@ -16,7 +16,6 @@ import {
   shareFiles,
 } from '../../../src/node/index.ts';
 import { formatShare, parseShare } from '../../../src/shamir/index.ts';
-import { collect } from '../../contract/collect.ts';
 import { createCertificateAuthority } from '../../servers/index.ts';
 import { combineAll } from '../../support/combine-all.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
@@ -27,7 +26,7 @@ const keysExist = { name: 'KeysExistError' };
 const secretOf = (shares: string[]) => formatShare(combineAll(shares.map(parseShare)), 'hex');
 
 async function sharesOf(source: AsyncIterable<{ share: unknown }>) {
-  return (await collect(source)).map(({ share }) => Object(share).reveal?.() ?? share);
+  return (await Array.fromAsync(source)).map(({ share }) => Object(share).reveal?.() ?? share);
 }
 
 async function expectKeys(store: KeyStore, { mark, ...keys }: ReturnType<StoredFiles['json']>) {
@@ -114,7 +113,7 @@ testSamples('shareFiles', 'what age decrypted is read as shares', async (sample,
 });
 
 testSamples('closedEnvelopes', 'is rejected with the command that decrypts it', async ({ path }, { at }) => {
-  await expect(collect(shareFiles([at(path)]))).rejects.toThrow('age -d');
+  await expect(Array.fromAsync(shareFiles([at(path)]))).rejects.toThrow('age -d');
 });
 
 testSamples('vaultKeyStores', 'is loaded, and is not overwritten', async (sample, { json }) => {

@@ -17,7 +17,6 @@ import {
 } from '../../../src/lifecycle/index.ts';
 import { backupFolder, certificateFiles, followAuditLog } from '../../../src/node/index.ts';
 import { createFakeCluster, type FakeCluster } from '../../../src/testing/index.ts';
-import { collect } from '../../contract/collect.ts';
 import { unsealedCluster } from '../../support/fake-cluster.ts';
 import { ndjson, rootClient, testSamples } from './samples.ts';
 
@@ -114,7 +113,7 @@ async function watchOutage() {
   const vault = new VaultClient({ address: nodes[0]!, nodes, transport, token, clock: clock.forClient });
   const stop = new AbortController();
   let metrics = '';
-  const events = collect(
+  const events = Array.fromAsync(
     watchCluster(vault, {
       format: 1,
       signal: stop.signal,
@@ -149,7 +148,7 @@ testSamples(
       },
     });
     const watch = watchCluster(vault, { format: 1 });
-    const events = collect(watch);
+    const events = Array.fromAsync(watch);
     await pass(fake, 30);
     fake.kill('node3');
     await pass(fake, 60);
@@ -184,7 +183,7 @@ testSamples(
 testSamples('auditAlerts', 'the same log gives the same alerts and metrics', async (sample, { at, text }) => {
   const alerts = auditAlerts(readAuditLog(createReadStream(at(sample.log))), sample.options);
   const stored = ndjson(text(sample.path, 'alerts.ndjson'));
-  const written = (await collect(alerts)).map(alert => JSON.parse(formatNdjson(alert)));
+  const written = (await Array.fromAsync(alerts)).map(alert => JSON.parse(formatNdjson(alert)));
   expect(written).toMatchObject(stored.map(alert => ({ ...alert, message: expect.any(String) })));
   const series = seriesOf(text(sample.path, 'metrics.prom'));
   expect(seriesOf(formatPrometheus(alerts.status()))).toEqual(expect.arrayContaining(series));

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { plugins, transit } from '../../../src/engines/index.ts';
-import { collect } from '../../contract/collect.ts';
 import { initAndUnseal, type ServerCluster, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 
@@ -54,11 +53,11 @@ describeOnServers('a server with a plugin directory and a low request limit', fl
     await vault.sys.mounts.enable('transit', { type: 'transit' });
     const items = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(at === 7 ? 5000 : 200));
     const errors: string[] = [];
-    const sealed = await collect(
+    const sealed = await Array.fromAsync(
       transit(vault).encryptMany('k', items, { onError: ({ message }) => errors.push(message) }),
     );
     expect(errors).toEqual([expect.stringContaining('items[7]: is too large')]);
-    const opened = await collect(
+    const opened = await Array.fromAsync(
       transit(vault).decryptMany(
         'k',
         sealed.map(({ value }) => value),

@@ -2,7 +2,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { transit } from '../../../src/engines/transit/index.ts';
 import { moveFolder, readFolder, watchSecret } from '../../../src/secrets/index.ts';
-import { collect } from '../../contract/collect.ts';
 import { initAndUnseal, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 
@@ -67,7 +66,7 @@ describeOnServers('bulk operations', flavor => {
     await cluster.first.start();
     for (const key of keys) await vault.sys.unseal({ key });
     await moveFolder(vault, move);
-    expect(await collect(readFolder(vault, 'kv'))).toMatchObject(
+    expect(await Array.fromAsync(readFolder(vault, 'kv'))).toMatchObject(
       names.map(name => ({ path: `b/${name}`, data: { name } })),
     );
     await vi.waitFor(() => expect(onChange).toHaveBeenCalledOnce(), 60_000);

@@ -75,7 +75,7 @@ describeOnServers('auditCluster findings in a three-node cluster', flavor => {
   it('NODE-1 reports a dead node, SEAL-4 reports a sealed node, and RFT-3 reports either as unhealthy', async () => {
     const [node] = standbys;
     await node.kill();
-    await expect.poll(changes, patience).toEqual(['NODE-1', 'RFT-3']);
+    await expect.poll(() => changes(), patience).toEqual(['NODE-1', 'RFT-3']);
     expect(planRecovery(await servers.survey(), { lost: [node.id] })).toMatchObject({
       action: 'replace',
       on: [node.id],
@@ -90,14 +90,14 @@ describeOnServers('auditCluster findings in a three-node cluster', flavor => {
     appendFileSync(node.configPath, 'max_lease_ttl = "100h"\n');
     await node.restart();
     await unsealWith(node, servers.keys.slice(0, 2));
-    await expect.poll(changes, patience).toEqual(flavor.product === 'openbao' ? ['CFG-8'] : []);
+    await expect.poll(() => changes(), patience).toEqual(flavor.product === 'openbao' ? ['CFG-8'] : []);
     expect(finding(await servers.audit(), 'CFG-8').result).not.toBe('pass');
   });
 
   it('after remove-peer, RFT-1 and RFT-2 report that only two voters remain, and NODE-1 the removed node', async () => {
     sound = await servers.audit();
     await servers.root.write('sys/storage/raft/remove-peer', { server_id: standbys[0].id });
-    await expect.poll(changes, patience).toEqual(['NODE-1', 'RFT-1', 'RFT-2', 'RFT-3']);
+    await expect.poll(() => changes(), patience).toEqual(['NODE-1', 'RFT-1', 'RFT-2', 'RFT-3']);
   });
 
   it('NODE-2 reports a lost quorum, and the plan of planRecovery recovers the cluster', async () => {

@@ -71,7 +71,7 @@ describeOnServers('the reported shares work under each leader and after a restar
   });
 
   it.concurrent.for(nightlySeeds)('after a random history (seed %i)', slow, async seed => {
-    const { met } = await playHalfDone(await serverSite(flavor, kms), historyOf(seed));
+    const { met } = await playHalfDone(await serverSite(flavor, kms), await historyOf(seed));
     console.log(`seed ${seed}: ${met.join(', ')}`);
   });
 });

@@ -22,7 +22,7 @@ export function bundleSources(outdir: string): void {
   const format = {
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     outExtension: { '.js': '.mjs' },
   } as const;
   buildSync({ entryPoints, outdir, bundle: true, splitting: true, ...format });

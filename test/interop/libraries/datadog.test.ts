@@ -9,7 +9,6 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { installTool } from '../../package/install/tools.ts';
 import { createCertificateAuthority, initAndUnseal, startCluster } from '../../servers/index.ts';
 import { loopback } from '../../unit/node/loopback.ts';
 import { type Login, prepareService } from './service.ts';
@@ -134,11 +133,5 @@ const commands = [
 describe.each(commands)('dd-trace records every request and no secret under node %s', command => {
   test.each([false, true])('with useNodeHttp: %s', async useNodeHttp => {
     expectSpansWithoutSecrets(await run(process.execPath, command, useNodeHttp));
-  });
-
-  // The tracer hooks into other places on other versions of Node.
-  test('on Node 24', async () => {
-    const node = join(await installTool('node-24'), 'node_modules/.bin/node');
-    expectSpansWithoutSecrets(await run(node, command, false));
   });
 });

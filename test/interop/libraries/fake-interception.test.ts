@@ -40,7 +40,7 @@ async function run(
     write: false,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
   });
   const env = hasProxy ? { HTTP_PROXY: `http://${host}`, HTTPS_PROXY: `http://${host}` } : {};
   const output = await outputOf({ language: 'js', code: outputFiles[0]?.text ?? '' }, { folder, env }).catch(

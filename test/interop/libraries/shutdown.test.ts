@@ -76,7 +76,7 @@ function start([file, ...args]: readonly [string, ...string[]], env: Record<stri
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     tsconfig: 'tsconfig.json',
     external: ['fastify', 'pg', 'pino', 'prom-client', 'zod'],
   });

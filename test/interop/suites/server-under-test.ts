@@ -56,7 +56,7 @@ export async function linkLauncher(folder: string): Promise<string> {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'silent',
   });
   for (const name of ['bao', 'vault']) symlinkSync('vault-fake.mjs', join(bin, name));

@@ -2,7 +2,7 @@
  * The steps of these histories follow from their seed alone, so that real servers and the fake can play the same one.
  * It kills no script: the number of requests before a given point depends on how often a script has to poll.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageOf } from '../../../src/core/is-error.ts';
 import { snapshotEntries } from '../../../src/raft/archive/index.ts';
 import type { Birth, Model } from './model.ts';
@@ -96,7 +96,7 @@ export async function playHistory(
   const birth: Birth = { ...plainBirth(seed), ...(isQuick && { restartCheck: 'at the end' }) };
   const weights = isQuick ? basicWeights : { ...basicWeights, ...slowWeights };
   const steps = allSteps.map(({ name, arbitrary }) => ({ arbitrary, weight: weights[name] ?? 0 }));
-  const commands = fc.sample(fc.oneof(...steps), { seed, numRuns: 10 * length, unbiased: true });
+  const commands = await fc.sample(fc.noBias(fc.oneof(...steps)), { seed, numRuns: 10 * length });
   const outcomes: Outcome[] = [];
   let met: string[] = [];
   await live({ site, product: today, birth, length, met: situation => met.push(situation) }, async model => {

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageOf } from '../../../src/core/is-error.ts';
 import { createBackupStorage } from './backup-storage.ts';
 import type { Beginning, Birth, Model } from './model.ts';
@@ -67,7 +67,7 @@ export async function playHistories(options: PlayOptions): Promise<Record<string
     allSteps.filter(({ name }) => only?.includes(name) ?? true),
     length,
   );
-  const property = fc.asyncProperty(births, kills(100), commands, async (birth, kill, drawn) => {
+  const property = fc.property(births, kills(100), commands, async (birth, kill, drawn) => {
     const met = (situation: string): void => {
       counts[situation] = (counts[situation] ?? 0) + 1;
     };
@@ -76,7 +76,10 @@ export async function playHistories(options: PlayOptions): Promise<Record<string
       if (state.stepsLeft === 0) met('complete history');
     });
   });
-  await fc.assert(property, { ...parameters, unbiased: true, includeErrorInReport: true });
+  await fc.assert(property, {
+    ...parameters,
+    plugins: [fc.unbiased(), fc.defaultReporter({ includeErrorInReport: true })],
+  });
   return counts;
 }
 
@@ -170,7 +173,7 @@ class EnoughCommands extends fc.Arbitrary<Iterable<Command>> {
     return false;
   }
 
-  shrink(value: Iterable<Command>, context: unknown): fc.Stream<fc.Value<Iterable<Command>>> {
+  shrink(value: Iterable<Command>, context: unknown): IteratorObject<fc.Value<Iterable<Command>>> {
     return this.#commands.shrink(value, context);
   }
 }

@@ -1,5 +1,5 @@
 /** The operator's scripts. Each one simulates a separate process, which may be killed. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { VaultClient } from '../../../src/client.ts';
 import type { ClusterNode } from '../../../src/cluster/cluster-node.ts';
 import type { Clock } from '../../../src/core/clock.ts';
@@ -39,9 +39,7 @@ interface Process {
 }
 
 export type Ending<Report> =
-  | { readonly report: Report }
-  | { readonly code: string }
-  | { readonly killed: true };
+  { readonly report: Report } | { readonly code: string } | { readonly killed: true };
 
 export function connect(
   model: Beginning,

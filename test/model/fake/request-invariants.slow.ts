@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FakeFlavor } from '../../../src/testing/index.ts';
 import type { Step } from '../../fidelity/scenario.ts';
@@ -13,7 +13,7 @@ const steps = fc.array(kept, { minLength: 5, maxLength: 40, size: 'max' });
 describe.each(flavors)('random requests to a fake %s', flavor => {
   it('are audited with their responses, and sys/audit-hash confirms the hashes', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, async drawn => {
+      fc.property(steps, async drawn => {
         const server = new ServerUnderTest(flavor);
         await server.enableAudit();
         await server.prepare();
@@ -25,7 +25,7 @@ describe.each(flavors)('random requests to a fake %s', flavor => {
 
   it('get the same responses for the same seed, byte for byte', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, fc.nat(), async (drawn, seed) => {
+      fc.property(steps, fc.nat(), async (drawn, seed) => {
         const [first, again] = [await transcript(flavor, seed, drawn), await transcript(flavor, seed, drawn)];
         expect(again).toEqual(first);
       }),
@@ -35,7 +35,7 @@ describe.each(flavors)('random requests to a fake %s', flavor => {
 
   it('leave a state in which LIST and GET with list=true return the same keys', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, async drawn => {
+      fc.property(steps, async drawn => {
         const server = new ServerUnderTest(flavor);
         await server.prepare();
         for (const step of drawn) await server.runStep(step);
@@ -54,7 +54,7 @@ describe.each(flavors)('random requests to a fake %s', flavor => {
 
   it('that follow a snapshot are undone exactly by restoring it', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, steps, async (before, after) => {
+      fc.property(steps, steps, async (before, after) => {
         const server = new ServerUnderTest(flavor, { raft: true });
         await server.prepare();
         for (const step of before) await server.runStep(step);
@@ -76,7 +76,7 @@ describe.each(flavors)('random requests to a fake %s', flavor => {
     for (const each of [server, unsealed]) await each.prepare();
     await server.request('PUT', 'sys/seal');
     await fc.assert(
-      fc.asyncProperty(anyStep, async step => {
+      fc.property(anyStep, async step => {
         const response = await server.runStep(step);
         const sealed = step.do.startsWith('HEAD') ? '' : '{"errors":["Vault is sealed"]}\n';
         const observed = [response?.status, response?.text];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flavors, ServerUnderTest } from './server-under-test.ts';
 import { trials } from './trials.ts';
@@ -17,7 +17,7 @@ const paths = ['k/a', 'k/b', 'k/a/b', 'k/a/a', 'k/b/a'];
 describe.each(flavors)('tokens of a fake %s', flavor => {
   it('are denied exactly the operations that capabilities-self does not list', async () => {
     await fc.assert(
-      fc.asyncProperty(policy, policy, async (one, other) => {
+      fc.property(policy, policy, async (one, other) => {
         const server = await withPolicies(flavor, one, other);
         const token = await tokenWith(server, ['one', 'other']);
         for (const path of paths) await checkPath(server, token, path);
@@ -28,7 +28,7 @@ describe.each(flavors)('tokens of a fake %s', flavor => {
 
   it('are denied a path that one policy denies, whatever their other policies allow', async () => {
     await fc.assert(
-      fc.asyncProperty(policy, fc.constantFrom(...paths), async (other, path) => {
+      fc.property(policy, fc.constantFrom(...paths), async (other, path) => {
         const denies = `path ${JSON.stringify(path)} { capabilities = ["deny"] }`;
         const server = await withPolicies(flavor, denies, other);
         const token = await tokenWith(server, ['one', 'other']);
@@ -54,7 +54,7 @@ describe.each(flavors)('tokens of a fake %s', flavor => {
       }),
     });
     await fc.assert(
-      fc.asyncProperty(lifetimes, async ({ ttl, explicit, mountMax, renewals }) => {
+      fc.property(lifetimes, async ({ ttl, explicit, mountMax, renewals }) => {
         const server = new ServerUnderTest(flavor);
         await server.request('POST', 'sys/auth/token/tune', {
           body: { default_lease_ttl: '1s', max_lease_ttl: mountMax },
@@ -87,7 +87,7 @@ describe.each(flavors)('tokens of a fake %s', flavor => {
       maxLength: 12,
     });
     await fc.assert(
-      fc.asyncProperty(births, fc.nat(20), async (born, chosen) => {
+      fc.property(births, fc.nat(20), async (born, chosen) => {
         const server = new ServerUnderTest(flavor);
         const family: { token: string; parent: number | undefined }[] = [];
         for (const { parent, orphan } of born) {
@@ -127,7 +127,7 @@ describe.each(flavors)('tokens of a fake %s', flavor => {
   it('that wrap a secret can be unwrapped once, and are invalidated by a rewrap', async () => {
     const data = fc.dictionary(fc.constantFrom('a', 'b'), fc.string(), { minKeys: 1 });
     await fc.assert(
-      fc.asyncProperty(data, fc.nat(2), fc.boolean(), async (secret, rewraps, self) => {
+      fc.property(data, fc.nat(2), fc.boolean(), async (secret, rewraps, self) => {
         const server = new ServerUnderTest(flavor);
         const wrapped = await server.request('POST', 'sys/wrapping/wrap', {
           body: secret,

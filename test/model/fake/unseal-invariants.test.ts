@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault } from '../../../src/testing/index.ts';
 import { flavors } from './server-under-test.ts';
@@ -31,7 +31,7 @@ const ceremonies = fc
 describe.each(flavors)('a fake %s', flavor => {
   it('unseals with any threshold of shares, and not with fewer or with a share of another server', async () => {
     await fc.assert(
-      fc.asyncProperty(ceremonies, async ({ shares, threshold, order, foreignAt, seed }) => {
+      fc.property(ceremonies, async ({ shares, threshold, order, foreignAt, seed }) => {
         const vault = createFakeVault({ flavor, state: 'uninitialized', seed });
         const send = async (path: string, body: unknown): Promise<unknown> => {
           const response = await vault.fetch(`/v1/sys/${path}`, {

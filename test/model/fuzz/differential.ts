@@ -13,7 +13,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FakeFlavor } from '../../../src/testing/wire/flavor.ts';
 import type { Difference } from '../../fidelity/compare.ts';
 import { allFlavors, type ServerKind, type Step } from '../../fidelity/scenario.ts';
@@ -195,18 +195,20 @@ function save(
 async function fuzz(): Promise<void> {
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     lastFailure = undefined;
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.commands([kind.anyStep.map(step => new Take(step))], {
         maxCommands: Number(values.steps),
         size: 'max',
       }),
       tryCommands,
     );
-    const outcome = await fc.check(property, { seed, numRuns: 1, endOnFailure: values['no-shrink'] });
-    if (!outcome.failed && !lastFailure) continue;
+    const thrown = await fc
+      .assert(property, { seed, numRuns: 1, endOnFailure: values['no-shrink'] })
+      .catch((error: Error) => error);
+    if (!thrown && !lastFailure) continue;
     if (lastFailure === undefined) {
       broken++;
-      console.log(`seed ${seed}: ${String(outcome.errorInstance)}`);
+      console.log(`seed ${seed}: ${String(thrown?.cause)}`);
       continue;
     }
     const failure: { readonly steps: readonly Step[]; readonly error: Differs } = lastFailure;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Step } from '../../fidelity/scenario.ts';
 
 /** The values of a field: mostly valid ones, and sometimes those that real clients get wrong. */

@@ -64,7 +64,7 @@ export async function outputOf(
       bundle: true,
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
     });
   } else writeFileSync(file, code);
   const { stdout } = await promisify(execFile)(language === 'sh' ? 'sh' : process.execPath, [file], {

@@ -28,7 +28,7 @@ export function operatorIn(
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     outfile: program,
   });
   return runnerOf(folder, token, words => [
@@ -47,7 +47,7 @@ export function programIn(folder: string, contents: string): Operator {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     outfile,
   });
   return runnerOf(folder, undefined, args => [outfile, ...args]);

@@ -25,7 +25,7 @@ export function bundleServicePage(
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     tsconfig: join(root, 'tsconfig.json'),
     external: ['pg', 'pino', 'prom-client', 'vitest', 'zod'],
   });

@@ -61,7 +61,7 @@ test.for([
       bundle: true,
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
     });
     const output = node(vitest, 'run', '--root', folder, '--testTimeout', String(timeoutMs));
     expect(output).toContain(`Tests  ${tests} passed (${tests})`);

@@ -9,9 +9,6 @@ const system = `${process.platform}-${process.arch}`;
 const node = system === 'darwin-arm64' ? `node-bin-${system}` : `node-${system}`;
 
 export type Tool =
-  | 'node-20'
-  | 'node-22'
-  | 'node-24'
   | 'node-26'
   | 'bun'
   | 'deno'
@@ -40,9 +37,6 @@ export type Tool =
  * gigabyte.
  */
 export const packages: Readonly<Record<Tool, readonly string[]>> = {
-  'node-20': [`${node}@20.19.0`],
-  'node-22': [`${node}@22.24.0`],
-  'node-24': [`${node}@24.24.0`],
   'node-26': [`${node}@26.10.0`],
   bun: ['bun@1.4.4'],
   deno: ['deno@2.9.6'],
@@ -57,7 +51,7 @@ export const packages: Readonly<Record<Tool, readonly string[]>> = {
   rollup: ['rollup@4.70.0', '@rollup/plugin-node-resolve@16.0.3'],
   next: ['next@16.5.0', 'react@19.3.1', 'react-dom@19.3.1'],
   'next-14': ['next@14.2.35', 'react@18.3.1', 'react-dom@18.3.1'],
-  vitest: ['vitest@4.1.12'],
+  vitest: ['vitest@5.1.2'],
   jest: [
     'jest@30.5.2',
     '@babel/preset-env@7',

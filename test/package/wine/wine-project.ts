@@ -28,7 +28,7 @@ export class WineProject extends Project {
 
   /** Runs TypeScript source with node.exe, and returns its output. */
   runSource(source: string, { args = [], ...options }: NodeOptions = {}): Promise<string> {
-    this.write({ 'program.js': transformSync(source, { loader: 'ts', target: 'node22' }).code });
+    this.write({ 'program.js': transformSync(source, { loader: 'ts', target: 'node26' }).code });
     return this.wine.run(['node.exe', 'program.js', ...args], { ...options, cwd: this.folder });
   }
 

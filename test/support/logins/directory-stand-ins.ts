@@ -26,7 +26,7 @@ export async function startLdap(
   const server = createServer(socket => {
     socket
       .on('error', () => {})
-      .on('data', message => {
+      .on('data', (message: Buffer) => {
         if (isDown()) return socket.destroy();
         const send = (response: Buffer): boolean => socket.write(sequence(childAt(message, 0), response));
         const operation = childAt(message, 1);

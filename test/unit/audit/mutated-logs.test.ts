@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { auditAlerts, readAuditLog, tokenEntries, whoRead } from '../../../src/audit/index.ts';
 import { VaultClient } from '../../../src/index.ts';
@@ -71,7 +71,7 @@ it('each analysis of a mutated audit log returns a result or throws a typed erro
     lines.map(log => JSON.stringify({ log, stream: 'stdout' })).join('\n'),
     JSON.stringify({ events: lines.map(message => ({ message })) }, null, 2),
   ];
-  await fc.assert(fc.asyncProperty(mutationsOf(samples), analyze), { numRuns: 200 });
+  await fc.assert(fc.property(mutationsOf(samples), analyze), { numRuns: 200 });
 });
 
 it('each analysis returns a result or throws a typed error if any field of an entry has another type', async () => {

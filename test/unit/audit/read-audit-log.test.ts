@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { constants, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readAuditLog } from '../../../src/audit/index.ts';
 import { leastPolicy } from '../../../src/policy/index.ts';
@@ -56,7 +56,7 @@ it.each(
     containerd: cri,
   }),
 )('readAuditLog reads %s, in chunks of any size', async (_, bytes) => {
-  const property = fc.asyncProperty(fc.integer({ min: 99, max: 40_000 }), async size => {
+  const property = fc.property(fc.integer({ min: 99, max: 40_000 }), async size => {
     const log = readAuditLog(inPieces(bytes, size));
     expect(await all(log)).toEqual(entries);
     expect(log.counts).toEqual({ entries: 3, skipped: 0 });

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { concatBytes, fromBase64, toBase64, toHex } from '../../../src/core/bytes.ts';
 
-test('toHex and toBase64 match Buffer, and base64 round-trips with or without padding', () => {
-  fc.assert(
+test('toHex and toBase64 match Buffer, and base64 round-trips with or without padding', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), bytes => {
       expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
       expect(toBase64(bytes)).toBe(Buffer.from(bytes).toString('base64'));

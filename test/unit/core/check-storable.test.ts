@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkStorable } from '../../../src/core/check-storable.ts';
 import { parseJson, stringifyJson } from '../../../src/core/json.ts';
@@ -120,7 +120,7 @@ test('checkStorable accepts objects with toJSON, class instances and shared refe
   });
 });
 
-test('every value that checkStorable accepts survives a JSON round trip', { tags: 'heavy' }, () => {
+test('every value that checkStorable accepts survives a JSON round trip', { tags: 'heavy' }, async () => {
   const values = fc.anything({
     withBigInt: true,
     withDate: false,
@@ -129,11 +129,11 @@ test('every value that checkStorable accepts survives a JSON round trip', { tags
     withTypedArray: true,
     withSparseArray: true,
     withNullPrototype: true,
-    withUnicodeString: true,
+    stringUnit: 'binary',
     withBoxedValues: false,
   });
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(values, value => {
       if (verdict(value) !== 'accepted') return;
       accepted++;

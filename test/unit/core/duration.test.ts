@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { durationMs } from '../../../src/core/duration.ts';
 import { InvalidInputError } from '../../../src/core/errors.ts';
@@ -51,9 +51,9 @@ test('durationMs rejects a very long string quickly', () => {
   expect(performance.now() - startedMs).toBeLessThan(5000);
 });
 
-test('durationMs sums hours, minutes and seconds as Go does', () => {
+test('durationMs sums hours, minutes and seconds as Go does', async () => {
   const unit = fc.nat({ max: 10_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(unit, unit, unit, (h, m, s) => {
       expect(durationMs(`${h}h${m}m${s}s`)).toBe(((h * 60 + m) * 60 + s) * 1000);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseJson, stringifyJson } from '../../../src/core/json.ts';
 
@@ -75,7 +75,9 @@ describe('stringifyJson', () => {
   });
 });
 
-test('64-bit integers survive a JSON round trip at any depth, beside any strings', { tags: 'heavy' }, () => {
+test('64-bit integers survive a JSON round trip at any depth, beside any strings', {
+  tags: 'heavy',
+}, async () => {
   const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n });
   const text = fc.oneof(
     fc.string({ unit: 'binary' }),
@@ -93,7 +95,7 @@ test('64-bit integers survive a JSON round trip at any depth, beside any strings
       fc.dictionary(text, tie('tree'), { maxKeys: 4 }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(tree, value => {
       expect(parseJson(stringifyJson(value))).toEqual(normal(value));
     }),

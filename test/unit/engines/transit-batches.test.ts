@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { transit } from '../../../src/engines/transit/index.ts';
-import { collect } from '../../contract/collect.ts';
 import { hookedFake } from './hooked-fake.ts';
 
 async function setUp() {
@@ -42,7 +41,7 @@ it('encryptMany does not send unknown fields of an item, and splits a batch that
   const { engine, bodies } = await setUp();
   const rows = Array.from({ length: 300 }, () => ({ plaintext: 'a', associated_data: 'b', email: 'c' }));
   const progress: number[] = [];
-  await collect(
+  await Array.fromAsync(
     engine.encryptMany('k', rows, { batchSize: 1000, onProgress: ({ done }) => progress.push(done) }),
   );
   expect([bodies.length, progress]).toEqual([2, [245, 300]]);
@@ -54,11 +53,13 @@ it('encryptMany retries a batch after a server error', async () => {
   fault()
     .respond(500, { errors: ['internal error'] })
     .times(2);
-  expect(await collect(engine.encryptMany('k', ['a', 'b']))).toHaveLength(2);
+  expect(await Array.fromAsync(engine.encryptMany('k', ['a', 'b']))).toHaveLength(2);
 });
 
 it('encryptMany throws PROTOCOL if the response has too few results', async () => {
   const { engine, fault } = await setUp();
   fault().respond(200, { data: { batch_results: [{ ciphertext: 'vault:v1:AAAA' }] } });
-  await expect(collect(engine.encryptMany('k', ['a', 'b']))).rejects.toMatchObject({ code: 'PROTOCOL' });
+  await expect(Array.fromAsync(engine.encryptMany('k', ['a', 'b']))).rejects.toMatchObject({
+    code: 'PROTOCOL',
+  });
 });

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseRetryAfter, retryDelayMs } from '../../../src/http/retry/backoff.ts';
 
 const defaultRetry = { attempts: 4, baseDelayMs: 250, maxDelayMs: 5000 };
 
-test('retryDelayMs stays below a bound that doubles up to maxDelayMs', () => {
-  fc.assert(
+test('retryDelayMs stays below a bound that doubles up to maxDelayMs', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 60 }),
       fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { buildPath, parseAddress } from '../../../src/http/request/build-url.ts';
@@ -113,8 +113,8 @@ describe('buildPath', () => {
     expect(() => buildPath(oneSegment, undefined, undefined)).toThrow('role: must be a string');
   });
 
-  test('returns only paths that URL parsing leaves unchanged', { tags: 'heavy' }, () => {
-    fc.assert(
+  test('returns only paths that URL parsing leaves unchanged', { tags: 'heavy' }, async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 30 }), value => {
         let built: string;
         try {

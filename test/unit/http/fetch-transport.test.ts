@@ -74,7 +74,7 @@ describe('a request over fetchTransport', () => {
 
   test('is intercepted by MSW, and uses a custom fetch if one is passed', async () => {
     const server = setupServer(http.get('https://vault.example/v1/x', () => HttpResponse.text('mocked')));
-    server.listen({ onUnhandledRequest: 'error' });
+    server.listen({ onUnhandledFrame: 'error' });
     try {
       expect(await send('https://vault.example')).toBe('mocked');
     } finally {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { VaultError } from '../../../src/core/errors.ts';
 import { type ListResponse, type PageQuery, paginate } from '../../../src/http/response/paginate.ts';
@@ -23,7 +23,7 @@ const names = fc.uniqueArray(fc.stringMatching(/^[a-f]-[a-f]$/)).map(all => all.
 
 it('paginate joins the pages of a sorted list, with their key_info', async () => {
   await fc.assert(
-    fc.asyncProperty(names, fc.integer({ min: 2, max: 5 }), async (stored, most) => {
+    fc.property(names, fc.integer({ min: 2, max: 5 }), async (stored, most) => {
       const { data } = await paginate(limited(stored, most));
       expect([data?.keys, Object.keys(data?.key_info ?? {})]).toEqual([stored, stored]);
     }),
@@ -34,7 +34,7 @@ it('paginate returns all keys or throws, even if the server pages by stored name
   const show = (name: string): string => name.replace('-', ':');
   const statuses = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(names, fc.integer({ min: 1, max: 5 }), async (stored, most) => {
+    fc.property(names, fc.integer({ min: 1, max: 5 }), async (stored, most) => {
       const [outcome] = await Promise.allSettled([paginate(limited(stored, most, show))]);
       statuses.add(outcome.status);
       if (outcome.status === 'fulfilled') expect(outcome.value.data?.keys).toEqual(stored.map(show));

@@ -21,7 +21,7 @@ const remedy = 'denies fsync, and no --allow flag permits it; run this program w
 const { certificatePem: cert, keyPem } = createCertificateAuthority().issue();
 const version = { cert, ca: cert, key: new Secret(keyPem) } as CertificateVersion;
 
-/** Fails as Node 24 does with `--permission`. */
+/** Fails as Node does with `--permission`. */
 async function denyFsync(): Promise<MockInstance> {
   const handle = await open(temporaryFile(''));
   await handle.close();

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
@@ -42,7 +42,7 @@ describe('SocksHandshake', () => {
     expect(new SocksHandshake(`${'a'.repeat(256)}:1`, undefined).read(hex('0500')).type).toBe('failed');
   });
 
-  test('connects at the last byte of a reply, wherever it is split, and rejects further bytes', () => {
+  test('connects at the last byte of a reply, wherever it is split, and rejects further bytes', async () => {
     const bytes = (minLength: number, maxLength = minLength) =>
       fc.uint8Array({ minLength, maxLength, size: 'max' });
     const address = fc.oneof(
@@ -50,7 +50,7 @@ describe('SocksHandshake', () => {
       bytes(16).map(ip => [4, ...ip]),
       bytes(0, 255).map(name => [3, name.length, ...name]),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(address, fc.integer({ min: 1, max: 20 }), (bound, size) => {
         const reply = [5, 0, 0, ...bound, 1, 2];
         expect(handshakeAfter('0500').read(Buffer.from([...reply, 0])).type).toBe('failed');
@@ -63,9 +63,9 @@ describe('SocksHandshake', () => {
     );
   });
 
-  test('ends within 266 bytes of any input', () => {
+  test('ends within 266 bytes of any input', async () => {
     const start = fc.constantFrom('', '05', '0500', '0502', '0500 050000', '0502 0100 05000003');
-    fc.assert(
+    await fc.assert(
       fc.property(start, fc.uint8Array({ minLength: 266 }), (prefix, noise) => {
         const handshake = handshakeAfter();
         const input = [...hex(prefix), ...noise].slice(0, 266);

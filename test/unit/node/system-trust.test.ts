@@ -240,7 +240,7 @@ test("the error gives the remedy if the runtime cannot read the system's store",
   const vault = new VaultClient(fromEnv({ VAULT_ADDR: (await serve()).origin }));
   replace(process, 'platform', 'darwin');
   replace(tls, 'getCACertificates', undefined);
-  await expect(vault.read('a')).rejects.toThrow(/VAULT_CACERT.*Node 22.15/);
+  await expect(vault.read('a')).rejects.toThrow(/VAULT_CACERT.*cannot list/);
 });
 
 const read = (environment: Record<string, string>, options = {}) =>

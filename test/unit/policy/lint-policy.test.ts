@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { lintPolicy } from '../../../src/policy/index.ts';
@@ -123,9 +123,9 @@ it('lintPolicy reports which servers reject a policy, the line, and the fix', ()
 
 it('lintPolicy throws no error other than InvalidInputError for a randomly corrupted policy', {
   tags: 'heavy',
-}, () => {
+}, async () => {
   const text = policyOf('secret/+/a* deny; secret/data/* read list');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(text.length), fc.nat(9), fc.string({ maxLength: 4 }), (at, cut, added) => {
       try {
         return Array.isArray(lintPolicy(text.slice(0, at) + added + text.slice(at + cut), { mounts }));

@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseHcl } from '../../../src/hcl/index.ts';
 import { lintPolicy } from '../../../src/policy/index.ts';
@@ -17,7 +17,7 @@ it.each([
   ['JSON', [json]],
 ])('lintPolicy reads a mutated policy in %s, or throws a typed error', async (_, samples) => {
   await fc.assert(
-    fc.asyncProperty(mutationsOf(samples), async text => {
+    fc.property(mutationsOf(samples), async text => {
       await expectResultOrTypedError(() => lintPolicy(text));
     }),
     { numRuns: 1000 },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hasLowerPriority, wildcardsOf } from '../../../src/hcl/index.ts';
 import { allowsAnything, Grants } from '../../../src/policy/grants.ts';
@@ -44,8 +44,8 @@ function overriddenDenies(blocks: readonly PolicyBlock[]): unknown[] {
   });
 }
 
-it('Grants resolves a request to the same grant as a scan of all blocks', () => {
-  fc.assert(
+it('Grants resolves a request to the same grant as a scan of all blocks', async () => {
+  await fc.assert(
     fc.property(policies, fc.array(paths, { minLength: 10 }), (text, requests) => {
       const blocks = readPolicy(text);
       const grants = new Grants(blocks);
@@ -59,8 +59,8 @@ it('Grants resolves a request to the same grant as a scan of all blocks', () => 
 
 it('lintPolicy reports the same overridden denies as a comparison of all pairs of blocks', {
   tags: 'heavy',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(policies, text => {
       const findings = lintPolicy(text).filter(({ rule }) => rule === 'deny-overridden');
       expect(findings).toMatchObject(overriddenDenies(readPolicy(text)));
@@ -69,8 +69,8 @@ it('lintPolicy reports the same overridden denies as a comparison of all pairs o
   );
 });
 
-it('prefixesDiffer never separates two patterns that overlap', () => {
-  fc.assert(
+it('prefixesDiffer never separates two patterns that overlap', async () => {
+  await fc.assert(
     fc.property(paths, fc.array(paths, { minLength: 20 }), (one, others) => {
       const separated = others.filter(other => prefixesDiffer(one, other));
       expect(separated.filter(other => overlap(wildcardsOf(one), wildcardsOf(other)))).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PlainRenewalEvent, RenewalEffect } from '../../../src/renewal/event.ts';
 import { backoffMs, renewalFraction } from '../../../src/renewal/plan.ts';
@@ -818,9 +818,9 @@ function must(holds: boolean, invariant: string): void {
 describe(`the invariants of the renewal state machine, in ${trials} runs`, { tags: 'heavy' }, () => {
   it('hold for random events: no concurrent logins, no renewal after expiry, no timer after close', {
     timeout: 600_000,
-  }, () => {
+  }, async () => {
     console.log(`renewal invariants: ${trials} runs, seed ${seed}`);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(randomEvent, { minLength: 1, maxLength: 60 }),
         fc.double({ min: 0, max: 0.999, noNaN: true }),

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DueQueue } from '../../../src/secrets/leases/due-queue.ts';
 
-it('DueQueue returns items in order of due time, even after items were moved or removed', () => {
+it('DueQueue returns items in order of due time, even after items were moved or removed', async () => {
   const change = fc.tuple(fc.nat(20), fc.oneof(fc.nat(1000), fc.constant(Number.POSITIVE_INFINITY)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 200 }), changes => {
       const items = Array.from({ length: 21 }, (_, name) => ({ name }));
       const queue = new DueQueue<{ name: number }>();

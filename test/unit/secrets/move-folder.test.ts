@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { moveFolder, readFolder } from '../../../src/secrets/index.ts';
-import { collect } from '../../contract/collect.ts';
 import { heavyUnless } from '../../support/heavy-tag.ts';
 import { hookedFake } from '../engines/hooked-fake.ts';
 
@@ -41,14 +40,14 @@ for (const [version, purge] of [
             error => error,
           );
           finished = error === undefined;
-          const remaining = (await collect(readFolder(root, 'kv', 'a'))).map(({ path }) => path);
+          const remaining = (await Array.fromAsync(readFolder(root, 'kv', 'a'))).map(({ path }) => path);
           if (error?.left)
             expect(error.left.map(({ path }: { path: string }) => path)).toEqual(
               expect.arrayContaining(remaining),
             );
           else expect(remaining).toHaveLength(finished ? 0 : names.length);
           await moveFolder(root, { ...move, purge });
-          expect(await collect(readFolder(root, 'kv'))).toMatchObject(
+          expect(await Array.fromAsync(readFolder(root, 'kv'))).toMatchObject(
             names.map(name => ({ path: `b/${name}`, data: { name } })),
           );
         }

@@ -90,7 +90,7 @@ describe('constant time: the count of executed code blocks', { timeout: 240_000 
   // V8 does not count calls of an inlined function, and inlining happens unpredictably.
   beforeAll(() => {
     v8.setFlagsFromString('--no-opt');
-    v8.setFlagsFromString('--no-maglev'); // the second one, on by default from Node 22 on
+    v8.setFlagsFromString('--no-maglev'); // the second one
   });
   afterAll(() => v8.setFlagsFromString('--opt'));
 

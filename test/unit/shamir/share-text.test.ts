@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatShare, parseShare } from '../../../src/shamir/index.ts';
 
 const bytes = fc.uint8Array({ minLength: 2, maxLength: 300 });
 
 describe('parseShare', () => {
-  it('parses the hex output of formatShare, except for a 22-byte share, whose hex is ambiguous with base64', () => {
-    fc.assert(
+  it('parses the hex output of formatShare, except for a 22-byte share, whose hex is ambiguous with base64', async () => {
+    await fc.assert(
       fc.property(bytes, share => {
         fc.pre(share.length !== 22);
         expect(parseShare(formatShare(share, 'hex'))).toEqual(share);
@@ -14,8 +14,8 @@ describe('parseShare', () => {
     );
   });
 
-  it('parses the base64 output of formatShare, unless that text looks like hex', () => {
-    fc.assert(
+  it('parses the base64 output of formatShare, unless that text looks like hex', async () => {
+    await fc.assert(
       fc.property(bytes, share => {
         const text = formatShare(share, 'base64');
         fc.pre((text.match(/[^0-9a-f]/gi) ?? []).length * 8 > text.length);
@@ -24,8 +24,8 @@ describe('parseShare', () => {
     );
   });
 
-  it('has an inverse, formatShare, whose hex and base64 output matches Buffer', () => {
-    fc.assert(
+  it('has an inverse, formatShare, whose hex and base64 output matches Buffer', async () => {
+    await fc.assert(
       fc.property(bytes, share => {
         expect(formatShare(share, 'hex')).toBe(Buffer.from(share).toString('hex'));
         expect(formatShare(share, 'base64')).toBe(Buffer.from(share).toString('base64'));

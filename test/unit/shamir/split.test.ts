@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { combine, type Scheme, split } from '../../../src/shamir/index.ts';
 import { combineAll } from '../../support/combine-all.ts';
@@ -9,12 +9,12 @@ const scheme: fc.Arbitrary<Scheme> = fc
   .map(([shares, part]) => ({ shares, threshold: 2 + Math.floor(part * (shares - 2)) }));
 
 describe('split', () => {
-  it('creates shares of which any threshold recombines in any order, for any length and scheme', () => {
-    fc.assert(
+  it('creates shares of which any threshold recombines in any order, for any length and scheme', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 1, maxLength: 300 }),
         scheme,
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat()),
         (secret, shape, order) => {
           const shares = split(secret, shape);
           expect(shares.length).toBe(shape.shares);

@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isVaultError } from '../../../src/core/errors.ts';
 import { combineRows } from '../../../src/shamir/combine-rows.ts';
@@ -36,8 +36,8 @@ function outcome(work: () => Uint8Array): Uint8Array | string {
 }
 
 describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240_000 + numRuns * 50 }, () => {
-  it('split matches the reference implementation for the same random bytes', () => {
-    fc.assert(
+  it('split matches the reference implementation for the same random bytes', async () => {
+    await fc.assert(
       fc.property(secret, scheme, seed, (bytes, shape, start) => {
         const fast = split(bytes, shape, { random: new Dice(start).fill });
         expect(fast).toEqual(splitSlowly(bytes, shape, new Dice(start).fill));
@@ -46,9 +46,9 @@ describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240
     );
   });
 
-  it('combine and reissue match the results and error codes of the reference implementation', () => {
+  it('combine and reissue match the results and error codes of the reference implementation', async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(secret, small, seed, (bytes, shape, start) => {
         const dice = new Dice(start);
         const shares = split(bytes, shape, { random: dice.fill });
@@ -83,8 +83,8 @@ describe(`on ${numRuns} random inputs (seed ${parameters.seed})`, { timeout: 240
     expect([...seen.keys()].sort()).toEqual(['SHARES_INCONSISTENT', 'SHARES_INVALID', 'secret']);
   });
 
-  it('combineRows matches the reference GF(256) weighted sum for any length and number of byte arrays', () => {
-    fc.assert(
+  it('combineRows matches the reference GF(256) weighted sum for any length and number of byte arrays', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 140 }),
         fc.integer({ min: 1, max: 9 }),

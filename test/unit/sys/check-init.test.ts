@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { checkInit } from '../../../src/sys/check-init.ts';
@@ -45,9 +45,9 @@ test.each([
   expect(check(request)).not.toThrow(/CANARY/);
 });
 
-test('checkInit accepts exactly the share counts and thresholds that a server could accept', () => {
+test('checkInit accepts exactly the share counts and thresholds that a server could accept', async () => {
   const count = fc.integer({ min: -3, max: 260 });
-  fc.assert(
+  await fc.assert(
     fc.property(count, count, (secret_shares, secret_threshold) => {
       const inRange = (value: number) => value >= 1 && value <= 255;
       const works =

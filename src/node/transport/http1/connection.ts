@@ -99,7 +99,7 @@ export class Connection implements SocketListener {
     // A proxy tunnel can be established after its connection has been abandoned.
     if (this.isClosed) socket.destroy();
     // This event only fires behind a proxy. Direct connections deliver their data through `onread`.
-    socket.on('data', bytes => this.read(bytes));
+    socket.on('data', (bytes: Buffer) => this.read(bytes));
     socket.on('error', error => this.close(error));
     socket.on('end', () => this.read(null));
     socket.on('close', () => this.close());

@@ -58,12 +58,12 @@ export async function startCuttableCluster(
   flavor: Flavor,
   { seal = 'shamir', members = 3, spares = 3 - members, timing = 'quick' }: CuttableOptions = {},
 ): Promise<CuttableCluster> {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const kms = await startKmsStandIn();
-  cleanup.add(() => kms.close());
+  cleanup.defer(async () => await kms.close());
   let nodes: readonly ServerNode[] = [];
   const network = new FaultyNetwork(() => nodes);
-  cleanup.add(() => network.close());
+  cleanup.defer(async () => await network.close());
   const writes = new WriteCounter();
   network.tap = from => writes.tap(from);
   const plans = new Map<string, NodePlan>();
@@ -86,7 +86,7 @@ export async function startCuttableCluster(
       return render(plan.id, seal === 'auto' ? kms.seal('unseal') : '');
     },
   });
-  cleanup.add(() => servers.stop());
+  cleanup.defer(async () => await servers.stop());
   nodes = servers.nodes;
   const formed = nodes.slice(0, members);
   const { keys: shares, rootToken: token } =
@@ -109,7 +109,8 @@ export async function startCuttableCluster(
     nodes[(await Promise.all(nodes.map(healthOf))).indexOf(200)];
   const leader = (timeoutMs = 60_000): Promise<ServerNode> =>
     waitUntil('a node is active', activeNode, { timeoutMs, everyMs: 200 });
-  const stop = cleanup.move();
+  const running = cleanup.move();
+  const stop = () => running.disposeAsync();
   return {
     servers,
     network,
@@ -142,25 +143,4 @@ export async function startCuttableCluster(
     },
     [Symbol.asyncDispose]: stop,
   };
-}
-
-/** Node 20 and 22 have no `AsyncDisposableStack`. */
-class Cleanup {
-  readonly #steps: (() => unknown)[] = [];
-
-  add(step: () => unknown): void {
-    this.#steps.unshift(step);
-  }
-
-  /** Returns a function that runs the steps, which this object then no longer does. */
-  move(): () => Promise<void> {
-    const steps = this.#steps.splice(0);
-    return async () => {
-      for (const step of steps) await step();
-    };
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.move()();
-  }
 }

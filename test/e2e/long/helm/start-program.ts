@@ -46,7 +46,7 @@ export async function startProgram(
   });
   const outfile = join(folder, 'program.mjs');
   const stdin = { contents: imports.join('\n'), resolveDir: folder };
-  buildSync({ stdin, outfile, alias, bundle: true, format: 'esm', platform: 'node', target: 'node20' });
+  buildSync({ stdin, outfile, alias, bundle: true, format: 'esm', platform: 'node', target: 'node26' });
 
   const commands = await startHttpStandIn(async ({ body }) => [
     200,

@@ -84,7 +84,7 @@ describe.each(['openbao-2.7.2', 'vault-2.0.1'] as const)('on %s', flavor => {
       alias: { '#platform': './src/node/platform.ts' },
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       format: 'esm',
       outfile,
     });

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
-import { installTool } from '../../../package/install/tools.ts';
 import { createCertificateAuthority, initAndUnseal, startCluster } from '../../../servers/index.ts';
 import { loopback } from '../../../unit/node/loopback.ts';
 import { type Login, prepareService } from '../service.ts';
@@ -15,14 +14,12 @@ import type { Job } from './program.ts';
 
 const tracers = ['opentelemetry', 'sentry'];
 const mocks = ['nock-13', 'nock-14', 'nock-15', 'msw-2', 'msw-3'];
-const needNewNode = ['opentelemetry', 'nock-15', 'msw-3'];
 
 const { caPem: ca, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
 let address: string;
 let login: Login;
 let program: string;
-let newNode: string;
 
 beforeAll(async () => {
   const cluster = await startCluster({ storage: 'inmem' });
@@ -32,7 +29,6 @@ beforeAll(async () => {
 });
 
 beforeAll(async () => {
-  newNode = join(await installTool('node-24'), 'node_modules/.bin/node');
   const folder = mkdtempSync(join(import.meta.dirname, '../node_modules/.program-'));
   program = join(folder, 'program.mjs');
   await build({
@@ -42,7 +38,7 @@ beforeAll(async () => {
     external: ['@opentelemetry/*', '@sentry/*'],
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
   });
   return () => rmSync(folder, { recursive: true });
 });
@@ -61,10 +57,8 @@ async function run(library: string, mode: Job['mode']): Promise<Observed & { arr
   const relays = [await loopback(relay), await loopback(relay, { tls: { cert, key } })];
   for (const { server } of relays) server.keepAliveTimeout = 0;
   const job: Job = { library, mode, ca, login, origins: relays.map(({ origin }) => origin) };
-  // Libraries hook into other places on other versions of Node.
-  const node = mode === 'first' || needNewNode.includes(library) ? newNode : process.execPath;
   const env = { JOB: JSON.stringify(job), OTEL_METRICS_EXPORTER: 'none', OTEL_LOGS_EXPORTER: 'none' };
-  const { stdout } = await promisify(execFile)(node, [program], { env, timeout: 100_000 });
+  const { stdout } = await promisify(execFile)(process.execPath, [program], { env, timeout: 100_000 });
   return { ...JSON.parse(stdout.trim().split('\n').at(-1) ?? ''), arrived };
 }
 

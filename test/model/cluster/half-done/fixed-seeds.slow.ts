@@ -7,7 +7,7 @@ import { type Product, today } from '../product.ts';
 import { historyOf, interruptible, nightlySeeds, playHalfDone } from './play.ts';
 
 const play = async (seed: number, product?: Product, siteSeed = seed) =>
-  await playHalfDone(await fakeSite(siteSeed), historyOf(seed), product);
+  await playHalfDone(await fakeSite(siteSeed), await historyOf(seed), product);
 
 it('the reported shares and data hold after each kind of half-done operation', async () => {
   const met: string[] = [];

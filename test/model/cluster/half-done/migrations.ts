@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { invariant, running, wasReported } from '../model.ts';
 import { request } from '../requests.ts';
 import { type Kill, runScript } from '../script.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Kill } from '../script.ts';
 import type { Finish, Ledger } from './ledger.ts';
 

@@ -2,7 +2,7 @@
  * Plays a history in which an operation is left half done, and other operators go on: they run procedures, nodes stay
  * down, and leaders change. A procedure may refuse. Then the operations are finished, and verdict.ts checks the reports.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageOf } from '../../../../src/core/is-error.ts';
 import { plainBirth } from '../history.ts';
 import { running } from '../model.ts';
@@ -67,8 +67,8 @@ const histories = fc.record({
 });
 
 /** The seed alone decides what the operators do, so real servers can play a history that fails on the fake. */
-export function historyOf(seed: number): History {
-  const [drawn] = fc.sample(histories, { seed, numRuns: 1, unbiased: true });
+export async function historyOf(seed: number): Promise<History> {
+  const [drawn] = await fc.sample(fc.noBias(histories), { seed, numRuns: 1 });
   const { before, halfDone, meanwhile, ...rest } = drawn as NonNullable<typeof drawn>;
   const steps = [
     ...before.flatMap(action => (action ? { action, stops: false } : [])),

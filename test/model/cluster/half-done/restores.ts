@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RestoreReport } from '../../../../src/lifecycle/index.ts';
 import { running } from '../model.ts';
 import { request } from '../requests.ts';

@@ -28,7 +28,7 @@ for (; played < count && minutes() < Number(values.minutes ?? Number.POSITIVE_IN
   const seed = first + played;
   try {
     const site = flavor && kms ? await serverSite(flavor, kms) : await fakeSite(seed);
-    const { met } = await playHalfDone(site, historyOf(seed));
+    const { met } = await playHalfDone(site, await historyOf(seed));
     for (const name of new Set(met)) counts[name] = (counts[name] ?? 0) + 1;
   } catch (error) {
     failed++;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BackupManifest } from '../../../../src/lifecycle/index.ts';
 import { lockMs } from '../backup-storage.ts';
 import { destroyUnneeded } from '../custody.ts';

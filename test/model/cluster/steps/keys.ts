@@ -1,6 +1,6 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { firstScheme, keyStoreAt, noteGeneration, readSet, replaceValid } from '../custody.ts';
 import { invariant, type Model, type Scheme, type ShareSet, voidSets, wasReported } from '../model.ts';
 import { startStopped } from '../operator.ts';

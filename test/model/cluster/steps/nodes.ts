@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Transport } from '../../../../src/http/transport.ts';
 import { makeLeader } from '../make-leader.ts';
 import { invariant, type Model, running, wasReported } from '../model.ts';

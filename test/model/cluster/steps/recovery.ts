@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Backup, invariant, type Model, type ShareSet, wasReported } from '../model.ts';
 import { namespacePath } from '../namespace.ts';
 import { writeSecret } from '../operator.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Backup, Model } from '../model.ts';
 import { createNamespace, rotateNamespaceKeyring } from '../namespace.ts';
 import { forgetStopped, logIn, startStopped } from '../operator.ts';

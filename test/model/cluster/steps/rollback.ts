@@ -1,5 +1,5 @@
 /** The rollbacks of docs/upgrade.md. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { manifestName } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { bytesOf } from '../../../unit/node/bucket/s3-stand-in.ts';
 import { type Backup, invariant, type Model, running, wasReported } from '../model.ts';

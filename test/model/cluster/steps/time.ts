@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { logIn, renewAdmin } from '../operator.ts';
 import { connect } from '../script.ts';
 import { type Step, step } from '../step.ts';

@@ -32,7 +32,7 @@ export function bundle<Exports>(contents: string, commit?: string): Exports {
     if (commit !== undefined) extract(commit, ['src', 'package.json', 'tsconfig.json'], folder);
     const outfile = join(folder, 'client.cjs');
     const stdin = { contents, resolveDir: commit === undefined ? root : folder };
-    buildSync({ stdin, outfile, bundle: true, platform: 'node', target: 'node20' });
+    buildSync({ stdin, outfile, bundle: true, platform: 'node', target: 'node26' });
     return createRequire(import.meta.url)(outfile);
   } finally {
     rmSync(folder, { recursive: true });

@@ -102,7 +102,6 @@ export const jest: Cases = {
 
   async 'jest-esm'(project) {
     await project.install('jest');
-    await project.use('node-20');
     project.write({ 'app.test.js': test, 'engines.test.js': enginesTest });
     await project.expect(`NODE_OPTIONS=--experimental-vm-modules ${command} --transform {}`, /it works/);
   },

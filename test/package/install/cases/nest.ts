@@ -54,7 +54,7 @@ function sources(extension: string): Record<string, string> {
 /** Tests, builds and starts the project of `nest new`, with its configuration unchanged. */
 function generated(major: 11 | 12, extension: string, flags = ''): Cases[string] {
   return async project => {
-    await project.use(`nestjs-${major}`, 'node-24');
+    await project.use(`nestjs-${major}`);
     await project.run(`nest new app --package-manager npm --skip-git --skip-install ${flags}`);
     await project.run('cd app && npm install --prefer-offline "$TARBALL"');
     project.write(sources(extension));

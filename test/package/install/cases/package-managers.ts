@@ -73,14 +73,12 @@ export const packageManagers: Cases = {
       'yarn add "@org/vault-lifecycle@file:$TARBALL" && test -f .pnp.cjs && yarn node main.js',
     );
     await project.expect('yarn vault-fake link bin && yarn exec bin/vault version', /^Vault v/m);
-    // On Node 20, `require` cannot load ES modules from Yarn's archives.
-    await project.use('node-24');
     await project.expect('yarn node one-copy.cjs');
   },
 
   async clone(project) {
     await copySources(join(project.folder, 'clone'));
-    await project.use('node-20');
+    await project.use('node-26');
     doesNotMatch(
       await project.run('cd clone && npm ci --prefer-offline && test -f dist/index.js'),
       /EBADENGINE/,

@@ -1,7 +1,7 @@
 import type { Cases } from '../project.ts';
 import { runReadmePrograms, writePortablePrograms } from '../readme-programs.ts';
 
-function onNode(major: 20 | 22 | 24 | 26): Cases[string] {
+function onNode(major: 26): Cases[string] {
   return async project => {
     await project.install();
     await project.use(`node-${major}`);
@@ -12,9 +12,6 @@ function onNode(major: 20 | 22 | 24 | 26): Cases[string] {
 }
 
 export const runtimes: Cases = {
-  'node-20': onNode(20),
-  'node-22': onNode(22),
-  'node-24': onNode(24),
   'node-26': onNode(26),
 
   async bun(project) {
@@ -38,7 +35,7 @@ export const runtimes: Cases = {
 
   async worker(project) {
     await project.install('miniflare');
-    await project.use('esbuild', 'node-24');
+    await project.use('esbuild');
     writePortablePrograms(project);
     project.write({
       'entry.js': `

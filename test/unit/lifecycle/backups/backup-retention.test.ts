@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type BackupManifest, newestFirst } from '../../../../src/lifecycle/backups/backup-manifest.ts';
 import { type BackupRetention, chooseBackups } from '../../../../src/lifecycle/backups/backup-retention.ts';
@@ -94,21 +94,21 @@ describe('invariants of retention', () => {
     taken.map(({ hour, minute, cluster }, place) =>
       manifestAt(start + hour * hourMs + minute * 60_000, cluster, place),
     );
-  const invariant = (what: (manifests: BackupManifest[], rules: BackupRetention) => void) =>
-    fc.assert(
+  const invariant = async (what: (manifests: BackupManifest[], rules: BackupRetention) => void) =>
+    await fc.assert(
       fc.property(history, retention, (taken, rules) => what(manifestsOf(taken), rules)),
       { numRuns: 300 },
     );
 
-  it('every backup is either kept or removed, and none is added', () => {
-    invariant((manifests, rules) => {
+  it('every backup is either kept or removed, and none is added', async () => {
+    await invariant((manifests, rules) => {
       const { keep, remove } = chooseBackups(manifests, rules);
       expect(newestFirst([...keep, ...remove])).toEqual(newestFirst(manifests));
     });
   });
 
-  it('the newest backup of each cluster is never removed', () => {
-    invariant((manifests, rules) => {
+  it('the newest backup of each cluster is never removed', async () => {
+    await invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       for (const cluster of ['one', 'two']) {
         const [newest] = newestFirst(manifests.filter(({ clusterId }) => clusterId === cluster));
@@ -117,22 +117,22 @@ describe('invariants of retention', () => {
     });
   });
 
-  it('applying the rules again to the kept backups removes nothing', () => {
-    invariant((manifests, rules) => {
+  it('applying the rules again to the kept backups removes nothing', async () => {
+    await invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       expect(chooseBackups(keep, rules).remove).toEqual([]);
     });
   });
 
-  it('the order of the backups does not affect the result', () => {
-    invariant((manifests, rules) => {
+  it('the order of the backups does not affect the result', async () => {
+    await invariant((manifests, rules) => {
       const { keep } = chooseBackups(manifests, rules);
       expect(chooseBackups([...manifests].reverse(), rules).keep).toEqual(keep);
     });
   });
 
-  it('a cluster keeps no more backups than the sum of the rule counts', () => {
-    invariant((manifests, rules) => {
+  it('a cluster keeps no more backups than the sum of the rule counts', async () => {
+    await invariant((manifests, rules) => {
       const most = Math.max(
         Object.values(rules).reduce((sum, value) => sum + (value ?? 0), 0),
         1,
@@ -144,24 +144,24 @@ describe('invariants of retention', () => {
     });
   });
 
-  it('a larger count keeps every backup that a smaller count keeps', () => {
-    invariant((manifests, rules) => {
+  it('a larger count keeps every backup that a smaller count keeps', async () => {
+    await invariant((manifests, rules) => {
       const more = Object.fromEntries(Object.entries(rules).map(([rule, value]) => [rule, (value ?? 0) + 1]));
       const { keep } = chooseBackups(manifests, more);
       expect(keep).toEqual(expect.arrayContaining([...chooseBackups(manifests, rules).keep]));
     });
   });
 
-  it('the backups of one cluster do not affect the retention of another', () => {
-    invariant((manifests, rules) => {
+  it('the backups of one cluster do not affect the retention of another', async () => {
+    await invariant((manifests, rules) => {
       const own = manifests.filter(({ clusterId }) => clusterId === 'one');
       const { keep } = chooseBackups(manifests, rules);
       expect(keep.filter(({ clusterId }) => clusterId === 'one')).toEqual(chooseBackups(own, rules).keep);
     });
   });
 
-  it('pruning after each backup gives the same result as pruning once', () => {
-    invariant((manifests, rules) => {
+  it('pruning after each backup gives the same result as pruning once', async () => {
+    await invariant((manifests, rules) => {
       const own = newestFirst(manifests.filter(({ clusterId }) => clusterId === 'one')).reverse();
       let kept: readonly BackupManifest[] = [];
       for (const manifest of own) kept = chooseBackups([...kept, manifest], rules).keep;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type BackupTimes, checkTimes, nextDueMs } from '../../../../src/lifecycle/backups/backup-times.ts';
 
@@ -24,12 +24,12 @@ describe('a backup is due', () => {
     expect(due(times, '2026-12-31T14:30')).toBe('2027-01-01T02:00');
   });
 
-  it('always after the last backup, and at most a day after it', () => {
+  it('always after the last backup, and at most a day after it', async () => {
     const time = fc.nat(24 * 60 - 1).map(minute => {
       const pad = (value: number): string => String(value).padStart(2, '0');
       return `${pad(Math.floor(minute / 60))}:${pad(minute % 60)}`;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(time, { minLength: 1, maxLength: 6 }), fc.nat(2 ** 41), (times, lastMs) => {
         const next = nextDueMs({ at: times }, lastMs);
         expect(next).toBeGreaterThan(lastMs);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BootstrapPlan } from '../../../../src/lifecycle/index.ts';
 
 export type Settings = Pick<BootstrapPlan, 'autopilot' | 'audit' | 'mounts' | 'policies' | 'appRoles'>;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   describePlan,
@@ -113,11 +113,11 @@ describe('planMembership', () => {
     },
   );
 
-  it('never allows a change that leaves fewer healthy voters than the quorum, for any cluster', () => {
+  it('never allows a change that leaves fewer healthy voters than the quorum, for any cluster', async () => {
     const member = fc.record({ voter: fc.boolean(), healthy: fc.boolean() });
     const kinds = fc.constantFrom('remove', 'promote', 'demote', 'add');
     const outcomes = { impossible: 0, rejected: 0, allowed: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(member, { minLength: 1, maxLength: 9 }), kinds, fc.nat(8), (list, kind, pick) => {
         const members = list.map((traits, index) => node(`n${index}`, { ...traits, leader: index === 0 }));
         const id = kind === 'add' ? 'new' : `n${pick % list.length}`;

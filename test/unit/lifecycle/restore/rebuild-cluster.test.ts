@@ -47,9 +47,9 @@ async function siteFor(lost: FakeClusterOptions = {}, servers: FakeClusterOption
           (await vault.sys.sealStatus()).initialized
             ? await vault
                 .withToken(origin.token)
-                .read('kv/app')
+                .read<{ word: string }>('kv/app')
                 .then(
-                  ({ data }) => data['word'],
+                  ({ data }) => data.word,
                   ({ code }) => code,
                 )
             : 'empty',

@@ -1,7 +1,7 @@
 // VAULT_LIFECYCLE_FUZZ=10 runs ten times as many cases.
 import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
 import { decryptKeyring } from '../../../../src/lifecycle/snapshot-reader/keyring.ts';
@@ -77,7 +77,7 @@ it.each<[string, Uint8Array, (record: string, bytes: Uint8Array) => unknown]>([
   ],
 ])('the parser of %s either reads mutated bytes or throws UNSUPPORTED_BY_SERVER', async (_, valid, parse) => {
   const outcomes = new Set<string>();
-  const property = fc.asyncProperty(
+  const property = fc.property(
     near(valid),
     async bytes => void outcomes.add(await outcomeOf(() => parse('record', bytes))),
   );
@@ -93,7 +93,7 @@ it('a snapshot with any one record mutated is either read or rejected with a Vau
     return near(inClear ? editor.read(name) : stored).map(bytes => ({ name, stored, inClear, bytes }));
   });
   const outcomes = new Set<string>();
-  const property = fc.asyncProperty(changes, async ({ name, stored, inClear, bytes }) => {
+  const property = fc.property(changes, async ({ name, stored, inClear, bytes }) => {
     if (inClear) editor.write(name, bytes);
     else editor.records.set(name, bytes);
     const file = await editor.pack();

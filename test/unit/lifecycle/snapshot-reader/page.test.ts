@@ -18,7 +18,7 @@ it('the programs of "Recover deleted secrets" in docs/recovery.md print the outp
   const scope = { vault, shares, openSnapshot, recoverSecrets, fileSource: () => file, console: { log } };
   for (const [, block = ''] of section.matchAll(/^```ts\n(.*?)^```$/gms)) {
     const { code } = transformSync(`async function run() {${block.replace(/^import .*/gm, '')}}`, {
-      target: 'node20',
+      target: 'node26',
     });
     await new Function(...Object.keys(scope), `${code}; return run()`)(...Object.values(scope));
   }

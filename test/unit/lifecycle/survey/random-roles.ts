@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { isVaultError, type VaultClient } from '../../../../src/index.ts';
 import { auditCluster, type Finding, surveyCluster } from '../../../../src/lifecycle/survey/index.ts';
@@ -36,8 +36,8 @@ export const jwtMethod: Method = {
 const seed = Number(process.env['VAULT_LIFECYCLE_SEED'] ?? 20_261_125);
 const hour = 3600;
 const span = fc.constantFrom(0, 0, 0, 1, 8, 24, 25, 720, 2000).map(hours => hours * hour);
-const draw = <Value>(what: fc.Arbitrary<Value>, numRuns: number, salt = 0): Value[] =>
-  fc.sample(what, { numRuns, seed: seed + salt, unbiased: true });
+const draw = <Value>(what: fc.Arbitrary<Value>, numRuns: number, salt = 0): Promise<Value[]> =>
+  fc.sample(fc.noBias(what), { numRuns, seed: seed + salt });
 
 const tunes = fc
   .record({
@@ -89,11 +89,11 @@ export async function compareLoginRoles(root: VaultClient, method: Method, mount
   const { type } = method;
   const id = type === 'approle' ? 'APR-4' : 'AUT-3';
   const roles = [];
-  for (const [number, tune] of draw(tunes, mounts, type.length).entries()) {
+  for (const [number, tune] of (await draw(tunes, mounts, type.length)).entries()) {
     const mount = `auth/random/${type}-${number}`;
     await root.write(`sys/${mount}`, { type });
     if (method.config) await root.write(`${mount}/config`, method.config);
-    for (const [index, fields] of draw(loginRoles, 10, 100 * type.length + number).entries()) {
+    for (const [index, fields] of (await draw(loginRoles, 10, 100 * type.length + number)).entries()) {
       const [name, path] = [`r${index}`, `${mount}/${type === 'cert' ? 'certs' : 'role'}/r${index}`];
       const logIn = () => tokenFrom(root.withToken(undefined), `${mount}/login`, method.login(name));
       // Some methods reject a period above the maximum.
@@ -145,7 +145,7 @@ export async function compareTokenRoles(root: VaultClient, count: number): Promi
   const caller = root.withToken(
     (await tokenFrom(root, 'auth/token/create', { policies: ['caller'] })).client_token,
   );
-  const roles = draw(tokenRoles, count);
+  const roles = await draw(tokenRoles, count);
   const grantedBy = async (index: number) => {
     const tokens = new Map<string, Token>();
     for (const policy of ['ops', 'new', 'app', 'missing', 'default']) {

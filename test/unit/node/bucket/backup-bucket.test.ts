@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../src/core/clock.ts';
 import { VaultError } from '../../../../src/core/errors.ts';
@@ -279,7 +279,9 @@ it('backupBucket trusts a private CA only if "tls" has it, and ignores VAULT_PRO
   expect(await backupBucket({ ...options, tls: { ca: authority.caPem } }).list()).toEqual([]);
 });
 
-it('any string round-trips through XML escaping', () => {
-  fc.assert(fc.property(fc.string(), text => textOf(`<KeyCount/>${element('Key', text)}`, 'Key') === text));
+it('any string round-trips through XML escaping', async () => {
+  await fc.assert(
+    fc.property(fc.string(), text => textOf(`<KeyCount/>${element('Key', text)}`, 'Key') === text),
+  );
   expect(textOf('<Key a="b">&amp;lt;&#39;&#x22;&#99999999;</Key>', 'Key')).toBe(`&lt;'"&#99999999;`);
 });

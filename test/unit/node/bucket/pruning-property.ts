@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import {
   type BackupManifest,
@@ -85,7 +85,7 @@ const scenario = fc.record({
 export async function checkPruning(emptyPlace: () => Promise<Place>): Promise<void> {
   let removedInAll = 0;
   const aborts: Abort[] = [];
-  const property = fc.asyncProperty(scenario, async drawn => {
+  const property = fc.property(scenario, async drawn => {
     const { entries, keep, scope, killedAtDelete, upgradedAt } = drawn;
     const place = await emptyPlace();
     const store = typeof place === 'string' ? backupFolder(place) : backupBucket(place);
@@ -152,7 +152,7 @@ export async function checkPruning(emptyPlace: () => Promise<Place>): Promise<vo
   const abortAll = async (): Promise<void> => {
     for (const abort of aborts.splice(0)) await abort();
   };
-  await fc.assert(property.afterEach(abortAll), { numRuns });
+  await fc.assert(property, { numRuns, plugins: [fc.afterEach(abortAll)] });
   expect(removedInAll).toBeGreaterThan(0);
 }
 

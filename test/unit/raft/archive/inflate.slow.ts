@@ -1,5 +1,5 @@
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { InflateError, inflateRaw } from '../../../../src/raft/archive/inflate.ts';
 import { inPieces, randomNumbers } from './archives.ts';
@@ -54,8 +54,8 @@ const contents = fc
   .map(parts => Buffer.concat(parts));
 
 describe('inflateRaw', () => {
-  it('inflates zlib output of any level and strategy, however the input is chunked', () => {
-    fc.assert(
+  it('inflates zlib output of any level and strategy, however the input is chunked', async () => {
+    await fc.assert(
       fc.property(
         contents,
         fc.integer({ min: 0, max: 9 }),
@@ -121,8 +121,8 @@ describe('inflateRaw', () => {
     for (const { bytes, parts } of streams) expect(Buffer.concat(parts).equals(bytes)).toBe(true);
   });
 
-  it('accepts and rejects the same corrupted streams as zlib', () => {
-    fc.assert(
+  it('accepts and rejects the same corrupted streams as zlib', async () => {
+    await fc.assert(
       fc.property(contents, fc.integer({ min: 0, max: 9 }), fc.nat(), fc.nat(), (bytes, level, one, two) => {
         const data = deflateRawSync(bytes, { level });
         for (const bit of [one, two]) {

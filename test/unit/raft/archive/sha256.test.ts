@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { sha256 } from '../../../../src/raft/archive/sha256.ts';
 
@@ -29,8 +29,8 @@ it('sha256 agrees with node:crypto at every length around the block boundaries',
   }
 });
 
-it('sha256 agrees with node:crypto however the input is chunked', () => {
-  fc.assert(
+it('sha256 agrees with node:crypto however the input is chunked', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), pieces => {
       expect(digestOf(pieces)).toBe(createHash('sha256').update(Buffer.concat(pieces)).digest('hex'));
     }),

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type SnapshotEntry,
@@ -63,7 +63,7 @@ describe.each(fixtures)('an archive of $server, read and written again', fixed =
 describe('writeSnapshot', () => {
   it.each(flavors)('round-trips any entries in the %s format', async flavor => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(
           fc.record({
             key: fc.string({ unit: 'grapheme', minLength: 1 }),

@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { withoutNotes } from '../../../../src/seal/stores/init-output/without-notes.ts';
 import { parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
@@ -15,7 +15,7 @@ const parse = (text: string) => parseClusterKeys(text, 'init.txt');
 
 it('parseClusterKeys reads a mutated output of init, or throws a typed error that quotes no key', async () => {
   await fc.assert(
-    fc.asyncProperty(mutationsOf(Object.values(outputs)), async text => {
+    fc.property(mutationsOf(Object.values(outputs)), async text => {
       expect(await expectResultOrTypedError(() => parse(text))).not.toMatch(/[A-Za-z\d+/]{16}/);
     }),
     { numRuns: 500 },
@@ -41,8 +41,8 @@ it('parseClusterKeys counts each lone CR as a line, but not the CRs before an LF
   expect(() => parse('a\r\rb\r\r\nUnseal Key 1: x')).toThrow('(line 4)');
 });
 
-it('withoutNotes removes the same notes as a regular expression', () => {
-  fc.assert(
+it('withoutNotes removes the same notes as a regular expression', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'()[]<> #a\u2028'), maxLength: 20 }), text => {
       expect(withoutNotes(text)).toBe(text.replaceAll(/\(.*?\)|\[.*?\]|<.*?>|\s#.*/g, ' '));
     }),

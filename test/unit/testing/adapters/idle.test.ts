@@ -20,7 +20,7 @@ beforeAll(() =>
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'silent',
   }),
 );

@@ -9,7 +9,7 @@ afterEach(() => server?.close());
 
 function start(...handlers: ReturnType<typeof http.all>[]): void {
   server = setupServer(...handlers);
-  server.listen({ onUnhandledRequest: 'error' });
+  server.listen({ onUnhandledFrame: 'error' });
 }
 
 const headers = { 'X-Vault-Token': 'root' };

@@ -128,7 +128,7 @@ describe('a single fake that was disposed', () => {
   it('responds through MSW with 500 and the disposal error', async () => {
     const vault = createFakeVault({ url: 'https://vault.internal:8200' });
     const server = setupServer(...mswHandlers(vault, http));
-    server.listen({ onUnhandledRequest: 'error' });
+    server.listen({ onUnhandledFrame: 'error' });
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
     try {
       expect((await fetch(`${vault.url}/v1/sys/health`)).status).toBe(200);

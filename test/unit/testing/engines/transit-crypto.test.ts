@@ -9,7 +9,7 @@ import {
   sign,
   verify,
 } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
 import { hashAlgorithm } from '../../../../src/testing/endpoint/hash-algorithms.ts';
@@ -57,8 +57,8 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
   const publicKey = createPublicKey(privateKey);
   const point = publicPoint(curve, scalar);
 
-  it('creates signatures that node:crypto accepts', () => {
-    fc.assert(
+  it('creates signatures that node:crypto accepts', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), message => {
         const hashed = createHash('sha512').update(message).digest();
         const signature = toAsn1(ecdsaSign(curve, scalar, hashed, random));
@@ -68,8 +68,8 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
     );
   });
 
-  it('accepts signatures from node:crypto, and rejects modified ones', () => {
-    fc.assert(
+  it('accepts signatures from node:crypto, and rejects modified ones', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), message => {
         const hashed = createHash('sha256').update(message).digest();
         const numbers = fromAsn1(sign('sha256', message, privateKey));
@@ -93,9 +93,9 @@ describe.each<CurveName>(['P-256', 'P-384', 'P-521'])(`ECDSA on %s (seed ${seed}
 });
 
 describe(`a signature in DER (seed ${seed})`, () => {
-  it('round-trips through toAsn1 and fromAsn1', () => {
+  it('round-trips through toAsn1 and fromAsn1', async () => {
     const numbers = fc.bigInt({ min: 0n, max: 2n ** 521n });
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, numbers, (r, s) => {
         expect(fromAsn1(toAsn1({ r, s }))).toEqual({ r, s });
       }),
@@ -103,9 +103,9 @@ describe(`a signature in DER (seed ${seed})`, () => {
     );
   });
 
-  it('throws only KeyFailure if it is malformed', () => {
+  it('throws only KeyFailure if it is malformed', async () => {
     expect(() => fromAsn1(Uint8Array.of(0x30))).toThrow(KeyFailure);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), bytes => {
         try {
           fromAsn1(bytes);
@@ -176,8 +176,8 @@ describe(`an RSA key (seed ${seed})`, () => {
 });
 
 describe(`the Go-compatible decodeBase64 (seed ${seed})`, () => {
-  it('decodes base64 from Buffer.toString(), with or without line breaks', () => {
-    fc.assert(
+  it('decodes base64 from Buffer.toString(), with or without line breaks', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(80), (bytes, at) => {
         const text = Buffer.from(bytes).toString('base64');
         expect(decodeBase64(text)).toEqual(bytes);

@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ByteQueue, type ReadStep, RequestReader } from '../../../../src/testing/http1/index.ts';
 
@@ -127,8 +127,8 @@ const streams = fc
   .map(requests => Buffer.from(requests.flat(2).join(''), 'latin1'));
 
 describe('RequestReader', () => {
-  test('returns the same result wherever the bytes are split', () => {
-    fc.assert(
+  test('returns the same result wherever the bytes are split', async () => {
+    await fc.assert(
       fc.property(streams, fc.array(fc.nat(), { maxLength: 6 }), (bytes, places) => {
         expect(summarize(stepsOf(cut(bytes, places)))).toEqual(summarize(stepsOf([bytes])));
       }),
@@ -136,9 +136,9 @@ describe('RequestReader', () => {
     );
   });
 
-  test('never throws and never loops on any input', { timeout: 3_600_000 }, () => {
+  test('never throws and never loops on any input', { timeout: 3_600_000 }, async () => {
     const seen: Record<string, number> = {};
-    fc.assert(
+    await fc.assert(
       fc.property(streams, bytes => {
         const steps = stepsOf([bytes]);
         for (const step of steps) seen[step?.kind ?? ''] = (seen[step?.kind ?? ''] ?? 0) + 1;
@@ -186,8 +186,8 @@ describe('RequestReader', () => {
 });
 
 describe('ByteQueue', () => {
-  test('returns the pushed bytes in order, in portions of any size', () => {
-    fc.assert(
+  test('returns the pushed bytes in order, in portions of any size', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(50)), (chunks, takes) => {
         const queue = new ByteQueue();
         const out: Buffer[] = [];

@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../src/testing/controls/seeded-random.ts';
 import { encryptionKeyOf } from '../../../../src/testing/pgp/encryption-key.ts';
@@ -77,7 +77,7 @@ describe('a PGP key', () => {
     expect(encrypt(1).some((message, index) => message === encrypt(2)[index])).toBe(false);
   });
 
-  it('is parsed, rejected or reported as unsupported for any bytes, and never crashes the parser', () => {
+  it('is parsed, rejected or reported as unsupported for any bytes, and never crashes the parser', async () => {
     const good = all.filter(([, { to }]) => to).map(([, { key }]) => Buffer.from(key, 'base64'));
     const changed = fc
       .tuple(
@@ -102,7 +102,7 @@ describe('a PGP key', () => {
     };
     const seen = new Set<string>();
     const anything = fc.oneof(fc.uint8Array({ maxLength: 300 }), changed);
-    fc.assert(
+    await fc.assert(
       fc.property(anything, bytes => {
         seen.add(read(bytes));
       }),

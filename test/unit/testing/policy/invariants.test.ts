@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../src/testing/policy/decision.ts';
 import { buildAcl, parsePolicy } from '../../../../src/testing/policy/index.ts';
@@ -30,8 +30,8 @@ const soup = fc
   .map(parts => parts.join(''));
 
 describe('the policy engine', () => {
-  it("parses any string, or rejects it with the server's error format", () => {
-    fc.assert(
+  it("parses any string, or rejects it with the server's error format", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...flavors), soup, (flavor, text) => {
         try {
           parsePolicyText(text, flavor);
@@ -76,8 +76,8 @@ describe('the policy engine', () => {
     );
   };
 
-  it('allows exactly the operations that capabilities() lists for the path', () => {
-    fc.assert(
+  it('allows exactly the operations that capabilities() lists for the path', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...flavors), policies, path, operation, (flavor, texts, requested, op) => {
         const acl = aclOf(texts, flavor);
         const decision = acl.decide({ operation: op, path: requested, data: {}, wrapTtl: 0 });
@@ -88,8 +88,8 @@ describe('the policy engine', () => {
     );
   });
 
-  it('returns the same capabilities for any order of the policies', () => {
-    fc.assert(
+  it('returns the same capabilities for any order of the policies', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...flavors), policies, path, (flavor, texts, requested) => {
         const there = aclOf(texts, flavor).capabilities(requested);
         const back = aclOf([...texts].reverse(), flavor).capabilities(requested);
@@ -99,8 +99,8 @@ describe('the policy engine', () => {
     );
   });
 
-  it('lets deny take precedence over every other rule for the same path', () => {
-    fc.assert(
+  it('lets deny take precedence over every other rule for the same path', async () => {
+    await fc.assert(
       fc.property(policies, pattern, operation, (texts, denied, op) => {
         const acl = aclOf(
           [...texts, `path ${JSON.stringify(denied)} { capabilities = ["deny"] }`],

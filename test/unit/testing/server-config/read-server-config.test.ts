@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isVaultError } from '../../../../src/core/errors.ts';
 import {
@@ -265,8 +265,8 @@ const texts = fc.oneof(
     ),
 );
 
-test('readServerConfig throws only ServerConfigError, for any text', { timeout: 3_600_000 }, () => {
-  fc.assert(
+test('readServerConfig throws only ServerConfigError, for any text', { timeout: 3_600_000 }, async () => {
+  await fc.assert(
     fc.property(texts, fc.boolean(), (text, isBao) => {
       try {
         readServerConfig(text, isBao ? bao : vault);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { Store } from '../../../../src/testing/storage/store.ts';
 
@@ -54,7 +54,7 @@ describe('Store', () => {
     expect(store.version('a/x')).not.toBe(changed);
   });
 
-  it('matches a Map model under random puts, deletes, checkpoints and resets', () => {
+  it('matches a Map model under random puts, deletes, checkpoints and resets', async () => {
     const key = fc.constantFrom('a/x', 'a/y', 'b/c/x', 'b/c/y', 'b/d');
     const step = fc.oneof(
       fc.record({ kind: fc.constant('put' as const), key, value: fc.integer() }),
@@ -62,7 +62,7 @@ describe('Store', () => {
       fc.record({ kind: fc.constant('mark' as const) }),
       fc.record({ kind: fc.constant('reset' as const), to: fc.nat(5) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), steps => {
         const store = new Store();
         let model = new Map<string, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FakeFlavor, FakeVault } from '../../../../src/testing/index.ts';
 import { createFakeVault } from '../../../support/fakes.ts';
@@ -62,7 +62,7 @@ describe.each(flavors)('a root token generated on %s', flavor => {
     const length = (await send('GET', 'attempt')).data['otp_length'] as number;
     const character = fc.constantFrom(...'abcxyzABCXYZ0189-_/+');
     await fc.assert(
-      fc.asyncProperty(fc.string({ unit: character, minLength: length, maxLength: length }), async otp => {
+      fc.property(fc.string({ unit: character, minLength: length, maxLength: length }), async otp => {
         const { nonce } = (await send('POST', 'attempt', { otp })).data;
         const created = await send('POST', 'update', { key: vault.keys.unseal[0], nonce });
         const encoded = Buffer.from(created.data['encoded_token'] as string, 'base64');

@@ -1,6 +1,6 @@
 // @module-tag heavy
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createFakeVault, type FakeFlavor, type FakeVault } from '../../../../../src/testing/index.ts';
 import { FakeApi, type Reply } from '../identity/fake-api.ts';
@@ -85,7 +85,7 @@ describe.each<FakeFlavor>(['openbao-2.7', 'openbao-2.6', 'vault-1.21'])('JWT aut
       .map((_letter, at) => at)
       .filter(at => good[at] !== '.' && (good[at + 1] ?? '.') !== '.');
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...places), fc.constantFrom(...alphabet), async (at, letter) => {
+      fc.property(fc.constantFrom(...places), fc.constantFrom(...alphabet), async (at, letter) => {
         fc.pre(good[at] !== letter);
         const { status } = await logIn(api, good.slice(0, at) + letter + good.slice(at + 1));
         expect(status).toBe(400);

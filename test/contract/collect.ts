@@ -1,6 +1,0 @@
-/** Everything that an async iterable yields. Node 20 has no `Array.fromAsync`. */
-export async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const all: Item[] = [];
-  for await (const item of items) all.push(item);
-  return all;
-}
