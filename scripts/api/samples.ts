@@ -3,12 +3,7 @@
  * `*`. Only this is stored. `"login"` stands for a response with `auth`, and `"bytes"` for one that is not JSON.
  */
 export type Sample =
-  | null
-  | string
-  | number
-  | boolean
-  | readonly Sample[]
-  | { readonly [name: string]: Sample };
+  null | string | number | boolean | readonly Sample[] | { readonly [name: string]: Sample };
 
 /** An object beyond these limits is treated as an opaque document. */
 const most = { levels: 5, fields: 200 };

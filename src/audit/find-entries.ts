@@ -112,7 +112,7 @@ class Search {
    * skipped, because clients control them and audit devices do not hash them.
    */
   #inStrings(text: string, depth: number): void {
-    for (let start = text.indexOf('"'); start >= 0; ) {
+    for (let start = text.indexOf('"'); start >= 0;) {
       let end = start + 1;
       while (end < text.length && text[end] !== '"') end += text[end] === '\\' ? 2 : 1;
       const quoted = text.slice(start, end + 1);

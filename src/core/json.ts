@@ -116,7 +116,7 @@ function rewrite(
   by: { outside: (part: string) => string; nulString: (literal: string) => string },
 ): string {
   let written = '';
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const open = text.indexOf('"', at);
     if (open < 0) return written + by.outside(text.slice(at));
     const end = endOfString(text, open);
@@ -137,7 +137,7 @@ function isKey(text: string, end: number): boolean {
  * Returns the index after the closing quote. A regular expression would overflow the stack on long strings.
  */
 function endOfString(text: string, open: number): number {
-  for (let at = open + 1; ; ) {
+  for (let at = open + 1; ;) {
     const quote = text.indexOf('"', at);
     if (quote < 0) return text.length;
     let slashes = 0;

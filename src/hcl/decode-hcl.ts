@@ -6,11 +6,7 @@ import { HclError, type HclItem, type HclObject, type HclValue, positionText } f
  * numbers.
  */
 export type HclPlain =
-  | string
-  | boolean
-  | HclNumber
-  | readonly HclPlain[]
-  | { readonly [name: string]: HclPlain };
+  string | boolean | HclNumber | readonly HclPlain[] | { readonly [name: string]: HclPlain };
 
 export interface HclNumber {
   readonly number: number;

@@ -5,16 +5,7 @@ import { InvalidInputError } from '../core/errors.ts';
  * `recover`.
  */
 export type Capability =
-  | 'create'
-  | 'read'
-  | 'update'
-  | 'patch'
-  | 'delete'
-  | 'list'
-  | 'scan'
-  | 'subscribe'
-  | 'recover'
-  | 'sudo';
+  'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | 'subscribe' | 'recover' | 'sudo';
 
 /** The capabilities that a program needs on one path. */
 export interface Need {

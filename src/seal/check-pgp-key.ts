@@ -83,7 +83,7 @@ function expired(key: PgpKeyInfo, nowSeconds: number): boolean {
 
 function readPackets(bytes: Uint8Array): Packet[] | undefined {
   const packets: Packet[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const head = bytes[at++] as number;
     if ((head & 0x80) === 0) return undefined;
     const isNewFormat = (head & 0x40) !== 0;
@@ -153,7 +153,7 @@ function readSignature(body: Uint8Array, key: PgpKeyInfo): void {
   let signedSeconds = 0;
   let flags: number | undefined;
   let lifetimeSeconds: number | undefined;
-  for (let at = 0; at < subpackets.length; ) {
+  for (let at = 0; at < subpackets.length;) {
     const first = subpackets[at] as number;
     const size = readLength(subpackets, at);
     if (size === undefined || size === 0) return;

@@ -69,5 +69,4 @@ export type Diagnosis = Agreement | Undecided;
 
 /** The result of `recover`: a diagnosis, with the secret if the shares agree. */
 export type Recovery =
-  | (Agreement & { readonly secret: Uint8Array })
-  | (Undecided & { readonly secret?: undefined });
+  (Agreement & { readonly secret: Uint8Array }) | (Undecided & { readonly secret?: undefined });

@@ -79,8 +79,7 @@ export function failureNote(id: FlavorId): string {
 }
 
 export type Availability =
-  | { readonly ok: true; readonly path: string }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly path: string } | { readonly ok: false; readonly reason: string };
 
 /** Returns whether this server is installed and, if not, a reason for the summary of a test run. */
 export function serverAvailable(id: FlavorId): Availability {

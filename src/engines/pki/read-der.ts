@@ -22,7 +22,7 @@ export function readDocument(text: string): DerValue | undefined {
 /** Returns the values that follow each other in `der`, as far as they are complete. */
 export function readDer(der: Uint8Array): DerValue[] {
   const values: DerValue[] = [];
-  for (let at = 0; at < der.length; ) {
+  for (let at = 0; at < der.length;) {
     const [tag = 0, size = 0] = der.subarray(at, at + 2);
     const start = at + 2 + Math.max(0, size - 0x80);
     at =

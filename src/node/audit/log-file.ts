@@ -93,7 +93,7 @@ export class LogFile implements AsyncDisposable {
   }
 
   async *#rawBytesFrom(offset: number): AsyncGenerator<Uint8Array> {
-    for (let at = offset; ; ) {
+    for (let at = offset; ;) {
       const bytes = await this.#read(at, chunkBytes);
       // Truncation is detected by the first bytes and not by the size, because an emptied file may have grown
       // past the offset again.

@@ -37,7 +37,7 @@ export class ObjectWriter implements SnapshotWriting {
   }
 
   async write(chunk: Uint8Array): Promise<void> {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#filled === this.#buffer.length) {
         this.#sendPart();
         if (this.#inFlight.length < maxBuffers) this.#buffer = new Uint8Array(this.#filled);

@@ -19,7 +19,7 @@ export async function retryWhileLocked(
   isLocked: (error: unknown) => boolean = mayBeLocked,
 ): Promise<void> {
   // The pauses are added up, because the clock stands still under fake timers.
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     try {
       return await attempt(waitedMs > 0);
     } catch (error) {

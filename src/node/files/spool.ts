@@ -102,7 +102,7 @@ async function withDiskError(folder: string, work: Promise<void>): Promise<void>
 }
 
 async function* readChunks(handle: FileHandle, bytes: number): AsyncGenerator<Uint8Array, void, undefined> {
-  for (let at = 0; at < bytes; ) {
+  for (let at = 0; at < bytes;) {
     const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(readBytes), 0, readBytes, at);
     if (bytesRead === 0) throw new InvalidInputError('source', 'the temporary file became shorter');
     at += bytesRead;

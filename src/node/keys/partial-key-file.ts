@@ -150,7 +150,7 @@ async function writeAndVerify(partial: string, text: string): Promise<void> {
 async function fill(file: FileHandle, text: string): Promise<void> {
   const bytes = Buffer.from(text);
   try {
-    for (let at = 0; at < bytes.length; )
+    for (let at = 0; at < bytes.length;)
       at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten;
     await file.truncate(bytes.length);
     await syncFile(file);

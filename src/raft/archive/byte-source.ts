@@ -5,10 +5,7 @@ import { waitFor } from '../../core/wait.ts';
 
 /** A source of bytes: a Web stream, a Node stream, a generator, an array of chunks, or a single chunk. */
 export type ByteSource =
-  | ReadableStream<Uint8Array>
-  | AsyncIterable<Uint8Array>
-  | Iterable<Uint8Array>
-  | Uint8Array;
+  ReadableStream<Uint8Array> | AsyncIterable<Uint8Array> | Iterable<Uint8Array> | Uint8Array;
 
 /**
  * After this many bytes, which take some tens of milliseconds, reading yields to the event loop, so that

@@ -5,8 +5,7 @@ import { crc32 } from './crc32.ts';
  * block or, since the Go version of OpenBao 2.7, a fixed Huffman block.
  */
 export type GzipCompression =
-  | { readonly stored: false }
-  | { readonly stored: true; readonly end: 'stored' | 'fixed' };
+  { readonly stored: false } | { readonly stored: true; readonly end: 'stored' | 'fixed' };
 
 /** The header that Go writes: no file name, time, compression hint or operating system. */
 const header = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
@@ -50,7 +49,7 @@ async function* storedBlocks(
     return storedBlock;
   };
   for await (const chunk of source) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const run = chunk.subarray(at, at + maxStoredBytes - filled);
       block.set(run, 5 + filled);
       filled += run.length;

@@ -3,13 +3,7 @@ export type SnapshotMemberName = 'meta.json' | 'state.bin' | 'SHA256SUMS' | 'SHA
 
 /** The part of an archive in which it was truncated. */
 export type TruncatedWithin =
-  | 'gzip-header'
-  | 'gzip-data'
-  | 'gzip-trailer'
-  | 'tar-header'
-  | 'tar-member'
-  | 'tar-padding'
-  | 'tar-end';
+  'gzip-header' | 'gzip-data' | 'gzip-trailer' | 'tar-header' | 'tar-member' | 'tar-padding' | 'tar-end';
 
 /**
  * One reason why a snapshot is invalid, as a union that is discriminated by `code`. Offsets count bytes from

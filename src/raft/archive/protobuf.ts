@@ -10,7 +10,7 @@ export interface ProtobufField {
  */
 export function protobufFields(message: Uint8Array): readonly ProtobufField[] | undefined {
   const fields: ProtobufField[] = [];
-  for (let at = 0; at < message.length; ) {
+  for (let at = 0; at < message.length;) {
     const tag = readVarint(message, at);
     if (tag === undefined) return undefined;
     const value =

@@ -87,7 +87,7 @@ function compress(
   let h5 = state[5] as number;
   let h6 = state[6] as number;
   let h7 = state[7] as number;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     for (let t = 0; t < 16; t++, at += 4) {
       schedule[t] =
         ((bytes[at] as number) << 24) |

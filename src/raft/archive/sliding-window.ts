@@ -56,7 +56,7 @@ export class SlidingWindow {
   copy(distance: number, length: number): void {
     const { bytes } = this;
     let to = this.position;
-    for (let from = to - distance, end = to + length; to < end; ) bytes[to++] = bytes[from++] as number;
+    for (let from = to - distance, end = to + length; to < end;) bytes[to++] = bytes[from++] as number;
     this.position = to;
   }
 }

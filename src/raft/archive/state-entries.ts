@@ -122,7 +122,7 @@ export function stateReader(options: {
   }
 
   function read(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (part === Part.run) {
         const length = Math.min(runLeft, bytes.length - at);
         // Values are copied, because the caller keeps them. The last part of a key needs no copy, because it

@@ -219,7 +219,7 @@ function paxSink(bytes: number, done: (overrides: PaxOverrides | undefined) => v
 function parsePax(bytes: Uint8Array): PaxOverrides | undefined {
   const decoder = new TextDecoder();
   const overrides: { size?: number; path?: string } = {};
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const record = /^([1-9]\d{0,3}) /.exec(decoder.decode(bytes.subarray(at, at + 5)));
     const length = Number(record?.[1]);
     if (!record || at + length > bytes.length || bytes[at + length - 1] !== 0x0a) return undefined;

@@ -49,7 +49,7 @@ export async function findWorkingShares(
   attempt: (shares: readonly TakenShare[]) => Promise<SubmitOutcome>,
 ): Promise<WorkingShares | NoWorkingShares> {
   let attempts = 0;
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const shares = [...intake.taken];
     for (const chosen of candidates(shares, threshold, from)) {
       if (++attempts > maxAttempts)

@@ -122,7 +122,7 @@ export class HolderPrompts implements Prompter {
     const { threshold, checks = {} } = this.#holders;
     const { holder } = question;
     const set = this.#wanted && { set: this.#wanted.set };
-    for (let { problem } = question; ; ) {
+    for (let { problem } = question; ;) {
       const share = await this.#ask(
         { ...question, ...set, answered: [...question.answered], problem },
         reason,

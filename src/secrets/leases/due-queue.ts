@@ -74,7 +74,7 @@ export class DueQueue<Item extends object> {
   }
 
   #sink(from: number): void {
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       let least = at;
       for (const below of [2 * at + 1, 2 * at + 2]) {
         if (below < this.#heap.length && this.#before(below, least)) least = below;

@@ -177,12 +177,12 @@ function openChecksums(blob: Buffer | undefined, unsealKey: Uint8Array): Uint8Ar
 
 function readEntries(state: Buffer): RawEntry[] {
   const entries: RawEntry[] = [];
-  for (let at = 0; at < state.length; ) {
+  for (let at = 0; at < state.length;) {
     const [length, start] = readVarint(state, at);
     const end = start + length;
     let key = '';
     let value: Uint8Array = new Uint8Array();
-    for (let field = start; field < end; ) {
+    for (let field = start; field < end;) {
       const tag = state[field] as number;
       const [size, from] = readVarint(state, field + 1);
       const bytes = state.subarray(from, from + size);

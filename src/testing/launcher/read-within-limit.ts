@@ -8,7 +8,7 @@ export function readWithinLimit(path: string, maxBytes: number): Buffer | undefi
     // A pipe reports no size, so the bytes are counted too.
     const buffer = Buffer.alloc(64 * 1024);
     const chunks: Buffer[] = [];
-    for (let total = 0; total <= maxBytes; ) {
+    for (let total = 0; total <= maxBytes;) {
       const length = readSync(file, buffer);
       if (length === 0) return Buffer.concat(chunks);
       chunks.push(Buffer.from(buffer.subarray(0, length)));

@@ -1,15 +1,7 @@
 import type { JsonObject } from '../wire/json.ts';
 
 export type Operation =
-  | 'create'
-  | 'read'
-  | 'update'
-  | 'delete'
-  | 'list'
-  | 'scan'
-  | 'patch'
-  | 'help'
-  | 'header';
+  'create' | 'read' | 'update' | 'delete' | 'list' | 'scan' | 'patch' | 'help' | 'header';
 
 /** A decision, for the audit log and `explain`. */
 export interface Decision {

@@ -49,7 +49,7 @@ export function contentOf(value: Buffer): Buffer {
 /** The values inside a value. */
 export function childrenOf(value: Buffer): Buffer[] {
   const children: Buffer[] = [];
-  for (let rest = contentOf(value); rest.length > 0; ) {
+  for (let rest = contentOf(value); rest.length > 0;) {
     const [, end] = bounds(rest);
     children.push(rest.subarray(0, end));
     rest = rest.subarray(end);

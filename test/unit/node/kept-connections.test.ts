@@ -60,7 +60,7 @@ test('nodeTransport sends a write once, on a new connection, if the idle one clo
   const transport = nodeTransport({ useNodeHttp: false });
   const request = { origin: `http://127.0.0.1:${port}`, path: '/v1/x', headers: {}, streams: false };
   await (await transport({ ...request, method: 'GET' })).text();
-  for (const until = performance.now() + 1200; performance.now() < until; );
+  for (const until = performance.now() + 1200; performance.now() < until;);
   expect(await (await transport({ ...request, method: 'PUT', body: '{}' })).text()).toBe(status);
   await expect.poll(() => received).toEqual(['GET', 'PUT']);
 });

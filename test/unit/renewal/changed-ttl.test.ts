@@ -52,7 +52,7 @@ describe.each([true, false])('with warnings in responses: %s', hasWarnings => {
     const { clock, server, events, change } = await opened({ [field]: first, secret_id_num_uses: 1 });
     for (const seconds of later) {
       await change({ [field]: seconds });
-      for (const { length } = events; events.length === length; ) await clock.advance(first * 50);
+      for (const { length } = events; events.length === length;) await clock.advance(first * 50);
     }
     await clock.advance(first * 3000);
     expect([server.logins, new Set(events)]).toEqual([1, new Set(['renewed'])]);

@@ -62,7 +62,7 @@ export class ResponseReader {
 
   /** Reads the head, skipping interim (1xx) responses, and returns the offset at which the body begins. */
   #readHead(bytes: Buffer): number {
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const end = bytes.indexOf(headEnd, at);
       const head = (end < 0 ? bytes.length : end + headEnd.length) - at;
       if (this.#headBytes + head > maxHeadBytes)
@@ -113,7 +113,7 @@ export class ResponseReader {
 
   #readChunks(bytes: Buffer, begin: number): number | undefined {
     this.#chunkLines ??= new ChunkLines();
-    for (let at = begin; ; ) {
+    for (let at = begin; ;) {
       const end = this.#take(bytes, at);
       if (end === undefined || end === bytes.length) return undefined;
       at = bytes.indexOf(lineFeed, end) + 1 || bytes.length;

@@ -42,7 +42,7 @@ function search(expression: string, fromMs: number, direction: 'forward' | 'back
   const [minutes = [], hours = [], days = [], months = [], weekdays = []] = parse(expression);
   // If both fields for the day are restricted, cron takes the days of either.
   const needsBoth = [...days, ...weekdays].some(range => range.isWildcard);
-  for (let ms = fromMs - (fromMs % minuteMs); Math.abs(ms - fromMs) < searchMs; ) {
+  for (let ms = fromMs - (fromMs % minuteMs); Math.abs(ms - fromMs) < searchMs;) {
     const date = new Date(ms);
     const [byDay, byWeekday] = [has(days, date.getUTCDate()), has(weekdays, date.getUTCDay())];
     const isDay =

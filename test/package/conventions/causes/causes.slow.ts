@@ -178,7 +178,7 @@ async function expectWorking(site: Site, running: Running, when: string): Promis
 
 /** Lets time pass while a program keeps using the handle. */
 async function use(site: Site, running: Running, forMs: number): Promise<void> {
-  for (const endMs = site.clock.monotonicMs() + forMs; site.clock.monotonicMs() < endMs; ) {
+  for (const endMs = site.clock.monotonicMs() + forMs; site.clock.monotonicMs() < endMs;) {
     await site.finish(site.sleep(20_000));
     await resultOf(site, running);
   }

@@ -110,7 +110,7 @@ export function buildResponse(below: Below): Buffer {
 
 function chunked(below: Below, body: string): string {
   let text = '';
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const length = 1 + below(body.length - at);
     const size = pick(below, [
       length.toString(16),

@@ -69,7 +69,7 @@ export interface TarFile {
 export function filesOf(archive: Uint8Array): TarFile[] {
   const tar = gunzipSync(archive);
   const files: TarFile[] = [];
-  for (let at = 0; tar[at] !== 0; ) {
+  for (let at = 0; tar[at] !== 0;) {
     const name = tar.toString('latin1', at, tar.indexOf(0, at));
     const bytes = Number.parseInt(tar.toString('latin1', at + 124, at + 135), 8);
     files.push({ name, data: new Uint8Array(tar.subarray(at + 512, at + 512 + bytes)) });

@@ -54,7 +54,7 @@ function changed(archive: Uint8Array, change: (tar: Buffer) => Buffer): Uint8Arr
 /** The tar without one of its members. */
 function without(tar: Buffer, name: string): Buffer {
   const kept: Buffer[] = [];
-  for (let at = 0; at + 512 <= tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at + 512 <= tar.length && tar[at] !== 0;) {
     const size = Number.parseInt(tar.subarray(at + 124, at + 135).toString(), 8);
     const end = at + 512 + Math.ceil(size / 512) * 512;
     if (
