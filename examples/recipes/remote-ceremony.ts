@@ -4,7 +4,7 @@
  *
  *   root start KEY_FILE                   rekey start THRESHOLD KEY_FILE...
  *   root give NONCE FINGERPRINT           rekey give NONCE THRESHOLD FINGERPRINT...
- *   root cancel                           rekey verify NONCE
+ *   root cancel NONCE                     rekey verify NONCE
  *                                         rekey cancel NONCE
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -15,16 +15,11 @@ import { backupFolder, fromEnv, promptShares } from '@org/vault-lifecycle/node';
 const [kind, step, ...args] = process.argv.slice(2);
 const [nonce = '', ...agreed] = args;
 // An OpenBao node knows only the attempts that were started on it.
-const nodes = process.env['NODES']?.split(',');
-const leader = await findLeader(new VaultClient({ ...fromEnv(), nodes }));
+const vault = new VaultClient({ ...fromEnv(), nodes: process.env['NODES']?.split(',') });
+const leader = await findLeader(vault);
 const isOpenBao = (await leader.server()).product === 'openbao';
 const { recovery_seal, storage_type } = await leader.sys.sealStatus();
-const keys = sysKeys(leader);
-const root = isOpenBao ? keys.generateRootToken : keys.generateRoot;
-const [ofUnseal, ofRecovery] = isOpenBao
-  ? [keys.rotate.root, keys.rotate.recovery]
-  : [keys.rekey, keys.rekeyRecoveryKey];
-const rekey = recovery_seal ? ofRecovery : ofUnseal;
+const { root, rekey } = apisOf(leader);
 
 switch (`${kind} ${step}`) {
   case 'root start': {
@@ -32,15 +27,11 @@ switch (`${kind} ${step}`) {
     break;
   }
   case 'root give': {
-    const { pgp_fingerprint = '', required } = await root.status();
-    expectAgreed([pgp_fingerprint]);
+    const { pgp_fingerprint = '', required } = ours(await root.status());
+    expectAgreed([], [pgp_fingerprint]);
     const reply = await root.update({ nonce, key: await readShare(required) });
     if (reply.encoded_token) save([pgp_fingerprint], [reply.encoded_token]);
     else console.log(`${reply.progress} of ${required}`);
-    break;
-  }
-  case 'root cancel': {
-    await root.cancel();
     break;
   }
   case 'rekey start': {
@@ -57,28 +48,45 @@ switch (`${kind} ${step}`) {
     break;
   }
   case 'rekey give': {
-    const { t, required, pgp_fingerprints, verification_required } = await rekey.status();
-    if (!verification_required) throw new Error('No rekey with verification is in progress');
-    expectAgreed([String(t), ...(pgp_fingerprints ?? [])]);
+    const { t, required, pgp_fingerprints, verification_required } = ours(await rekey.status());
+    if (!verification_required) throw new Error('This rekey has no verification, so give it no share');
+    expectAgreed([String(t)], pgp_fingerprints ?? []);
     const reply = await rekey.update({ nonce, key: await readShare(required) });
     if (reply.complete) save(pgp_fingerprints ?? [], reply.keys_base64);
-    console.log(
-      reply.complete ? `Verify with ${reply.verification_nonce}` : `${reply.progress} of ${required}`,
-    );
+    else console.log(`${reply.progress} of ${required}`);
     break;
   }
   case 'rekey verify': {
-    const { t } = await rekey.verifyStatus();
-    const reply = await rekey.verify({ nonce, key: await readShare(t) });
+    const { t } = ours(await rekey.status());
+    const verification = await rekey.verifyStatus();
+    const reply = await rekey.verify({ nonce: verification.nonce, key: await readShare(t) });
     console.log(reply.complete ? 'The new shares are valid' : `${reply.progress} of ${t}`);
     break;
   }
+  case 'root cancel':
   case 'rekey cancel': {
-    await rekey.cancel(nonce);
+    // A former leader may still have the attempt, and would resume it after the next election.
+    for (const address of vault.nodes) {
+      const node = apisOf(vault.withNode(address));
+      if (kind === 'root' && (await node.root.status()).nonce === nonce) await node.root.cancel();
+      if (kind === 'rekey' && (await node.rekey.status()).nonce === nonce) await node.rekey.cancel(nonce);
+    }
     break;
   }
   default:
     throw new Error('Unknown command; see the top of this file');
+}
+
+function apisOf(node: VaultClient) {
+  const keys = sysKeys(node);
+  return isOpenBao
+    ? { root: keys.generateRootToken, rekey: recovery_seal ? keys.rotate.recovery : keys.rotate.root }
+    : { root: keys.generateRoot, rekey: recovery_seal ? keys.rekeyRecoveryKey : keys.rekey };
+}
+
+function ours<Status extends { readonly nonce?: string }>(status: Status): Status {
+  if (!nonce || status.nonce !== nonce) throw new Error('The leader has no attempt with this nonce');
+  return status;
 }
 
 function readKey(file: string): string {
@@ -88,8 +96,9 @@ function readKey(file: string): string {
 }
 
 /** A share serves whoever has started the attempt, so the holder first checks who will receive the result. */
-function expectAgreed(actual: readonly string[]): void {
-  if (agreed.length === 0 || actual.join() !== agreed.join().replaceAll(' ', '').toLowerCase())
+function expectAgreed(threshold: readonly string[], fingerprints: readonly string[]): void {
+  const typed = agreed.join().replaceAll(' ', '').toLowerCase();
+  if (!fingerprints[0] || [...threshold, ...fingerprints].join() !== typed)
     throw new Error('The attempt on the server is not the agreed one, so give it no share');
 }
 

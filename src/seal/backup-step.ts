@@ -3,10 +3,13 @@ import type { CeremonyCall } from '../cluster/active-node.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
 /**
- * Takes the backup that precedes a change of keys, and returns its name. `lifecycle/` makes it from the plan's `backup`,
- * and passes on `false` and `undefined`.
+ * Takes the backup that precedes a change of keys, and returns its name. A run that may be a resumed one takes none if
+ * the store has such a backup. `lifecycle/` makes this from the plan's `backup`, and passes on `false` and `undefined`.
  */
-export type BackupStep = ((vault: VaultClient, call: CeremonyCall) => Promise<string>) | false | undefined;
+export type BackupStep =
+  | ((vault: VaultClient, call: CeremonyCall, mayBeResumed?: boolean) => Promise<string | undefined>)
+  | false
+  | undefined;
 
 export function expectBackup(backup: BackupStep, change: 'rekey' | 'seal migration'): void {
   if (backup === undefined)

@@ -12,6 +12,7 @@ import {
   type KeyStore,
 } from '../../src/lifecycle/index.ts';
 import { failure } from './errors.ts';
+import { fact } from './facts.ts';
 import { start } from './target.ts';
 
 const init = { secret_shares: 1, secret_threshold: 1 };
@@ -88,6 +89,16 @@ describe('adding "admin" to the plan of a running cluster', () => {
     expect(await works(service)).toBe(false);
   });
 
+  it.runIf(fact('hasNamespaces'))('is rejected while the root token has a child in a namespace', async () => {
+    const { admin, run, root, expectRefused } = await site();
+    await run();
+    await root().write('sys/namespaces/team');
+    await root()
+      .withNamespace('team')
+      .auth.token.create({ policies: ['default'] });
+    await expectRefused({ admin }, 'leases in team/auth/token/create/');
+  });
+
   it('is rejected while an engine has a lease', async () => {
     const { admin, run, root, expectRefused } = await site();
     await run({ mounts: { pki: { type: 'pki' } } });
@@ -138,6 +149,15 @@ describe('with a key store that only its holders can read,', () => {
     expect(await run({ admin })).toMatchObject({ rootTokenRevoked: true, changes: [], nextSteps: [] });
   });
 
+  it('a rerun whose administrator may not list tokens names the root token that it could not check', async () => {
+    const { admin, run, root, stored } = await site({});
+    const policies = { admin: allow('sys/*') + allow('auth/approle/*') };
+    await expect(run({ admin, policies, ...failing })).rejects.toThrow('not reachable');
+    const { rootTokenRevoked, nextSteps } = await run({ admin, policies });
+    expect([rootTokenRevoked, await works(root())]).toEqual([false, true]);
+    expect(nextSteps.join()).toContain(stored.mark?.rootAccessor);
+  });
+
   it('that rerun is rejected while the root token has a child', async () => {
     const { admin, run, root, expectRefused } = await site({});
     await expect(run({ admin, ...failing })).rejects.toThrow('not reachable');
@@ -169,6 +189,15 @@ describe("a plan that narrows its administrator's permissions", () => {
     const { client_token: token } = await auth.token.create({ policies: ['second'] }, { orphan: true });
     expect((await run(locking, { token })).changes).toMatchObject([{ kind: 'policy', name: 'admin' }]);
   });
+
+  it.for([{ policies: ['default'] }, { token_policies: [] }])(
+    'is rejected if their role gets %j',
+    async role => {
+      const { admin, run, expectRefused } = await site();
+      await run({ admin });
+      await expectRefused({ admin, appRoles: { approle: { admin: role as never } } }, 'could not undo');
+    },
+  );
 
   it('is applied if they can still write their own policy', async () => {
     const { admin, run } = await site();

@@ -10,8 +10,10 @@ import {
   rekeyCluster,
   restoreSnapshot,
   rotateSecretId,
+  sysKeys,
   takeBackup,
 } from '../../src/lifecycle/index.ts';
+import { formatShare, split } from '../../src/shamir/index.ts';
 import { responseOf } from '../support/response-of.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { memoryStore } from '../unit/seal/memory-store.ts';
@@ -82,6 +84,31 @@ describe('rekeyCluster', () => {
       );
     },
   );
+
+  it.for([
+    ['has sent one new share', 'an abort'],
+    ['has tried a set', 'an abort'],
+    ['has tried a set', 'a mistyped share'],
+  ])('leaves the rekey pending if someone else %s, and this run ends with %s', async ([other, ending]) => {
+    const { root, rekey } = await site({ storage: 'inmem' });
+    const api = (await root.server()).product === 'openbao' ? sysKeys(root).rotate.root : sysKeys(root).rekey;
+    const [keyStore, stop] = [memoryStore(), new AbortController()];
+    async function* newShares(): AsyncGenerator<string> {
+      const [key = '', ...rest] = keyStore.keys?.keys ?? [];
+      if (other === 'has tried a set') await api.restartVerification();
+      else await api.verify({ key, nonce: (await api.verifyStatus()).nonce });
+      if (ending === 'an abort') stop.abort();
+      // These belong to one key, so only the server can tell that they are wrong.
+      yield* split(new Uint8Array(32), { shares: rest.length + 1, threshold: 2 }).map(share =>
+        formatShare(share, 'hex'),
+      );
+    }
+    const { message } = await failure(rekey({ keyStore, newShares: newShares() }, stop.signal));
+    expect([message, (await api.status()).started]).toEqual([
+      expect.stringContaining('Do not cancel it'),
+      true,
+    ]);
+  });
 });
 
 it('restoreSnapshot with a batch token takes no outage for a restore, and confirms a real one without a probe', async () => {

@@ -166,7 +166,10 @@ describe('rotateSecretId', () => {
   it('keeps both secret IDs if store reads the secret ID and then throws', async () => {
     const old = await issue.secretId(site);
     const { saved, error, warnings } = await failToStore(root, old.mount, true);
-    expect(error).toMatchObject({ code: 'NOT_CONVERGED', cause: reloadFailed });
+    expect(error).toMatchObject({
+      code: 'NOT_CONVERGED',
+      message: expect.stringContaining(reloadFailed.message),
+    });
     expect([await old.works(), await old.logsIn(saved), warnings]).toEqual([true, true, []]);
   });
 

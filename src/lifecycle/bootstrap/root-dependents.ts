@@ -17,7 +17,23 @@ export async function findDependents(run: BootstrapRun, client: VaultClient): Pr
   const { plan, ledger, call } = run;
   if (plan.revokeRootToken !== undefined) return [];
   if (ledger.isNewCluster && (ledger.planOnly || plan.configure === undefined)) return [];
-  const vault = client.withNamespace('').withReads('leader');
+  const found: string[] = [];
+  const check: CallOptions = addedCheck(call);
+  const namespaces = [''];
+  for (const namespace of namespaces) {
+    const vault = client.withNamespace(namespace).withReads('leader');
+    found.push(...(await findLeases(run, vault)).map(folder => namespace + folder));
+    const children = await vault.list('sys/namespaces', {}, check).catch(undefinedIf(isBlocked));
+    namespaces.push(...(children?.data?.keys ?? []).map(child => namespace + child));
+  }
+  if (found.length === 0) return [];
+  const message = `the root token may have issued leases in ${found.join(', ')}, which would be revoked with it. Set "revokeRootToken" to false until you have replaced any that are in use, and then to true`;
+  return [{ kind: 'root-token', name: '', message }];
+}
+
+/** Returns the folders of one namespace that may have leases of the root token. */
+async function findLeases(run: BootstrapRun, vault: VaultClient): Promise<string[]> {
+  const { ledger, call } = run;
   const check: CallOptions = addedCheck(call);
   /** Returns `undefined` if the policy denies the list. */
   const list = (prefix: string): Promise<readonly string[] | undefined> =>
@@ -36,9 +52,7 @@ export async function findDependents(run: BootstrapRun, client: VaultClient): Pr
     (ledger.planOnly || (await mayHaveChildTokens(run, vault)))
   )
     found.push(createdTokens);
-  if (found.length === 0) return [];
-  const message = `the root token may have issued leases in ${found.join(', ')}, which would be revoked with it. Set "revokeRootToken" to false until you have replaced any that are in use, and then to true`;
-  return [{ kind: 'root-token', name: '', message }];
+  return found;
 }
 
 /** A role or `no_parent` creates orphans on the same path, so only the tokens themselves tell. */

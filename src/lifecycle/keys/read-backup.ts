@@ -9,8 +9,10 @@ import { takeKeptBackup } from '../backups/kept-backup.ts';
 export function readBackup(store: BackupStore | false | undefined, before: string): BackupStep {
   if (store === undefined || store === false) return store;
   checkMethods('backup', store, ['list', 'put', 'read'], 'a store, such as backupFolder(path), or false');
-  return async (vault, call) => {
+  return async (vault, call, mayBeResumed) => {
     try {
+      if (mayBeResumed && (await store.list()).some(name => name.startsWith(`before-${before}.`)))
+        return undefined;
       return (await takeKeptBackup({ vault, store, before, call })).snapshot;
     } catch (error) {
       if (isVaultError(error, 'ABORTED')) throw error;

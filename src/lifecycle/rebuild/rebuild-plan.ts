@@ -30,7 +30,7 @@ export interface RebuildProgress extends Omit<RestoreProgress, 'phase'> {
 export interface RebuildOptions
   extends Pick<RestoreSnapshotOptions, 'signal' | 'allowVersionMismatch' | 'allowAuditMismatch'> {
   readonly onProgress?: ((progress: RebuildProgress) => void) | undefined;
-  /** How long each step may wait without progress. Default 120,000. */
+  /** How long each step may wait without progress. Default 120,000, but 20,000 for a join over TLS without a CA. */
   readonly timeoutMs?: number | undefined;
   /** Checks a known value on every node, at the end. It is polled until it returns true, and needs its own token. */
   readonly probe?: RestoreSnapshotOptions['probe'];

@@ -16,7 +16,6 @@ import { findReplacedKeys } from '../restore/replaced-keys.ts';
 import { proveShares } from '../restore/restart-checks.ts';
 import type { FollowUp } from '../restore/restore-steps.ts';
 import { findRoleChanges } from '../restore/role-changes.ts';
-import { setSentinel } from '../restore/sentinel.ts';
 import { findKeyring, readTables, type Tables } from '../restore/stored-tables.ts';
 import { untilProbed } from '../restore/until-probed.ts';
 import { upload } from '../restore/upload-snapshot.ts';
@@ -40,11 +39,18 @@ const startOver = 'stop every server, empty its data directory, start it, and ru
 const unchanged = 'No server was changed';
 const otherData = `${unchanged}. To recover a cluster that still has a disk, use planRecovery. Only if an interrupted rebuild has left that data, and no client has used it, ${startOver}`;
 const temporaryData = `The servers hold nothing that you need, so ${startOver}`;
+const uploaded = 'The snapshot was uploaded, so empty no server, but';
+
+function unsealAdvice({ seal }: KeyMark): string {
+  return seal === 'shamir' ? " and unseal it with the snapshot's key shares" : '';
+}
 
 /** One run of a rebuild, or of the rebuild within a drill. Its errors say what is wrong, and `outcome` what to do. */
 export class Rebuild {
   /** The state of the servers and the next step, if the run ends now. */
   outcome: string = unchanged;
+  /** Set if a step has failed for one node, and the run has gone on with the others. */
+  failedStep: RebuildStep | undefined;
   readonly #members: readonly Member[];
   readonly #snapshot: Snapshot;
   readonly #plan: RebuildPlan;
@@ -103,9 +109,9 @@ export class Rebuild {
 
     const cluster = await this.#initialize(mark, isOpenBao ? tables : {});
     const servers = await this.#join(cluster);
-    const sentinel = await this.#upload(cluster);
+    await this.#upload(cluster);
     await this.#restart(mark, shares);
-    await this.#confirm(sentinel, mark);
+    await this.#confirm(cluster.sentinel, mark);
 
     const { probe } = this.#options;
     this.outcome = 'Every node has the snapshot and is unsealed. Check the data before clients use it';
@@ -163,7 +169,12 @@ export class Rebuild {
     const others = this.#members.slice(1);
     for (const { node } of others) {
       this.#begin('join', { phase: 'join', node: node.id });
-      await join(node, { ...cluster, tls: this.#plan.join }, this.#call);
+      const call = { ...this.#call, timeoutMs: this.#options.timeoutMs };
+      await join(node, { ...cluster, tls: this.#plan.join }, call).catch((error: unknown) => {
+        if (isVaultError(error, 'CLUSTER_MISMATCH'))
+          this.outcome = `Keep the data of ${node.id}, which may be newer than the snapshot. Stop the servers before it in "nodes", which hold nothing that you need, and use planRecovery`;
+        throw error;
+      });
     }
     if (others.length === 0) return [];
     this.#stage = { phase: 'join' };
@@ -171,13 +182,10 @@ export class Rebuild {
     return await untilVoters(cluster.member, this.#call);
   }
 
-  /** Returns the sentinel, which only the temporary cluster has. */
-  async #upload({ member }: TemporaryCluster): Promise<string> {
+  async #upload({ member }: TemporaryCluster): Promise<void> {
     const { open, good } = this.#snapshot;
     const { where, signal, timeoutMs } = this.#call;
     this.#begin('restore', { phase: 'upload' });
-    const sentinel = await setSentinel(member, { signal });
-    if (typeof sentinel !== 'string') throw sentinel;
     const before = await latestIndex(member, { signal });
     const { onProgress } = this.#options;
     await upload(member, open, good, { force: true, signal, timeoutMs, onProgress }).catch(
@@ -195,7 +203,7 @@ export class Rebuild {
     const index = (before > good.meta.index ? before : BigInt(good.meta.index)) + 1n;
     await untilStored(this.#members, index, this.#call);
     const [first] = this.#members as [Member];
-    if (first.hasSnapshot) return sentinel;
+    if (first.hasSnapshot) return;
     throw new VaultError(
       'NOT_CONVERGED',
       `${where}: ${first.node.id} has not loaded the snapshot within "timeoutMs". Read its log, and raise that limit if it was still busy`,
@@ -203,6 +211,7 @@ export class Rebuild {
   }
 
   async #restart(mark: KeyMark, shares: readonly string[] | undefined): Promise<void> {
+    this.outcome = `${uploaded} restart each node${unsealAdvice(mark)}`;
     // The leader keeps sending the snapshot until its restart, and a node that lacks it gets the most time.
     const [first, ...others] = this.#members as [Member, ...Member[]];
     const order = [...others, first].sort(
@@ -214,7 +223,10 @@ export class Rebuild {
         restarting: { id: member.node.id, done, total: order.length },
       });
       await restartMember(member, this.#plan.restart, this.#call);
-      if (member.failure !== undefined) continue;
+      if (member.failure !== undefined) {
+        this.failedStep = 'restart';
+        continue;
+      }
       this.#onStep('unseal');
       await unsealMember(member, mark, shares, this.#call);
     }
@@ -230,23 +242,22 @@ export class Rebuild {
       running.length * 2 > all.length ? await confirmMembers(running, sentinel, this.#call) : undefined;
     const failed = all.filter(({ failure }) => failure !== undefined);
     if (result === true && failed.length === 0) return this.#report();
+    if (result !== true) this.outcome = temporaryData;
     if (result === false)
       throw new VaultError(
         'RESTORE_NOT_APPLIED',
         `${where}: the leader does not have the snapshot. Search the logs for "error while restoring raft snapshot"`,
       );
     const missed = failed.filter(({ hasSnapshot }) => !hasSnapshot);
-    const unseal = mark.seal === 'shamir' ? " and unseal it with the snapshot's key shares" : '';
     const replace = `replace ${idsOf(missed)}: stop it, call removeNode, and call addNode when it runs with an empty data directory`;
-    const repair = `fix that, then restart ${result === true ? idsOf(failed.filter(one => one.hasSnapshot)) : 'each node'}${unseal}`;
+    const repair = `fix that, then restart ${result === true ? idsOf(failed.filter(one => one.hasSnapshot)) : 'each node'}${unsealAdvice(mark)}`;
     const steps = [
       ...(result !== true || missed.length < failed.length ? [repair] : []),
       ...(missed.length > 0 ? [replace] : []),
     ].join('. Then ');
     if (result === true)
       this.outcome = `The other nodes are fine, and serve the snapshot's data, so ${steps}`;
-    else if (missed.length * 2 < all.length)
-      this.outcome = `The snapshot was uploaded, so empty no server, but ${steps}`;
+    else if (missed.length * 2 < all.length) this.outcome = `${uploaded} ${steps}`;
     if (result instanceof VaultError)
       throw new VaultError(result.code, `${result.message}. Read the logs, and ${auditAdvice}`, {
         cause: result,

@@ -14,10 +14,13 @@ import { unsealNode } from '../../seal/unseal-node.ts';
 import { joinMember } from '../members/join-node.ts';
 import type { Join } from '../members/join-plan.ts';
 import { isAboutNodeId } from '../members/join-tracker.ts';
+import { setSentinel } from '../restore/sentinel.ts';
 
 type Call = NodeWaits['call'];
 
 export interface TemporaryCluster {
+  /** A record that only this cluster has, so that its absence proves the restore. */
+  readonly sentinel: string;
   /** A client of the first node, with the root token. */
   readonly member: VaultClient;
   /** With a Shamir seal, the only key share. */
@@ -45,25 +48,39 @@ export async function initialize(
     const problem = `${first.id} does not become active. Read its log, and check that it can write to the file of each "audit" block`;
     throw new VaultError(cause.code, `${where}: ${problem}`, { cause });
   });
-  return { member, shares: isShamir ? keys : undefined, leaderApiAddress: apiAddress };
+  const sentinel = await setSentinel(member, { signal });
+  if (typeof sentinel !== 'string')
+    throw new VaultError(
+      'RESTORE_NOT_APPLIED',
+      `${where}: no marker could be stored to confirm the restore. Let requests for sys/wrapping/ reach the servers`,
+      { cause: sentinel },
+    );
+  return { sentinel, member, shares: isShamir ? keys : undefined, leaderApiAddress: apiAddress };
 }
 
 /** Joins a node, unless its `retry_join` has done so. */
 export async function join(
   node: ClusterNode,
   plan: TemporaryCluster & Pick<Join, 'tls'>,
-  { where, signal, timeoutMs, onFailure }: Call,
+  {
+    where,
+    signal,
+    timeoutMs,
+    onFailure,
+  }: Omit<Call, 'timeoutMs'> & { readonly timeoutMs: number | undefined },
 ): Promise<void> {
   const address = plan.leaderApiAddress;
   const mayLackCa = address.startsWith('https:') && plan.tls?.leader_ca_cert === undefined;
-  // A server gives no reason for a failed join. No wait supplies a CA, so the operator hears of that suspicion early.
-  const limitMs = mayLackCa ? Math.min(graceMs, timeoutMs) : timeoutMs;
+  // A server gives no reason for a failed join. No wait supplies a CA, so by default that suspicion comes early.
+  const limitMs = timeoutMs ?? (mayLackCa ? graceMs : undefined);
   try {
     await joinMember(node, plan, { signal, timeoutMs: limitMs }, failure =>
       onFailure?.(new VaultError(failure.code, firstSentence(failure))),
     );
   } catch (cause) {
     if (!isVaultError(cause) || cause.code === 'ABORTED') throw cause;
+    if (cause.code === 'CLUSTER_MISMATCH')
+      throw new VaultError(cause.code, `${where}: ${firstSentence(cause)}`, { cause });
     const advice = isAboutNodeId(cause)
       ? 'Each server needs its own node_id, which is its "id" in "nodes"'
       : cause.message.includes(sealKeyAdvice)

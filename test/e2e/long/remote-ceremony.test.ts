@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { rehearseShares } from '../../../src/lifecycle/index.ts';
+import { findLeader, rehearseShares, sysKeys } from '../../../src/lifecycle/index.ts';
 import { programIn } from '../../package/examples/run-operator.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
 import { Gpg } from '../../unit/testing/pgp/gpg.ts';
@@ -52,7 +52,12 @@ describeOnServers('the recipe for remote key holders', flavor => {
 
       const foreign = await run('root start b.pub');
       expect((await attempt(`root give ${foreign} ${a}`, old[0])).err).toContain('not the agreed one');
-      await run('root cancel');
+      expect((await attempt(`root give other ${b}`, old[0])).err).toContain('no attempt with this nonce');
+      await run(`root cancel ${foreign}`);
+      const keys = sysKeys(await findLeader(vault.withToken(init.root_token)));
+      const plain = await (flavor.product === 'vault' ? keys.generateRoot : keys.generateRootToken).start();
+      expect((await attempt(`root give ${plain.nonce} `, old[0])).err).toContain('not the agreed one');
+      await run(`root cancel ${plain.nonce}`);
       const forRoot = await run('root start a.pub');
       for (const share of old) await run(`root give ${forRoot} ${a}`, share);
       const [token] = await results(forRoot);
@@ -67,10 +72,10 @@ describeOnServers('the recipe for remote key holders', flavor => {
       await run(`rekey cancel ${weaker}`);
       const nonce = await run('rekey start 3 a.pub b.pub c.pub');
       let printed = '';
-      for (const share of old) printed = await run(`rekey give ${nonce} 3 ${a} ${b} ${c}`, share);
-      const verification = /Verify with (\S+)/.exec(printed)?.[1];
+      for (const share of old) await run(`rekey give ${nonce} 3 ${a} ${b} ${c}`, share);
       const shares = await results(nonce);
-      for (const share of shares) printed = await run(`rekey verify ${verification}`, share);
+      for (const share of [...shares.slice(1), old[0]]) await attempt(`rekey verify ${nonce}`, share);
+      for (const share of shares) printed = await run(`rekey verify ${nonce}`, share);
       expect(printed).toBe('The new shares are valid');
       expect((await rehearseShares(root, shares)).proven).toHaveLength(3);
       for (const secret of [...old, ...shares, token]) expect(program.printed()).not.toContain(secret);

@@ -66,4 +66,12 @@ describe('migrateSeal', () => {
     expect((await migrate(backup)).shares).toBe('recovery');
     expect(await snapshotsIn(backup)).toEqual(first);
   });
+
+  it('takes a backup in a first run, although a standby was already restarted with the new seal', async () => {
+    const { restart, migrate } = site();
+    const backup = new MemoryStore();
+    restart({ id: 'node3' });
+    await migrate(backup);
+    expect(await snapshotsIn(backup)).toEqual([expect.stringMatching(/^before-migration\./)]);
+  });
 });

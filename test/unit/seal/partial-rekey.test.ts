@@ -192,7 +192,7 @@ describe.each([
   });
 
   it.each([0, 1])(
-    'cancels the rekey without a rehearsal if the server says that a new share is wrong (%i lost responses)',
+    'cancels the rekey, and proves the old shares, if the server says that a new share is wrong (%i lost responses)',
     async lost => {
       const { rekey, newShares, isPending, mark, sent, intercept } = site(options);
       intercept(verify, loseResponse, nth(3 * lost));
@@ -204,7 +204,7 @@ describe.each([
       expect([code, await isPending(), mark()?.cancelled]).toEqual(['SHARES_REJECTED', false, true]);
       expect([message, sent(start).length]).toEqual([
         expect.stringMatching(/old shares are still valid$/),
-        1,
+        2,
       ]);
     },
   );

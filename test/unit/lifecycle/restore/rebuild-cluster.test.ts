@@ -169,6 +169,37 @@ describe('rebuildCluster changes nothing', () => {
   });
 });
 
+it('rebuildCluster does not advise emptying a node that has got other data since the check', async () => {
+  const { rebuild, fake, nodes } = await siteFor(transit);
+  const transport: Transport = async request => {
+    if (request.path.endsWith('sys/init') && request.method !== 'GET') {
+      await nodes[1]!.vault.sys.init({ recovery_shares: 1, recovery_threshold: 1 });
+      fake.clock.advance('1m');
+    }
+    return await fake.transport(request);
+  };
+  const { code, message } = await failure(rebuild({}, {}, { transport }));
+  expect([code, message]).toEqual(['CLUSTER_MISMATCH', expect.stringContaining('Keep the data of node2')]);
+  expect(message).not.toContain(startOver);
+});
+
+it('rebuildCluster does not advise emptying the servers if it is aborted during the restarts', async () => {
+  const { rebuild } = await siteFor();
+  const stop = new AbortController();
+  const onProgress: RebuildOptions['onProgress'] = ({ restarting }) => restarting?.done === 2 && stop.abort();
+  expect((await failure(rebuild({}, { signal: stop.signal, onProgress }))).message).toContain(
+    'empty no server',
+  );
+});
+
+it('rebuildCluster names a gateway that blocks its marker before any node joins', async () => {
+  const { rebuild, fake, contents } = await siteFor();
+  const transport: Transport = async request =>
+    request.path.includes('sys/wrapping/') ? responseOf(403, 'Forbidden') : await fake.transport(request);
+  expect((await failure(rebuild({}, {}, { transport }))).message).toContain('Let requests for sys/wrapping/');
+  expect((await contents()).slice(1)).toEqual(['empty', 'empty']);
+});
+
 it('rebuildCluster finds a wrong KMS key before any node joins', async () => {
   const { rebuild, contents } = await siteFor(transit, { seal: { type: 'transit', key: 'b' } });
   expect((await failure(rebuild())).message).toMatch(`KMS key of the lost cluster. The servers hold nothing`);

@@ -125,6 +125,17 @@ describe('restoreDrill', () => {
     expect(message).toMatch(/node1 did not come back.* its "seal" block/);
   });
 
+  it('names the step "restart" if that fails for one of three nodes', async () => {
+    const { fake, clock, allNodes } = emptyCluster({ seed: 2, timing: { restoreMs: 0 } });
+    const nodes = allNodes().map(node => ({
+      ...node,
+      restart: async () =>
+        node.id === 'node2' ? Promise.reject(new Error('no ssh')) : fake.restart(node.id),
+    }));
+    const drill = restoreDrill({ ...shamirPlan, start: async () => ({ nodes, async stop() {} }) }, { clock });
+    expect(await failure(drill)).toMatchObject({ step: 'restart' });
+  });
+
   it('fails after a quarter of timeoutMs if the "canary" callback, which checks the restored data, keeps returning false', async () => {
     const { drill } = sandboxFor({ ...shamirPlan, canary: async () => false });
     const { message } = await failure(drill({ timeoutMs: 20_000 }));
