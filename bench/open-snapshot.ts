@@ -3,7 +3,7 @@
 // `--quick` has one round, and no proof or drill. The first run creates the files, in .servers/bench-snapshots.
 import { statSync } from 'node:fs';
 import { VaultClient } from '../src/client.ts';
-import { restoreDrill } from '../src/lifecycle/restore/restore-drill.ts';
+import { restoreDrill } from '../src/lifecycle/rebuild/restore-drill.ts';
 import { fileSource } from '../src/node/index.ts';
 import { startCluster } from '../test/servers/index.ts';
 import { type BenchFile, benchFile } from './open-snapshot-file.ts';

@@ -16,7 +16,7 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
     const before = written;
     written = new Map();
     for (const socket of Object.values(agent.freeSockets).flatMap(sockets => sockets ?? [])) {
-      if (before.get(socket) === socket.bytesWritten) socket.destroy();
+      if (before.get(socket) === socket.bytesWritten) socket.destroy().emit('agentRemove');
       else written.set(socket, socket.bytesWritten);
     }
     if (written.size > 0) return;

@@ -10,6 +10,8 @@ interface ObservedConnection {
   respondedMs: number;
   /** False if its last response announced the close, and once its close has been reported. */
   isKeptAlive: boolean;
+  /** True while it waits in the pool, and the client has no reason to close it. */
+  isIdle: boolean;
 }
 
 /**
@@ -31,9 +33,12 @@ export class ConnectionObserver {
   /** Call this before the request is written. */
   observe(outgoing: ClientRequest): void {
     this.#requestedMs = performance.now();
+    outgoing.once('socket', socket => {
+      if (this.#current?.socket === socket) this.#current.isIdle = false;
+    });
     outgoing.once('response', ({ socket }) => {
       const last = this.#current;
-      const use = { respondedMs: performance.now(), isKeptAlive: false };
+      const use = { respondedMs: performance.now(), isKeptAlive: false, isIdle: false };
       if (last?.socket === socket) {
         this.#survivedIdleMs = Math.max(this.#survivedIdleMs, this.#requestedMs - last.respondedMs);
         Object.assign(last, use);
@@ -58,12 +63,19 @@ export class ConnectionObserver {
       const isEarly = idleMs < this.#survivedIdleMs;
       this.#watch.closed(isByPeer && isEarly ? 'unexpected' : 'routine');
     };
+    const closedByClient = (): void => {
+      connection.isIdle = false;
+    };
     connection.socket
       .on('free', () => {
         connection.isKeptAlive = true;
+        connection.isIdle = !connection.socket.destroyed;
       })
+      .on('timeout', closedByClient)
+      .on('agentRemove', closedByClient)
       .on('end', () => report(true))
       .on('error', error => report(transportErrorCode(error) === 'ECONNRESET'))
-      .on('close', () => report(false));
+      // If the peer ends an idle connection, the agent destroys it without the event `end`.
+      .on('close', () => report(connection.isIdle));
   }
 }

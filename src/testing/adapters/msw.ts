@@ -16,8 +16,8 @@ export interface MswNode {
  * Returns handlers for MSW's `setupServer` that pass every request for the fake's URLs to the fake. Pass
  * `http` from your own copy of `msw`.
  *
- * MSW does not handle LIST and SCAN requests from `http.request` (axios, got), so give those clients
- * `fake.agent()` instead. These methods do work with `fetch`.
+ * MSW passes LIST and SCAN requests on to the real address, so give a client that sends them `fake.agent()` or
+ * `fake.fetch`. This package's client lists with GET.
  *
  * @param origin - The origin at which the code under test expects the server, such as
  *   `https://vault.internal:8200`. In a cluster, it maps to the first node, and the nodes keep their own

@@ -70,7 +70,7 @@ export function readArchive(
   if (checksums !== undefined) verifyChecksums(members, checksums);
   if (!options.force) {
     const opened = openChecksums(members.get('SHA256SUMS.sealed'), options.unsealKey);
-    if (opened === undefined)
+    if (opened === undefined || checksums === undefined)
       throw errorResponse(
         `could not verify hash file, possibly the snapshot is using a different ${options.byKms ? 'autoseal key' : 'set of unseal keys'}; use the snapshot-force API to bypass this check`,
       );

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
-import { restoreDrill } from '../../../src/lifecycle/restore/restore-drill.ts';
+import { restoreDrill } from '../../../src/lifecycle/rebuild/restore-drill.ts';
 import { saveSnapshot } from '../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { fileSink, fileSource } from '../../../src/node/files/snapshot-file.ts';
 import type { InitResult } from '../../../src/sys/routes.ts';

@@ -3,7 +3,7 @@ import type { VaultClient } from '../../../src/client.ts';
 import { bootstrapCluster } from '../../../src/lifecycle/bootstrap/bootstrap-cluster.ts';
 import { addNode } from '../../../src/lifecycle/members/add-node.ts';
 import { joinNode } from '../../../src/lifecycle/members/join-node.ts';
-import { restoreDrill } from '../../../src/lifecycle/restore/restore-drill.ts';
+import { restoreDrill } from '../../../src/lifecycle/rebuild/restore-drill.ts';
 import { restoreSnapshot } from '../../../src/lifecycle/restore/restore-snapshot.ts';
 import { emptyCluster } from '../../support/fake-cluster.ts';
 import { networkError } from '../http/scripted-transport.ts';

@@ -59,9 +59,7 @@ test('MSW intercepts the requests of a client that has already been used', async
     msw.get(`${origin}/v1/sys/seal-status`, () => HttpResponse.json({ sealed: true })),
   );
   server.listen();
-  onTestFinished(() => server.close());
-  expect(await vault.sys.sealStatus()).toEqual({ sealed: true });
-  server.close();
+  expect(await vault.sys.sealStatus().finally(() => server.close())).toEqual({ sealed: true });
   expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
 });
 

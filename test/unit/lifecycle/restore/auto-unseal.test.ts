@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { restoreDrill } from '../../../../src/lifecycle/restore/restore-drill.ts';
+import { restoreDrill } from '../../../../src/lifecycle/rebuild/restore-drill.ts';
 import { restoreSnapshot } from '../../../../src/lifecycle/restore/restore-snapshot.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import { rehearseShares } from '../../../../src/seal/shares/rehearse-shares.ts';

@@ -2,11 +2,11 @@ import { describe, expect, it, vi } from 'vitest';
 import { VaultClient } from '../../../../src/client.ts';
 import type { Transport } from '../../../../src/http/transport.ts';
 import type { RebuildProgress } from '../../../../src/lifecycle/index.ts';
-import { restoreDrill } from '../../../../src/lifecycle/restore/restore-drill.ts';
+import { restoreDrill } from '../../../../src/lifecycle/rebuild/restore-drill.ts';
 import type {
   RestoreDrillOptions,
   RestoreDrillPlan,
-} from '../../../../src/lifecycle/restore/restore-drill-plan.ts';
+} from '../../../../src/lifecycle/rebuild/restore-drill-plan.ts';
 import { saveSnapshot } from '../../../../src/lifecycle/snapshots/save-snapshot.ts';
 import type { FakeClusterOptions } from '../../../../src/testing/index.ts';
 import { failure } from '../../../support/failure.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect, it, type TestContext } from 'vitest';
 import { readHolderList } from '../../../../src/node/keys/holder-list.ts';
@@ -124,7 +125,7 @@ it('promptShares accepts more shares than the threshold', async () => {
   const taken = [];
   for await (const { holder } of promptShares({ threshold: 2, holders, input, output })) taken.push(holder);
   expect(taken).toEqual(holders);
-  expect(String(output.read())).toContain('Bob. Another key share can help to find a wrong one.\nCarol');
+  expect(await text(output.end())).toContain('Bob. Another key share can help to find a wrong one.\nCarol');
 });
 
 it('promptShares accepts the result of readHolderList, even if the file has further keys', async () => {

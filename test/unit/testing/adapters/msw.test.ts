@@ -15,7 +15,7 @@ function start(...handlers: ReturnType<typeof http.all>[]): void {
 const headers = { 'X-Vault-Token': 'root' };
 
 describe('MSW handlers', () => {
-  test('serve global fetch from the fake, including LIST', async () => {
+  test('serve global fetch from the fake', async () => {
     const vault = createFakeVault({ rootToken: 'root' });
     start(...mswHandlers(vault, http));
     const put = await fetch(`${vault.url}/v1/secret/data/a`, {
@@ -24,13 +24,13 @@ describe('MSW handlers', () => {
       body: '{"data":{"x":1}}',
     });
     expect(put.status).toBe(200);
-    const list = await fetch(`${vault.url}/v1/secret/metadata`, { method: 'LIST', headers });
+    const list = await fetch(`${vault.url}/v1/secret/metadata?list=true`, { headers });
     expect((await list.json()).data).toEqual({ keys: ['a'] });
     const deleted = await fetch(`${vault.url}/v1/secret/metadata/a`, { method: 'DELETE', headers });
     expect([deleted.status, await deleted.text()]).toEqual([204, '']);
     expect(vault.requests.all().map(({ method, status }) => [method, status])).toEqual([
       ['PUT', 200],
-      ['LIST', 200],
+      ['GET', 200],
       ['DELETE', 204],
     ]);
   });

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { afterEach } from 'vitest';
 import { launch } from '../../../../src/testing/launcher/launch.ts';
 import type { LauncherSignal } from '../../../../src/testing/launcher/launcher-io.ts';
@@ -35,7 +36,7 @@ export function launcherIn(folder: string): Rig {
     const signals: string[] = [];
     const waiting: ((signal: LauncherSignal) => void)[] = [];
     const watchers = new Set<() => void>();
-    const code = launch(`/somewhere/${name}`, args, {
+    const code = launch(posix.join('/somewhere', name), args, {
       env: { HOME: folder, ...env },
       input: async () => '',
       out: text => {

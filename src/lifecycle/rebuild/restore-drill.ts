@@ -14,12 +14,15 @@ import type { Secret } from '../../core/secret.ts';
 import type { GoodSnapshot } from '../../raft/archive/verdict.ts';
 import type { Restart } from '../../seal/restart-node.ts';
 import { rehearseShares } from '../../seal/shares/rehearse-shares.ts';
-import { readSnapshot, type Snapshot } from '../rebuild/read-snapshot.ts';
-import { Rebuild } from '../rebuild/rebuild.ts';
+import { otherProductWarning } from '../restore/check-version.ts';
+import { auditAdvice } from '../restore/describe-steps.ts';
+import { notStarted } from '../restore/restore-options.ts';
+import { untilProbed } from '../restore/until-probed.ts';
+import { verifySource } from '../restore/verify-source.ts';
 import { unsealKeyOf } from '../snapshots/unseal-key.ts';
-import { otherProductWarning } from './check-version.ts';
-import { auditAdvice } from './describe-steps.ts';
 import { DrillFailedError } from './drill-failed-error.ts';
+import { readSnapshot, type Snapshot } from './read-snapshot.ts';
+import { Rebuild } from './rebuild.ts';
 import {
   type DrillNode,
   type DrillStep,
@@ -29,10 +32,7 @@ import {
   type RestoreDrillPlan,
   type RestoreDrillReport,
 } from './restore-drill-plan.ts';
-import { notStarted } from './restore-options.ts';
 import { stepsAfterDrill } from './steps-after-drill.ts';
-import { untilProbed } from './until-probed.ts';
-import { verifySource } from './verify-source.ts';
 
 const where = 'restoreDrill';
 const logAdvice = `check the server's log, and ${auditAdvice}`;

@@ -7,7 +7,7 @@ import type { SnapshotMeta } from '../../raft/archive/snapshot-meta.ts';
 import type { SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import type { JoinPlan } from '../members/join-node.ts';
 import { joinTlsOptions } from '../members/join-plan.ts';
-import type { RebuildProgress } from '../rebuild/rebuild-plan.ts';
+import type { RebuildProgress } from './rebuild-plan.ts';
 
 /**
  * A disposable server for a drill. It must reach nothing but its KMS, because it would revoke and rotate
