@@ -175,10 +175,7 @@ it("a bootstrap dry run says that a run is rejected if the plan removes the call
   const stepsOf = async (plan: Partial<BootstrapPlan>) => (await dryRun(plan, client_token)).nextSteps;
   for (const plan of [{ policies: { admin: little } }, roleWith('app'), roleWith('typo')])
     expect(await stepsOf(plan)).toEqual([expect.stringContaining('could not undo the run')]);
-  for (const plan of [
-    { policies: { app: all } },
-    { ...roleWith('ops'), policies: { ops: all, admin: little } },
-  ])
+  for (const plan of [{ policies: { app: all } }, { ...roleWith('ops'), policies: { ops: all } }])
     expect(await stepsOf(plan)).toEqual([]);
 });
 

@@ -108,6 +108,26 @@ describe('adding "admin" to the plan of a running cluster', () => {
     await expectRefused({ admin }, 'leases in pki/');
   });
 
+  it('names a root token that it is told to revoke, if the key store no longer has it', async () => {
+    const { admin, run, root, stored } = await site();
+    await run({ admin, revokeRootToken: false });
+    const { accessor } = await root().auth.token.lookupSelf();
+    Object.assign(stored.keys ?? {}, { root_token: undefined });
+    expect((await run({ admin, revokeRootToken: true })).nextSteps.join()).toContain(accessor);
+  });
+
+  it.runIf(fact('hasNamespaces'))('has a dry run in a namespace', async () => {
+    const { vault, run, root, stored } = await site();
+    await run();
+    await root().write('sys/namespaces/team');
+    const { changes } = await bootstrapCluster(
+      [{ id: 'node1', vault: vault.withNamespace('team') }],
+      { init, policies: { app: allow('secret/*') } },
+      { token: stored.keys?.root_token, planOnly: true },
+    );
+    expect(changes).toMatchObject([{ kind: 'policy', name: 'app' }]);
+  });
+
   it('revokes a root token that nothing depends on', async () => {
     const { admin, run, root } = await site();
     await run();
@@ -198,6 +218,23 @@ describe("a plan that narrows its administrator's permissions", () => {
       await expectRefused({ admin, appRoles: { approle: { admin: role as never } } }, 'could not undo');
     },
   );
+
+  it('is rejected if it denies them the path that a run writes policies to', async () => {
+    const { admin, run, expectRefused } = await site();
+    await run({ admin });
+    const policies = { admin: `${allow('*')}path "sys/policies/*" { capabilities = ["deny"] }` };
+    await expectRefused({ admin, policies }, 'could not undo');
+  });
+
+  it('is rejected if it moves their permissions to another policy in one run, and applied in two', async () => {
+    const { admin, run, expectRefused } = await site();
+    await run({ admin });
+    const appRoles = { approle: { admin: { token_policies: ['ops'] } } };
+    const moved = { admin, appRoles, policies: { ops: allow('*'), admin: allow('secret/*') } };
+    await expectRefused(moved, 'in a run of its own');
+    await run({ admin, appRoles, policies: { ops: allow('*') } });
+    expect((await run(moved)).changes).toMatchObject([{ kind: 'policy', name: 'admin' }]);
+  });
 
   it('is applied if they can still write their own policy', async () => {
     const { admin, run } = await site();

@@ -134,6 +134,16 @@ it('restoreSnapshot with a batch token takes no outage for a restore, and confir
   expect(await root.sys.policies.list()).not.toContain('later');
 });
 
+it('restoreSnapshot without a marker needs a probe, and one that fails before the upload', async () => {
+  const { subject, root } = await site();
+  const source = await buffer(await root.raft.snapshot());
+  const transport: Transport = async request =>
+    request.path.includes('sys/wrapping/') ? responseOf(403, 'Forbidden') : await subject.transport(request);
+  const vault = subject.connect({ clock: subject.clock, token: subject.rootToken, transport });
+  for (const probe of [undefined, async () => true])
+    expect(await failure(restoreSnapshot(vault, source, { probe }))).toMatchObject({ where: 'probe' });
+});
+
 it('rotateSecretId keeps the CIDR limits of the old secret ID, unless the request lifts them', async () => {
   const { root } = await site({ storage: 'inmem' });
   await root.sys.auth.enable('approle', { type: 'approle' });

@@ -94,6 +94,10 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     [/warns that a saved copy no longer works/, 'the reload failed'],
   ],
   ['calls `findRootTokens` or `readKeyAges` with a namespace', [/may search only that namespace/, '403']],
+  [
+    "bootstraps a plan that takes its own login's permission to write policies",
+    [/dry run .* the plan removes the caller's permission to write policies/, 'to deeply equal'],
+  ],
   ['or with outdated shares and no ID', [/even if the file has no metadata/, 'is outdated']],
   [
     'reads `addresses` of a new mark',

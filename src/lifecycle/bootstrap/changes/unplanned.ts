@@ -46,7 +46,8 @@ export async function findUnplanned(
     if (!(await isDatePolicy(vault, policy.name, call.signal))) policies.push(policy);
   return [
     ...others('member', raft?.servers.map(({ node_id }) => node_id) ?? []),
-    ...others('audit', Object.keys(await vault.sys.audit.list(call))),
+    // Only the root namespace has audit devices.
+    ...others('audit', vault.requestNamespace ? [] : Object.keys(await vault.sys.audit.list(call))),
     ...others('mount', userMounts(await vault.sys.mounts.list(call))),
     ...policies,
     ...others('auth', userMounts(methods)),

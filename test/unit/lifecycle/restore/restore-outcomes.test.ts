@@ -138,7 +138,7 @@ it('restoreSnapshot uploads nothing without a "probe" if its marker is blocked, 
   };
   expect(await failure(restore({ intercept }))).toMatchObject({ code: 'INVALID_INPUT', where: 'probe' });
   expect(uploads).toBe(0);
-  expect((await restore({ intercept }, { probe: async () => true })).state).toBe('applied');
+  expect((await restore({ intercept }, { probe: async () => uploads > 0 })).state).toBe('applied');
 });
 
 it('restoreSnapshot restores a cluster whose leader responds to sys/seal-status with 500', async () => {

@@ -441,11 +441,11 @@ describe('a restore whose leader fails right after the upload', () => {
         return { ...response, status: 403, text: async () => '{"errors":["permission denied"]}' };
       };
     const probed: string[] = [];
-    const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 0;
+    const probe = async (node: VaultClient) => probed.push(node.nodes[0] as string) > 1;
     expect(await restored('dead', 'the others', { probe }, denyingMarker)).toMatchObject({
       state: 'applied',
     });
-    expect(probed).toEqual(['http://10.0.0.2:8200', 'http://10.0.0.3:8200']);
+    expect(probed.slice(1)).toEqual(['http://10.0.0.2:8200', 'http://10.0.0.3:8200']);
   });
 });
 
