@@ -32,6 +32,8 @@ const where = 'rebuildCluster';
  *
  * @example
  * ```ts
+ * declare const restart: RebuildPlan['restart'];
+ *
  * const { nextSteps } = await rebuildCluster(nodes, fileSource('raft.snap'), { shares, restart });
  * ```
  */

@@ -176,10 +176,17 @@ export class Rebuild {
         throw error;
       });
     }
-    if (others.length === 0) return [];
-    this.#stage = { phase: 'join' };
-    this.#report();
-    return await untilVoters(cluster.member, this.#call);
+    if (others.length > 0) {
+      this.#stage = { phase: 'join' };
+      this.#report();
+    }
+    const servers = await untilVoters(cluster.member, this.#call);
+    // Nothing would restart a member that has joined through its `retry_join` alone.
+    if (servers.length <= this.#members.length) return servers;
+    throw new VaultError(
+      'CLUSTER_MISMATCH',
+      `${this.#call.where}: the cluster has the members ${servers.map(({ node_id }) => node_id).join(', ')}, but "nodes" has ${this.#members.length}. List every server`,
+    );
   }
 
   async #upload({ member }: TemporaryCluster): Promise<void> {

@@ -1,7 +1,7 @@
 /** Brings up the nodes of a rebuild after the upload. They serve nobody yet, so no quorum has to be kept. */
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import { describeNode, type NodeState, readNode } from '../../cluster/node-state.ts';
-import { type NodeWaits, pollSlowNode } from '../../cluster/poll-nodes.ts';
+import { graceMs, type NodeWaits, pollNodes, pollSlowNode } from '../../cluster/poll-nodes.ts';
 import { expectPause } from '../../cluster/report-silence.ts';
 import { writeProbeWithoutToken } from '../../cluster/spare-node.ts';
 import { expectStandbySetup } from '../../cluster/standby-setup.ts';
@@ -66,17 +66,26 @@ export function unsealMember(
 ): Promise<void> {
   return recordFailure(member, async () => {
     const { id } = member.node;
-    const rejected = (cause?: unknown): VaultError => {
-      member.hasSnapshot = false;
-      return new VaultError('NOT_CONVERGED', `${call.where}: ${id} still has the temporary keys`, { cause });
-    };
+    const waits = waitsFor(member, call);
+    const isTemporary = ({ t, n }: { readonly t?: number; readonly n?: number }): boolean =>
+      t === 1 && n === 1 && mark.shares !== 1;
+    // A node that has sealed itself shows no other sign of its restart, and `restart` may return before that.
+    const read = (): Promise<NodeState> => readNode(member.node.vault, call.signal);
+    if (member.hasSnapshot)
+      await pollNodes(waits, read, ({ status }) => status === undefined || !isTemporary(status), graceMs);
+    const rejected = (cause?: unknown): VaultError =>
+      new VaultError(
+        'NOT_CONVERGED',
+        `${call.where}: ${id} still has the temporary keys. Check that "restart" restarts it. If so, it could not store the snapshot, and its log says why`,
+        { cause },
+      );
     const started = await unsealRestarted(
-      waitsFor(member, call),
+      waits,
       { id, address: addressOf(member.node) },
       {
         shares,
-        check({ t }) {
-          if (shares !== undefined && t !== mark.threshold) throw rejected();
+        check(status) {
+          if (isTemporary(status)) throw rejected();
         },
       },
     ).catch((error: unknown) => {

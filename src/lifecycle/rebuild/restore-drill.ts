@@ -2,6 +2,7 @@ import type { VaultClient } from '../../client.ts';
 import { checkDurations } from '../../cluster/check-durations.ts';
 import { addressOf, checkNodes } from '../../cluster/cluster-node.ts';
 import { withUnfinished } from '../../cluster/interrupted.ts';
+import { queryLeaderViews } from '../../cluster/leader-search.ts';
 import { reportSilence } from '../../cluster/report-silence.ts';
 import { problemOf } from '../../core/amend-error.ts';
 import { annotateError } from '../../core/annotate-error.ts';
@@ -161,22 +162,25 @@ class Drill {
     const onStep = (step: DrillStep): void => this.#begin(step);
     this.#rebuild = new Rebuild(where, nodes, snapshot, { shares, join, restart }, this.#options, onStep);
     const { nextSteps } = await this.#rebuild.run();
-    for (const [at, { vault }] of nodes.entries()) {
-      this.#begin('login');
-      const node = await this.#plan.login(vault);
-      if (at === 0 && shares !== undefined && hasAutoUnseal(snapshot)) {
-        this.#begin('unseal');
-        await this.#rehearse(node, shares);
-      }
+    this.#begin('login');
+    const clients: VaultClient[] = [];
+    for (const { vault } of nodes) clients.push(await this.#plan.login(vault));
+    if (shares !== undefined && hasAutoUnseal(snapshot)) {
+      this.#begin('unseal');
+      await this.#rehearse(clients, shares);
+    }
+    for (const client of clients) {
       this.#begin('canary');
-      await this.#checkCanary(node, canary);
+      await this.#checkCanary(client, canary);
     }
     return nextSteps.filter(step => step === otherProductWarning);
   }
 
-  async #rehearse(member: VaultClient, shares: readonly (string | Secret)[]): Promise<void> {
+  async #rehearse(clients: readonly VaultClient[], shares: readonly (string | Secret)[]): Promise<void> {
     const { signal, timeoutMs } = this.#options;
-    const { wrong } = await rehearseShares(member, shares, { signal, timeoutMs });
+    const views = await queryLeaderViews(clients, { signal });
+    const leader = clients.find((_, at) => views[at]?.leader?.is_self) ?? (clients[0] as VaultClient);
+    const { wrong } = await rehearseShares(leader, shares, { signal, timeoutMs });
     if (wrong.length > 0)
       throw new VaultError(
         'SHARES_REJECTED',

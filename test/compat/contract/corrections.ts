@@ -58,10 +58,10 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     [/older-field-names|an edit of policies applies|a copy of a role warns/, 'is an older name'],
   ],
   ['asks for `exportable: false`', [/transit keys warn of settings/, 'cannot change']],
-  ['signs an SSH key without principals', [/ssh.sign for (?:\[\]|' , '|undefined) with/, ' to be ']],
+  ['signs an SSH key without principals', [/ssh.sign for (?:\[\]| , |undefined) with/, ' to be ']],
   [
     'passes an accessor or a hash to `token.revoke`',
-    [/'token\.revoke\w* with .* gives 'a warning'/, "'an error'"],
+    [/token\.revoke\w* with .* gives a warning/, "'an error'"],
   ],
   ['and so do logins', [/is named in the error for a new/, 'should have failed']],
   [
@@ -98,6 +98,7 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     "bootstraps a plan that takes its own login's permission to write policies",
     [/dry run .* the plan removes the caller's permission to write policies/, 'to deeply equal'],
   ],
+  ["relies on the order of a drill's steps", [/restoreDrill on three temporary nodes/, "[ 'join', 'join'"]],
   ['or with outdated shares and no ID', [/even if the file has no metadata/, 'is outdated']],
   [
     'reads `addresses` of a new mark',
@@ -281,7 +282,11 @@ export const replacements: readonly {
     reason: 'The root token has child tokens, which would be revoked with it.',
     changelog: 'bootstraps with `admin` while child tokens or leases exist',
   },
-  ...['contract/bootstrap-plan.contract.ts', 'unit/lifecycle/survey/random-roles.ts'].map(name => ({
+  ...[
+    'contract/bootstrap-plan.contract.ts',
+    'unit/lifecycle/bootstrap/random-plans.ts',
+    'unit/lifecycle/survey/random-roles.ts',
+  ].map(name => ({
     file: `test/${name}`,
     from: /import fc from/,
     to: 'import * as fc from',

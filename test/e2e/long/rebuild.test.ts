@@ -137,6 +137,23 @@ describeOnServers('rebuildCluster on three nodes with TLS', flavor => {
       await expectHealthy();
     });
 
+    it('advises a restart if "restart" does nothing, and waits for one that returns early', async () => {
+      const { cluster, root, rebuild, shares, expectHealthy } = await backUp();
+      await empty(...cluster.nodes);
+      const message = await messageOf(rebuild({ restart() {} }));
+      expect(message).toMatch(/"restart".*empty no server, but fix that, then restart each node/);
+      for (const { id, vault } of cluster.members) {
+        await cluster.node(id).restart();
+        if (shares) await unsealNode(vault, shares);
+      }
+      await findLeader(root, { timeoutMs: 60_000 });
+      await expectHealthy();
+
+      await empty(...cluster.nodes);
+      await rebuild({ restart: ({ id }) => void setTimeout(() => cluster.node(id).restart(), 2000) });
+      await expectHealthy();
+    });
+
     it('names a missing CA, and then rebuilds with retry_join', async () => {
       const { cluster, rebuild, initialized, expectHealthy } = await backUp();
       await empty(...cluster.nodes);

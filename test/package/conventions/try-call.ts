@@ -168,7 +168,7 @@ async function costlySamples(
   session: Session,
   shares: readonly string[],
 ): Promise<Samples> {
-  if (name.startsWith('restore'))
+  if (/^(?:restore|rebuild)/.test(name))
     return {
       SnapshotSource: new Uint8Array(await new Response(await session.vault.raft.snapshot()).arrayBuffer()),
     };

@@ -45,6 +45,8 @@ export async function prepare(address: string, token: string, folder: string): P
   return place;
 }
 
+const mswEntries = ['msw', 'msw/node'].map(name => [name, import.meta.resolve(name)] as const);
+
 /** Returns what a program prints. This package comes from the sources, others from the folder's `node_modules`. */
 export async function outputOf(
   { language, code }: { language: string; code: string },
@@ -59,6 +61,9 @@ export async function outputOf(
     };
     await build({
       stdin,
+      // MSW loads a file beside its own.
+      alias: Object.fromEntries(mswEntries),
+      external: mswEntries.map(([, url]) => url),
       banner,
       outfile: file,
       bundle: true,

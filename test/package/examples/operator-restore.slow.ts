@@ -319,7 +319,7 @@ it('the first call of docs/restore.md rejects a foreign snapshot and wrong share
 });
 
 it("the staging recipe restores production's newest backup, or the one that is named", async () => {
-  const [production, { cluster, vault, env }] = [await damagedCluster(), await damagedCluster()];
+  const [production, { cluster, vault }] = [await damagedCluster(), await damagedCluster()];
   await using restarts = await restartCommand(id => cluster.restart(id));
   const { folder, input, snapshot } = production;
   const recipe = restorePageIn(folder, 'staging recipe', {
@@ -327,13 +327,26 @@ it("the staging recipe restores production's newest backup, or the one that is n
     restartUrl: restarts.url,
   });
   const copy = vault.withToken(production.env.VAULT_TOKEN);
-  for (const [args, { VAULT_TOKEN }, word] of [
-    [[snapshot], env, 'good'],
-    [[], production.env, 'damaged'],
+  for (const [args, word] of [
+    [[snapshot], 'good'],
+    [[], 'damaged'],
   ] as const) {
-    expect(await recipe.run(args, { input, env: { VAULT_TOKEN } })).toMatchObject({ code: 0 });
+    for (const { id } of cluster.nodes) cluster.wipe(id);
+    expect(await recipe.run(args, { input })).toMatchObject({ code: 0 });
     expect((await copy.read('kv/app'))?.data).toEqual({ word });
   }
+});
+
+it('rebuild brings back a cluster that has lost every disk, and then rejects its servers', async () => {
+  const { cluster, vault, folder, input, snapshot } = await damagedCluster();
+  await using restarts = await restartCommand(id => cluster.restart(id));
+  const operator = operatorIn(folder, { addresses: vault.nodes });
+  const ids = cluster.nodes.map(({ id }) => `--id=${id}`);
+  const words = ['rebuild', join('backups', snapshot), '--restart', restarts.command, ...ids];
+  for (const { id } of cluster.nodes) cluster.wipe(id);
+  expect(await operator.run(words, { input })).toMatchObject({ code: 0 });
+  expect((await vault.read('kv/app'))?.data).toEqual({ word: 'good' });
+  expect((await operator.run(words, { input })).err).toContain('needs empty servers');
 });
 
 it('the prompt of unseal --one-share mentions no other holder', async context => {

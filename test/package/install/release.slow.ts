@@ -62,8 +62,8 @@ describe('the manual', () => {
     expect(testedTools().sort()).toEqual(installed.sort());
   });
 
-  it('starts its "Tested runtimes" list with the oldest Node version that package.json allows', () => {
-    const oldest = /^node (.*)\.0$/.exec(testedTools()[0] ?? '')?.[1];
+  it('starts its "Tested runtimes" list with the oldest major version of Node that package.json allows', () => {
+    const oldest = /^node (\d+)/.exec(testedTools()[0] ?? '')?.[1];
     expect(JSON.parse(textOf('package.json')).engines.node).toBe(`>=${oldest}`);
   });
 });

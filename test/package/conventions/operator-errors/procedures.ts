@@ -361,10 +361,14 @@ export const procedures: Readonly<Record<string, Procedure>> = {
   },
   rebuildCluster: {
     run: (given, network) =>
-      lifecycle.rebuildCluster([spareOf(given, network)], given.snapshot, {
-        shares: given.shares,
-        restart: () => network.restart(given.spare.address),
-      }),
+      lifecycle
+        .rebuildCluster(
+          [spareOf(given, network)],
+          given.snapshot,
+          { shares: given.shares, restart: () => network.restart(given.spare.address) },
+          { probe: async node => 'id' in (await node.withToken(given.token).auth.token.lookupSelf()) },
+        )
+        .finally(() => network.stopSpare(given.spare.address)),
     outcomes: {
       otherShares: 'SHARES_REJECTED',
       otherSnapshot: 'SHARES_REJECTED',
@@ -372,7 +376,7 @@ export const procedures: Readonly<Record<string, Procedure>> = {
       spareIsMember: 'ALREADY_INITIALIZED',
       spareIsClone: 'ALREADY_INITIALIZED',
     },
-    withAutoUnseal: { otherShares: 'harmless', otherSnapshot: 'no effect' },
+    withAutoUnseal: { otherShares: 'harmless', otherSnapshot: 'NOT_CONVERGED' },
   },
   restoreDrill: {
     run(given, network) {

@@ -200,6 +200,29 @@ it('rebuildCluster names a gateway that blocks its marker before any node joins'
   expect((await contents()).slice(1)).toEqual(['empty', 'empty']);
 });
 
+it('rebuildCluster uploads nothing if a server has joined that is not in "nodes"', async () => {
+  const { fake, nodes, source } = await siteFor(transit);
+  const [first, second, third] = nodes;
+  let joining: unknown;
+  const onProgress: RebuildOptions['onProgress'] = ({ phase }) => {
+    if (phase === 'join') joining ??= third!.vault.raft.join({ leader_api_addr: first!.vault.nodes[0] });
+  };
+  const rebuild = rebuildCluster(
+    [first!, second!],
+    source,
+    { restart: ({ id }) => fake.restart(id) },
+    { onProgress },
+  );
+  expect((await failure(rebuild)).message).toMatch(/members node1, node\d, node\d, but "nodes" has 2/);
+  await joining;
+});
+
+it('rebuildCluster with auto-unseal reports no success if "restart" does nothing, and advises a restart', async () => {
+  const { rebuild } = await siteFor(transit);
+  const { message } = await failure(rebuild({ restart() {} }));
+  expect(message).toMatch(/"restart".*empty no server, but fix that, then restart each node/);
+});
+
 it('rebuildCluster finds a wrong KMS key before any node joins', async () => {
   const { rebuild, contents } = await siteFor(transit, { seal: { type: 'transit', key: 'b' } });
   expect((await failure(rebuild())).message).toMatch(`KMS key of the lost cluster. The servers hold nothing`);

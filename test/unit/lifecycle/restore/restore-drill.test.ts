@@ -136,6 +136,27 @@ describe('restoreDrill', () => {
     expect(await failure(drill)).toMatchObject({ step: 'restart' });
   });
 
+  it('rehearses the recovery shares on whichever of three nodes leads', async () => {
+    const { vault, token, shares } = unsealedCluster({ seed: 1, ...transit });
+    const source = new Uint8Array(await new Response(await vault.raft.snapshot()).arrayBuffer());
+    const { fake, clock, allNodes } = emptyCluster({ seed: 2, timing: { restoreMs: 0 }, ...transit });
+    const nodes = allNodes().map(node => ({ ...node, restart: async () => fake.restart(node.id) }));
+    const { steps } = await restoreDrill(
+      {
+        source,
+        shares,
+        start: async () => ({ nodes, async stop() {} }),
+        login(node) {
+          if (fake.leader()?.id !== 'node2') fake.elect('node2');
+          return node.withToken(token);
+        },
+        canary: async () => true,
+      },
+      { clock },
+    );
+    expect([fake.leader()?.id === 'node1', steps.at(-5)?.step]).toEqual([false, 'unseal']);
+  });
+
   it('fails after a quarter of timeoutMs if the "canary" callback, which checks the restored data, keeps returning false', async () => {
     const { drill } = sandboxFor({ ...shamirPlan, canary: async () => false });
     const { message } = await failure(drill({ timeoutMs: 20_000 }));
