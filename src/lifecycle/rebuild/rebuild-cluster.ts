@@ -32,7 +32,7 @@ const where = 'rebuildCluster';
  *
  * @example
  * ```ts
- * declare const restart: RebuildPlan['restart'];
+ * declare const restart: (node: { id: string }) => Promise<void>;
  *
  * const { nextSteps } = await rebuildCluster(nodes, fileSource('raft.snap'), { shares, restart });
  * ```

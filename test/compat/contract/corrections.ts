@@ -92,6 +92,7 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     [/(?:approle|credential-ends).*rotateSecretId > /, 'without calling secretId.reveal()'],
     [/approle.*rotateSecretId > with a store that/, 'save secretId.reveal()'],
     [/warns that a saved copy no longer works/, 'the reload failed'],
+    [/says that store may have saved a secret ID/, 'to match object'],
   ],
   ['calls `findRootTokens` or `readKeyAges` with a namespace', [/may search only that namespace/, '403']],
   [
@@ -99,6 +100,7 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     [/dry run .* the plan removes the caller's permission to write policies/, 'to deeply equal'],
   ],
   ["relies on the order of a drill's steps", [/restoreDrill on three temporary nodes/, "[ 'join', 'join'"]],
+  ['its dry run failed in a namespace', [/does not warn in a dry run/, 'instead of rejecting']],
   ['or with outdated shares and no ID', [/even if the file has no metadata/, 'is outdated']],
   [
     'reads `addresses` of a new mark',
