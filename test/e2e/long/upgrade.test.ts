@@ -54,10 +54,13 @@ for (const [from, to] of upgrades) {
       it('loses no write and fails no read behind HAProxy', { timeout }, async () => {
         const { cluster, upgrader, login, plan } = await startOldCluster(from, to);
         await using proxy = await startHaproxy(cluster, 'http');
-        const { staleReads } = await underLoad(new VaultClient({ address: proxy.address }), login, () =>
-          upgradeCluster(upgrader, plan),
+        // A standby of OpenBao 2.6 can return old data, so only "any" reads through it after a write.
+        const reads = product === 'openbao' ? 'any' : undefined;
+        const { staleReads } = await underLoad(
+          new VaultClient({ address: proxy.address, reads }),
+          login,
+          () => upgradeCluster(upgrader, plan),
         );
-        // docs/failover.md: behind a balancer, standbys of OpenBao 2.6 can return old data.
         if (product === 'vault') expect(staleReads).toBe(0);
         expect(await versionsOf(upgrader)).toEqual([version, version, version]);
       });
