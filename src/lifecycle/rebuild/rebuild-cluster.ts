@@ -7,6 +7,7 @@ import { readArgument, readOptions } from '../../core/options/read-options.ts';
 import type { SnapshotSource } from '../../raft/archive/snapshot-source.ts';
 import { withReusableShares } from '../../seal/shares/reusable-shares.ts';
 import { notStarted, reportProgress } from '../restore/restore-options.ts';
+import { unchanged } from './outcomes.ts';
 import { readSnapshot } from './read-snapshot.ts';
 import { Rebuild } from './rebuild.ts';
 import {
@@ -63,6 +64,6 @@ export async function rebuildCluster(
     );
   } catch (error) {
     if (!isVaultError(error)) throw error;
-    throw amendError(error, { message: `${error.message}. ${rebuild?.outcome ?? 'No server was changed'}` });
+    throw amendError(error, { message: `${error.message}. ${rebuild?.outcome ?? unchanged}` });
   }
 }

@@ -1,7 +1,6 @@
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
 import type { NodeWaits } from '../../cluster/poll-nodes.ts';
 import { latestIndex } from '../../cluster/until-applied.ts';
-import { firstSentence } from '../../core/amend-error.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import { notify } from '../../core/notify.ts';
 import { waitFor } from '../../core/wait.ts';
@@ -10,40 +9,21 @@ import { describeKeyGeneration, describeSeal, type KeyMark } from '../../seal/ke
 import { checkLeaderCaCert } from '../members/join-node.ts';
 import { findAuditConflicts } from '../restore/check-audit.ts';
 import { otherProductWarning } from '../restore/check-version.ts';
-import { auditAdvice, describeFollowUp } from '../restore/describe-steps.ts';
-import { findExternalState } from '../restore/external-state.ts';
-import { findReplacedKeys } from '../restore/replaced-keys.ts';
+import { describeFollowUp } from '../restore/describe-steps.ts';
 import { proveShares } from '../restore/restart-checks.ts';
-import type { FollowUp } from '../restore/restore-steps.ts';
-import { findRoleChanges } from '../restore/role-changes.ts';
 import { findKeyring, readTables, type Tables } from '../restore/stored-tables.ts';
 import { untilProbed } from '../restore/until-probed.ts';
 import { upload } from '../restore/upload-snapshot.ts';
 import { checkServers } from './check-servers.ts';
+import { findFollowUps } from './follow-ups.ts';
+import { explainFailure, otherData, restartEach, temporaryData, unchanged } from './outcomes.ts';
 import { lacksKmsKey } from './probe-kms-key.ts';
 import type { Snapshot } from './read-snapshot.ts';
 import type { RebuildOptions, RebuildPlan, RebuildProgress, RebuildReport } from './rebuild-plan.ts';
-import {
-  confirmMembers,
-  idsOf,
-  type Member,
-  restartMember,
-  unsealMember,
-  untilStored,
-} from './restart-nodes.ts';
+import { confirmMembers, type Member, restartMember, unsealMember, untilStored } from './restart-nodes.ts';
 import { initialize, join, type TemporaryCluster, untilVoters } from './temporary-cluster.ts';
 
 export type RebuildStep = 'initialize' | 'join' | 'restore' | 'restart' | 'unseal';
-
-const startOver = 'stop every server, empty its data directory, start it, and run this again';
-const unchanged = 'No server was changed';
-const otherData = `${unchanged}. To recover a cluster that still has a disk, use planRecovery. Only if an interrupted rebuild has left that data, and no client has used it, ${startOver}`;
-const temporaryData = `The servers hold nothing that you need, so ${startOver}`;
-const uploaded = 'The snapshot was uploaded, so empty no server, but';
-
-function unsealAdvice({ seal }: KeyMark): string {
-  return seal === 'shamir' ? " and unseal it with the snapshot's key shares" : '';
-}
 
 /** One run of a rebuild, or of the rebuild within a drill. Its errors say what is wrong, and `outcome` what to do. */
 export class Rebuild {
@@ -115,21 +95,22 @@ export class Rebuild {
 
     const { probe } = this.#options;
     this.outcome = 'Every node has the snapshot and is unsealed. Check the data before clients use it';
-    for (const { node } of probe ? this.#members : []) {
-      const missing = `the probe did not succeed on ${node.id}`;
-      await untilProbed(node.vault, probe as NonNullable<typeof probe>, {
-        where,
-        timeoutMs,
-        signal,
-        missing,
-      });
-    }
+    if (probe !== undefined)
+      for (const { id, vault } of this.#members.map(({ node }) => node))
+        await untilProbed(vault, probe, {
+          where,
+          timeoutMs,
+          signal,
+          missing: `the probe did not succeed on ${id}`,
+        });
     const { sha256, archiveBytes, meta, sealedSums } = good;
     return {
       snapshot: { sha256, archiveBytes, meta, sealedSums },
       nextSteps: [
         ...(isMigration ? [otherProductWarning] : []),
-        ...(await this.#followUps(cluster, servers, tables)).map(describeFollowUp),
+        ...(
+          await findFollowUps({ ...cluster, members: this.#members, servers }, contents, tables, signal)
+        ).map(describeFollowUp),
         `the tokens, logins and key shares of the snapshot's time (${describeKeyGeneration(mark)}) are valid again: revoke what you have revoked since, and run rekeyCluster if a holder has left`,
       ],
     };
@@ -218,7 +199,7 @@ export class Rebuild {
   }
 
   async #restart(mark: KeyMark, shares: readonly string[] | undefined): Promise<void> {
-    this.outcome = `${uploaded} restart each node${unsealAdvice(mark)}`;
+    this.outcome = restartEach(mark);
     // The leader keeps sending the snapshot until its restart, and a node that lacks it gets the most time.
     const [first, ...others] = this.#members as [Member, ...Member[]];
     const order = [...others, first].sort(
@@ -242,61 +223,14 @@ export class Rebuild {
 
   /** Throws unless every node has the snapshot, and follows the leader. */
   async #confirm(sentinel: string, mark: KeyMark): Promise<void> {
-    const { where } = this.#call;
     const all = this.#members;
     const running = all.filter(({ failure }) => failure === undefined);
     const result =
       running.length * 2 > all.length ? await confirmMembers(running, sentinel, this.#call) : undefined;
-    const failed = all.filter(({ failure }) => failure !== undefined);
-    if (result === true && failed.length === 0) return this.#report();
-    if (result !== true) this.outcome = temporaryData;
-    if (result === false)
-      throw new VaultError(
-        'RESTORE_NOT_APPLIED',
-        `${where}: the leader does not have the snapshot. Search the logs for "error while restoring raft snapshot"`,
-      );
-    const missed = failed.filter(({ hasSnapshot }) => !hasSnapshot);
-    const replace = `replace ${idsOf(missed)}: stop it, call removeNode, and call addNode when it runs with an empty data directory`;
-    const repair = `fix that, then restart ${result === true ? idsOf(failed.filter(one => one.hasSnapshot)) : 'each node'}${unsealAdvice(mark)}`;
-    const steps = [
-      ...(result !== true || missed.length < failed.length ? [repair] : []),
-      ...(missed.length > 0 ? [replace] : []),
-    ].join('. Then ');
-    if (result === true)
-      this.outcome = `The other nodes are fine, and serve the snapshot's data, so ${steps}`;
-    else if (missed.length * 2 < all.length) this.outcome = `${uploaded} ${steps}`;
-    if (result instanceof VaultError)
-      throw new VaultError(result.code, `${result.message}. Read the logs, and ${auditAdvice}`, {
-        cause: result,
-      });
-    const [{ failure, node, hasSnapshot }] = failed as [Required<Member>];
-    const problem = hasSnapshot
-      ? failure.message
-      : `${where}: ${node.id} has missed the snapshot: ${firstSentence(failure)}`;
-    throw new VaultError('NOT_CONVERGED', problem, { cause: failure });
-  }
-
-  async #followUps(
-    { member }: TemporaryCluster,
-    servers: readonly RaftServer[],
-    { engines }: Tables,
-  ): Promise<FollowUp[]> {
-    const { keyRecords, credentialFolders } = this.#snapshot.contents;
-    const { demoted, promoted } = findRoleChanges(keyRecords, undefined, servers);
-    const unproven = this.#members
-      .filter(({ isRestarted }) => !isRestarted)
-      .map(({ node }) => addressOf(node));
-    const evidence = { snapshot: engines, cluster: [], credentialFolders };
-    const external = await findExternalState(member, evidence, this.#call.signal);
-    return [
-      ...(unproven.length > 0 ? [{ do: 'confirm-restart', nodes: unproven } as const] : []),
-      ...(demoted.length > 0 ? [{ do: 'set-role', ids: demoted, voter: true } as const] : []),
-      ...(promoted.length > 0 ? [{ do: 'set-role', ids: promoted, voter: false } as const] : []),
-      ...(findReplacedKeys(keyRecords, undefined).hasNamespaceSeals
-        ? [{ do: 'unseal-namespaces' } as const]
-        : []),
-      ...external.map(state => ({ do: 'reconcile', ...state }) as const),
-    ];
+    if (result === true && all.every(({ failure }) => failure === undefined)) return this.#report();
+    const { error, outcome } = explainFailure(this.#call.where, all, result, mark);
+    this.outcome = outcome;
+    throw error;
   }
 
   #begin(step: RebuildStep, stage: Pick<RebuildProgress, 'phase' | 'node' | 'restarting'>): void {
