@@ -261,9 +261,12 @@ async function movedAuditFile(cluster: Cluster, hasDeadVoter = false) {
   await auditTo('moving', 'moving.log');
   await auditTo('file-1', 'new.log');
   if (flavor.product === 'openbao') {
-    const { code, message } = await failure(restore(backup, { timeoutMs: 30_000 }));
+    // With auto-unseal, the devices cannot be compared.
+    if (kms) await expect(restore(backup)).rejects.toThrow('set "allowAuditMismatch"');
+    const options = { timeoutMs: 30_000, allowAuditMismatch: kms !== undefined };
+    const { code, message } = await failure(restore(backup, options));
     expect(message).toContain('audit configuration');
-    // With auto-unseal, the snapshot cannot be decrypted, so the cluster stops until the error's advice is followed.
+    // If that is overruled, the cluster stops until the error's advice is followed.
     expect(code).toBe(kms ? 'NOT_CONVERGED' : 'RESTORE_NOT_APPLIED');
     declareAudit(cluster, 'file-1', pathOf('old.log'));
     if (kms) {

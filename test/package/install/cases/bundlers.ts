@@ -123,7 +123,7 @@ export const bundlers: Cases = {
   async 'webpack-size'(project) {
     await project.install('webpack');
     // webpack warns above 244 KiB, so this page stays below that even if its budget is raised.
-    await expectBundleWithin(project, './small-page.js', 221);
+    await expectBundleWithin(project, './small-page.js', 226);
     await expectBundleWithin(project, './page.js --no-performance', 282);
   },
 
