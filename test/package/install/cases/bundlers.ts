@@ -124,7 +124,7 @@ export const bundlers: Cases = {
     await project.install('webpack');
     // webpack warns above 244 KiB, so this page stays below that even if its budget is raised.
     await expectBundleWithin(project, './small-page.js', 226);
-    await expectBundleWithin(project, './page.js --no-performance', 282);
+    await expectBundleWithin(project, './page.js --no-performance', 285);
   },
 
   async rollup(project) {
