@@ -99,6 +99,14 @@ describe('adding "admin" to the plan of a running cluster', () => {
     await expectRefused({ admin }, 'leases in team/auth/token/create/');
   });
 
+  it.runIf(fact('hasNamespaces'))('is rejected while a locked namespace hides its leases', async () => {
+    const { admin, run, root, expectRefused } = await site();
+    await run();
+    await root().write('sys/namespaces/team');
+    await root().write('sys/namespaces/api-lock/lock/team');
+    await expectRefused({ admin }, 'leases in team/');
+  });
+
   it('is rejected while an engine has a lease', async () => {
     const { admin, run, root, expectRefused } = await site();
     await run({ mounts: { pki: { type: 'pki' } } });

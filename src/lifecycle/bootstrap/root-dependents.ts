@@ -22,9 +22,15 @@ export async function findDependents(run: BootstrapRun, client: VaultClient): Pr
   const namespaces = [''];
   for (const namespace of namespaces) {
     const vault = client.withNamespace(namespace).withReads('leader');
-    found.push(...(await findLeases(run, vault)).map(folder => namespace + folder));
-    const children = await vault.list('sys/namespaces', {}, check).catch(undefinedIf(isBlocked));
-    namespaces.push(...(children?.data?.keys ?? []).map(child => namespace + child));
+    try {
+      found.push(...(await findLeases(run, vault)).map(folder => namespace + folder));
+      const children = await vault.list('sys/namespaces', {}, check).catch(undefinedIf(isBlocked));
+      namespaces.push(...(children?.data?.keys ?? []).map(child => namespace + child));
+    } catch (error) {
+      // A namespace that is sealed or locked does not show its leases.
+      if (namespace === '' || !isVaultError(error) || error.code === 'ABORTED') throw error;
+      found.push(namespace);
+    }
   }
   if (found.length === 0) return [];
   const message = `the root token may have issued leases in ${found.join(', ')}, which would be revoked with it. Set "revokeRootToken" to false until you have replaced any that are in use, and then to true`;

@@ -100,7 +100,7 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     [/dry run .* the plan removes the caller's permission to write policies/, 'to deeply equal'],
   ],
   ["relies on the order of a drill's steps", [/restoreDrill on three temporary nodes/, "[ 'join', 'join'"]],
-  ['its dry run failed in a namespace', [/does not warn in a dry run/, 'instead of rejecting']],
+  ['dry run failed in a namespace', [/does not warn in a dry run/, 'instead of rejecting']],
   ['or with outdated shares and no ID', [/even if the file has no metadata/, 'is outdated']],
   [
     'reads `addresses` of a new mark',
