@@ -322,14 +322,13 @@ describe('backups', () => {
   });
 
   it('are restored by restoreDrill on three temporary nodes, where the "canary" callback can read a known secret', async () => {
-    const { probe } = await withCanary(subject.root, 'drilled by three');
-    const source = await saved(subject.root);
+    const { probe, source, shares, token } = await lostCluster();
     const probed = new Set<string>();
     const report = await drill(
       {
         source,
-        shares: subject.unsealKeys.slice(0, 2),
-        login: node => node.withToken(subject.rootToken),
+        shares,
+        login: node => node.withToken(token),
         async canary(node) {
           const found = await probe(node);
           if (found) probed.add(node.nodes[0] as string);
@@ -345,21 +344,20 @@ describe('backups', () => {
   });
 
   it('become a cluster of three voters through rebuildCluster, which then rejects these servers', async () => {
-    const { probe } = await withCanary(subject.root, 'rebuilt');
-    const source = await saved(subject.root);
+    const { probe, source, shares, token } = await lostCluster();
     const servers = await start({ nodes: 3, timing: 'restore' });
     onTestFinished(() => servers.stop());
     const nodes = restartable(servers);
     const rebuild = () =>
       rebuildCluster(nodes, source, {
-        shares: subject.unsealKeys,
+        shares,
         restart: ({ id }) => nodes.find(node => node.id === id)?.restart(),
       });
     await whileTimePasses(servers, rebuild());
     expect((await failure(rebuild())).code).toBe('ALREADY_INITIALIZED');
-    const root = servers.vault.withToken(subject.rootToken);
+    const root = servers.vault.withToken(token);
     expect((await root.raft.configuration()).servers.map(({ voter }) => voter)).toEqual([true, true, true]);
-    for (const { vault } of nodes) expect(await probe(vault.withToken(subject.rootToken))).toBe(true);
+    for (const { vault } of nodes) expect(await probe(vault.withToken(token))).toBe(true);
   });
 
   it('are not restored by restoreDrill on an initialized server or with shares of another cluster', async () => {
@@ -390,6 +388,17 @@ describe('backups', () => {
     expect(error.code).toBe('SNAPSHOT_INVALID');
   });
 });
+
+/** The cluster is stopped, because a restored node of Vault that reaches it marks itself as removed. */
+async function lostCluster() {
+  const lost = await startReady({ shares: 3, threshold: 2 });
+  try {
+    const { probe } = await withCanary(lost.root, 'lost');
+    return { probe, source: await saved(lost.root), shares: lost.unsealKeys, token: lost.rootToken };
+  } finally {
+    await lost.stop();
+  }
+}
 
 function restartable({ nodes, vault }: Subject): DrillNode[] {
   return nodes.map(node => ({

@@ -134,14 +134,10 @@ it('a bootstrap dry run lists settings that cannot be changed, and sets stopsRun
   const mild = {
     audit: audit('false'),
     mounts: { kv: { type: 'kv', local: true } },
-    appRoles: { approle: { web: { token_strictly_bind_ip: true } } },
+    appRoles: { approle: { web: {} } },
   };
   const left = await dryRun(mild);
-  expect(left.conflicts.map(keyOf)).toEqual([
-    'audit log/',
-    'mount kv/',
-    ...(isVault ? ['role approle/web'] : []),
-  ]);
+  expect(left.conflicts.map(keyOf)).toEqual(['audit log/', 'mount kv/']);
   expect(await run(mild)).toEqual(left);
 
   const grave = {
@@ -152,6 +148,18 @@ it('a bootstrap dry run lists settings that cannot be changed, and sets stopsRun
   const { changes, conflicts, nextSteps } = await dryRun(grave);
   expect([changes, conflicts.map(({ stopsRun }) => stopsRun)]).toEqual([[], [true, true, true]]);
   await expect(run(grave)).rejects.toMatchObject({ code: 'NOT_CONVERGED', missing: nextSteps });
+});
+
+it('a bootstrap writes no role without the address binding that Vault lacks, and its dry run says so', async () => {
+  const plan = { appRoles: { approle: { bound: { token_strictly_bind_ip: true } } } };
+  expect((await dryRun(plan)).conflicts).toMatchObject(isVault ? [{ kind: 'role', stopsRun: true }] : []);
+  expect(
+    await run(plan).then(
+      () => 'applied',
+      ({ code }) => code,
+    ),
+  ).toBe(isVault ? 'NOT_CONVERGED' : 'applied');
+  expect((await root.auth.approle().listRoles()).includes('bound')).toBe(!isVault);
 });
 
 it('a bootstrap dry run reports a policy that the server will reject', async () => {

@@ -175,15 +175,12 @@ describe('KV version 2', () => {
 
   it('requires metadata_cas if metadata_cas_required is set, on OpenBao only', async () => {
     const path = unique('s');
-    await kv.writeMetadata(path, { metadata_cas: 0, metadata_cas_required: true });
+    const required = kv.writeMetadata(path, { metadata_cas: 0, metadata_cas_required: true });
+    if (target().line.startsWith('vault'))
+      return await expect(required).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+    await required;
     const unchecked = kv.writeMetadata(path, { max_versions: 3 });
     const outdated = () => kv.writeMetadata(path, { max_versions: 3, metadata_cas: 7 });
-    if (target().line.startsWith('vault')) {
-      await unchecked;
-      await outdated();
-      expect((await kv.readMetadata(path)).current_metadata_version).toBeUndefined();
-      return;
-    }
     expect((await responseError('CHECK_AND_SET_FAILED', unchecked)).message).toMatch(
       messageLike(
         'POST /{+kv2}/metadata/{+path}: 400 metadata check-and-set parameter required for this call (pass "metadata_cas": the version that you read, or 0 for a new secret)',

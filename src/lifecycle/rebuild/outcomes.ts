@@ -50,9 +50,10 @@ export function explainFailure(
     const message = `${hasLeader.message}. Read the logs, and ${auditAdvice}`;
     return { error: new VaultError(hasLeader.code, message, { cause: hasLeader }), outcome };
   }
-  const [{ failure, node, hasSnapshot }] = failed as [Required<Member>];
-  const message = hasSnapshot
-    ? failure.message
-    : `${where}: ${node.id} has missed the snapshot: ${firstSentence(failure)}`;
+  const [{ failure, node, hasSnapshot, isRemoved }] = failed as [Required<Member>];
+  const message =
+    hasSnapshot || isRemoved
+      ? failure.message
+      : `${where}: ${node.id} has missed the snapshot: ${firstSentence(failure)}`;
   return { error: new VaultError('NOT_CONVERGED', message, { cause: failure }), outcome };
 }

@@ -20,7 +20,14 @@ import { explainFailure, otherData, restartEach, temporaryData, unchanged } from
 import { lacksKmsKey } from './probe-kms-key.ts';
 import type { Snapshot } from './read-snapshot.ts';
 import type { RebuildOptions, RebuildPlan, RebuildProgress, RebuildReport } from './rebuild-plan.ts';
-import { confirmMembers, type Member, restartMember, unsealMember, untilStored } from './restart-nodes.ts';
+import {
+  confirmMembers,
+  type Member,
+  readMembers,
+  restartMember,
+  unsealMember,
+  untilStored,
+} from './restart-nodes.ts';
 import { initialize, join, type TemporaryCluster, untilVoters } from './temporary-cluster.ts';
 
 export type RebuildStep = 'initialize' | 'join' | 'restore' | 'restart' | 'unseal';
@@ -224,6 +231,7 @@ export class Rebuild {
   /** Throws unless every node has the snapshot, and follows the leader. */
   async #confirm(sentinel: string, mark: KeyMark): Promise<void> {
     const all = this.#members;
+    await readMembers(all, this.#call);
     const running = all.filter(({ failure }) => failure === undefined);
     const result =
       running.length * 2 > all.length ? await confirmMembers(running, sentinel, this.#call) : undefined;

@@ -20,6 +20,8 @@ export interface Member {
   hasSnapshot: boolean;
   /** Whether its old process was seen to end, or it has loaded the restored keys by an unseal. */
   isRestarted: boolean;
+  /** Whether it has marked itself as removed, which only an empty data directory undoes. */
+  isRemoved?: boolean;
   /** Why it is not a working member. */
   failure?: VaultError;
 }
@@ -99,16 +101,16 @@ export function unsealMember(
 
 /**
  * Waits for a leader, and records a failure for each node that does not apply its next entry. Returns whether that
- * leader has the snapshot, or else why there is none.
+ * leader has the snapshot, or else why there is none, or `undefined` if too many nodes are removed.
  */
 export async function confirmMembers(
   members: readonly Member[],
   sentinel: string,
   call: Call,
-): Promise<boolean | VaultError> {
+): Promise<boolean | VaultError | undefined> {
   const { signal, where } = call;
-  const readNodes = (): Promise<NodeState[]> =>
-    Promise.all(members.map(({ node }) => readNode(node.vault, signal)));
+  const readNodes = (): Promise<NodeState[]> => readMembers(members, call);
+  const isHopeless = (): boolean => members.filter(({ isRemoved }) => isRemoved).length * 2 >= members.length;
   const poll = async (): Promise<{ readonly index?: bigint; readonly error?: VaultError; isOld?: true }> => {
     const states = await readNodes();
     const leader = members[states.findIndex(({ active }) => active)]?.node.vault;
@@ -126,18 +128,25 @@ export async function confirmMembers(
   const { index, isOld, error } = await pollSlowNode(
     waits,
     poll,
-    seen => seen.index !== undefined || seen.isOld === true,
+    seen => seen.index !== undefined || seen.isOld === true || isHopeless(),
     () => 'no node serves requests',
   );
   if (isOld) return false;
   if (index === undefined) {
+    if (isHopeless()) return undefined;
     const problem = error ? `the active node fails (${error.message})` : 'no node becomes active';
     return new VaultError('NO_ACTIVE_NODE', `${where}: ${problem}`, { cause: error });
   }
-  const { nodes } = await untilApplied(index, { ...call, clock: waits.vault.clock, readNodes });
+  const { nodes } = await untilApplied(index, {
+    ...call,
+    clock: waits.vault.clock,
+    readNodes,
+    isDone: behind => behind.every(({ status }) => status?.removed_from_cluster),
+  });
   for (const [at, member] of members.entries())
     await recordFailure(member, async () => {
       const state = nodes[at] as NodeState;
+      if (member.isRemoved) return;
       if (!hasApplied(state, index))
         throw new VaultError(
           'NOT_CONVERGED',
@@ -147,6 +156,20 @@ export async function confirmMembers(
       await expectStandbySetup(waitsFor(member, call), { id: member.node.id, address: state.address });
     });
   return true;
+}
+
+/** Reads each node, and records the failure of one that has marked itself as removed. */
+export function readMembers(members: readonly Member[], { where, signal }: Call): Promise<NodeState[]> {
+  return Promise.all(
+    members.map(async member => {
+      const state = await readNode(member.node.vault, signal);
+      if (state.status?.removed_from_cluster !== true) return state;
+      const problem = `${member.node.id} has marked itself as removed, as Vault does if it reaches the cluster that the snapshot is from. Cut the network between the two`;
+      const failure = new VaultError('NOT_CONVERGED', `${where}: ${problem}`);
+      Object.assign(member, { isRemoved: true, hasSnapshot: false, failure });
+      return state;
+    }),
+  );
 }
 
 export function idsOf(members: readonly Member[]): string {

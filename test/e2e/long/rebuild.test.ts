@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/client.ts';
 import {
@@ -150,7 +151,7 @@ describeOnServers('rebuildCluster on three nodes with TLS', flavor => {
       await expectHealthy();
 
       await empty(...cluster.nodes);
-      await rebuild({ restart: ({ id }) => void setTimeout(() => cluster.node(id).restart(), 2000) });
+      await rebuild({ restart: ({ id }) => void setTimeout(2000).then(() => cluster.node(id).restart()) });
       await expectHealthy();
     });
 
@@ -304,6 +305,26 @@ describeOnServers('rebuildCluster on three nodes with TLS', flavor => {
       await expectHealthy();
     });
   });
+
+  if (flavor.product === 'vault')
+    it('names the original cluster if the nodes reach it, and rebuilds once they do not', {
+      timeout: 300_000,
+    }, async () => {
+      await using original = await startCluster({ flavor: flavor.id });
+      const { keys: shares, rootToken: token } = await initAndUnseal(original);
+      const file = join(original.folder, 'raft.snap');
+      await saveSnapshot(new VaultClient({ address: original.first.address, token }), fileSink(file));
+      await using copy = await startCluster({ flavor: flavor.id, nodes: 3, timing: 'restore' });
+      const nodes = copy.nodes.map(({ id, address }) => ({ id, vault: new VaultClient({ address }) }));
+      // A standby looks for its leader every 2.5 s.
+      const restart: RebuildPlan['restart'] = ({ id }) =>
+        setTimeout(4000).then(() => copy.node(id).restart());
+      const rebuild = () => rebuildCluster(nodes, fileSource(file), { shares, restart });
+      expect((await failure(rebuild())).message).toMatch(/marked itself as removed.*Cut the network/);
+      await original.first.kill();
+      await empty(...copy.nodes);
+      await rebuild();
+    });
 
   if (flavor.id in previousVersion)
     it('changes nothing on servers that are older than the snapshot', async () => {
