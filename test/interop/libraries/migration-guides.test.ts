@@ -103,7 +103,7 @@ describe.each(['openbao-2.7.2', 'vault-2.0.1'] as const)('the migration guides, 
       expect((await nodeVaultClient.read(path)).getValue('data')).toEqual({ key });
       expect((await hashi.readKVSecret(token, name)).data).toEqual({ key });
       await expect(vault.read(path)).rejects.toThrow('404 paths are literal');
-      await vault.delete(`secret/metadata/${name}`);
+      await expect(vault.delete(`secret/metadata/${name}`)).rejects.toThrow('is taken literally');
     }
     expect((await litehex.read({ path: 'secret/data/users/a%40b' })).data.data.data).toEqual({ key: 'new' });
     expectSame(

@@ -35,8 +35,14 @@ function createProject(released: string): string {
 
 /** Each edit is a line in the changelog's table of upgrade steps. */
 function applyUpgradeSteps(released: string): void {
-  const file = join(released, 'examples/04-backup.ts');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('backups.stop()', 'backups.close()'));
+  for (const [name, from, to] of [
+    ['04-backup.ts', 'backups.stop()', 'backups.close()'],
+    ['05-key-ceremony.ts', '...second.init,', '$& backup: false,'],
+    ['07-operator/rekey.ts', 'shares: promptShares(', 'backup: false, $&'],
+  ] as const) {
+    const file = join(released, 'examples', name);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
+  }
 }
 
 /** Three fake nodes on loopback, whose time runs fast. */
