@@ -42,7 +42,11 @@ export const tasks: readonly Task[] = [
     /^(seal\/|shamir\/|node\/keys|sys\/(sys-keys|rekey|rotate|generate-root))/,
   ),
   task('members', 'Change members and upgrade', /^(lifecycle\/(members|upgrade)|cluster\/|raft\/)/),
-  task('backups', 'Back up and restore', /^(lifecycle\/(backups|snapshots|restore)|node\/(files|bucket))/),
+  task(
+    'backups',
+    'Back up and restore',
+    /^(lifecycle\/(backups|snapshots|restore|rebuild)|node\/(files|bucket))/,
+  ),
   task('snapshots', 'Verify and read snapshots', /^(raft\/archive|lifecycle\/snapshot-reader)/),
   task('recovery', 'Recover from a disaster', /^lifecycle\/(disaster|secret)-recovery/),
   task('monitor', 'Check and monitor a cluster', /^lifecycle\/(survey|watch)/),

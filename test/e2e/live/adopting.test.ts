@@ -47,7 +47,6 @@ describeOnServers('a cluster that the CLI initialized', ({ id: flavor }) => {
       });
       const mark = {
         clusterId: (await vault.sys.sealStatus()).cluster_id,
-        addresses: [address],
         seal: 'shamir',
         shares: 3,
         threshold: 2,

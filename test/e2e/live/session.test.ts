@@ -256,18 +256,18 @@ describeOnServers('a session on one node', flavor => {
   }, async () => {
     const { name, secretId, roleId } = await server.role('rotated');
     const api = server.root.auth.approle();
-    let stored: Secret | undefined;
+    let stored = '';
     const rotated = await rotateSecretId(server.root, {
       role: name,
       old: { secretId },
       store: async next => {
         expect(await api.lookupSecretId(name, secretId)).toBeDefined();
-        stored = next;
+        stored = next.reveal();
       },
     });
     expect(rotated).toMatchObject({ provedBy: 'login', oldDestroyed: true });
     expect(await api.lookupSecretId(name, secretId)).toBeUndefined();
-    const session = await openSession(server.client(), appRole({ roleId, secretId: stored as Secret }));
+    const session = await openSession(server.client(), appRole({ roleId, secretId: stored }));
     await session.close();
 
     const before = await api.listSecretIdAccessors(name);

@@ -29,11 +29,16 @@ const safeBalancers = Object.entries({
 const forceRedirects = { 'X-Vault-No-Request-Forwarding': 'true' };
 
 const requested = 'default for 60 s';
-const inherited = 'root for 0 s';
+const revoked = 'revoked';
 
 async function createToken(vault: VaultClient): Promise<string> {
-  const { policies, lease_duration } = await vault.auth.token.create({ policies: ['default'], ttl: '60s' });
-  return `${policies} for ${lease_duration} s`;
+  try {
+    const { policies, lease_duration } = await vault.auth.token.create({ policies: ['default'], ttl: '60s' });
+    return `${policies} for ${lease_duration} s`;
+  } catch (error) {
+    if (String(error).includes('the new token was revoked')) return revoked;
+    throw error;
+  }
 }
 
 describe.for(flavorIds)('%s', flavor => {
@@ -65,7 +70,7 @@ describe.for(flavorIds)('%s', flavor => {
     async command => {
       await using balancer = await startHaproxy(cluster, 'http');
       await using agent = await startAgent(cluster, balancer, flavor, command);
-      const expected = dropsBody ? [requested, inherited] : [requested];
+      const expected = dropsBody ? [requested, revoked] : [requested];
       expect(await tokensAfterRedirects(agent.address)).toEqual(new Set(expected));
     },
   );

@@ -11,7 +11,7 @@ import { describeOnServer } from '../../servers/vitest/index.ts';
 
 for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
   describeOnServer(flavor, 'a static role', () => {
-    it("keeps pgPool working through a password rotation and a sealed Vault; a role for Vault's own database user locks Vault out", async () => {
+    it("keeps pgPool working through a password rotation and a sealed Vault; a role for Vault's own database user is rejected", async () => {
       await using postgres = await startPostgres();
       await using server = await startSessionServer({ flavor, storage: 'inmem' });
       await server.root.sys.mounts.enable('database', { type: 'database' });
@@ -32,9 +32,11 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
       const user = async () => (await pool.query('SELECT current_user')).rows[0].current_user;
       expect([await user(), reads]).toEqual(['legacy', 2]);
 
-      await db.writeStaticRole('own', { db_name: 'pg', username: 'vault', rotation_period: '1h' });
-      const again = db.resetConnection('pg').then(() => db.credentials('app'));
-      await expect(again).rejects.toThrow('password authentication failed');
+      await expect(
+        db.writeStaticRole('own', { db_name: 'pg', username: 'vault', rotation_period: '1h' }),
+      ).rejects.toThrow("the connection's own user");
+      await db.resetConnection('pg');
+      await db.credentials('app');
 
       await server.root.sys.seal();
       expect([await user(), reads]).toEqual(['legacy', 2]);

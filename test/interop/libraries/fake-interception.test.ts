@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { blockOf, outputOf } from '../../package/examples/migration-pages.ts';
+import { blockOf, mswEntries, outputOf } from '../../package/examples/migration-pages.ts';
 import { installPeers, peers } from '../../support/other-clients.ts';
 
 beforeAll(installPeers);
@@ -35,7 +35,8 @@ async function run(
       contents: program.replaceAll('https://vault.invalid', `${scheme}://${host}`),
       resolveDir: join(import.meta.dirname, '../../..'),
     },
-    external: ['axios', 'node-vault'],
+    alias: Object.fromEntries(mswEntries),
+    external: ['axios', 'node-vault', ...mswEntries.map(([, url]) => url)],
     bundle: true,
     write: false,
     format: 'esm',

@@ -45,7 +45,10 @@ export async function prepare(address: string, token: string, folder: string): P
   return place;
 }
 
-const mswEntries = ['msw', 'msw/node'].map(name => [name, import.meta.resolve(name)] as const);
+/** MSW loads a file beside its own, so it cannot be bundled. */
+export const mswEntries: readonly (readonly [string, string])[] = ['msw', 'msw/node'].map(
+  name => [name, import.meta.resolve(name)] as const,
+);
 
 /** Returns what a program prints. This package comes from the sources, others from the folder's `node_modules`. */
 export async function outputOf(
@@ -61,7 +64,6 @@ export async function outputOf(
     };
     await build({
       stdin,
-      // MSW loads a file beside its own.
       alias: Object.fromEntries(mswEntries),
       external: mswEntries.map(([, url]) => url),
       banner,
