@@ -34,12 +34,12 @@ export const tasks: readonly Task[] = [
   task(
     'bootstrap',
     'Bootstrap and unseal',
-    /^(lifecycle\/(config|bootstrap)|cluster\/init|seal\/(unseal|keep-unsealed|migration))/,
+    /^(lifecycle\/(config|bootstrap|keys\/migrate-seal)|cluster\/init|seal\/(unseal|keep-unsealed|migration))/,
   ),
   task(
     'keys',
     'Manage keys and root tokens',
-    /^(seal\/|shamir\/|node\/keys|sys\/(sys-keys|rekey|rotate|generate-root))/,
+    /^(seal\/|lifecycle\/keys|shamir\/|node\/keys|sys\/(sys-keys|rekey|rotate|generate-root))/,
   ),
   task('members', 'Change members and upgrade', /^(lifecycle\/(members|upgrade)|cluster\/|raft\/)/),
   task(
