@@ -1,6 +1,6 @@
 /**
- * Generates a root token, or rekeys, while each key holder stays on their own machine. Everyone runs this with their
- * own login, and with every node's address in NODES. See docs/keys.md#remote-key-holders.
+ * Generates a root token, or rekeys, while each key holder stays on their own machine. Everyone runs this
+ * with their own login, and with every node's address in NODES. See docs/keys.md#remote-key-holders.
  *
  *   root start KEY_FILE                   rekey start THRESHOLD KEY_FILE...
  *   root give NONCE FINGERPRINT           rekey give NONCE THRESHOLD FINGERPRINT...
@@ -108,7 +108,7 @@ async function readShare(threshold: number): Promise<string> {
   throw new Error('No share was entered');
 }
 
-/** The server sends these once. They are encrypted, so they are also printed, in case a file cannot be written. */
+/** The server sends these once. They are encrypted, so they are printed too, in case a write fails. */
 function save(fingerprints: readonly string[], results: readonly string[]): void {
   // With the nonce in its name, the file of a failed attempt cannot replace a valid share.
   const files = results.map((text, at) => [`${nonce}-${at + 1}-${fingerprints[at]}.pgp`, text] as const);
