@@ -6,8 +6,6 @@ export interface KnownDefect {
    * exist only for Enterprise.
    */
   readonly fixedIn: readonly string[];
-  /** Set if it is not known whether the versions before this one have the defect. */
-  readonly unconfirmedBefore?: string;
   readonly isEnterprise?: true;
   readonly what: string;
 }
@@ -16,7 +14,7 @@ export interface KnownDefect {
 export const defectsAsOf: Readonly<Record<Product, string>> = { openbao: '2026-11-19', vault: '2026-11-13' };
 
 /**
- * Each row names the vendor's own source, or says that it has none. HashiCorp writes Vault's CVE records itself.
+ * Each row names the vendor's own source. HashiCorp writes Vault's CVE records itself.
  * OpenBao's documents list each ID under the versions that fix it:
  *
  * - Changelog: https://github.com/openbao/openbao/blob/df6ce2cebaa823979215c116a16820aa913fe3b1/CHANGELOG.md
@@ -100,11 +98,10 @@ export const knownDefects: Readonly<Record<Product, readonly KnownDefect[]>> = {
       isEnterprise: true,
       what: 'a token can use the policies of another namespace (CVE-2026-105820)',
     },
-    // Source: none from HashiCorp. This row rests on a third party's quotation of the release notes.
+    // Source: https://github.com/hashicorp/vault/blob/8daa387cc473dbca4749ec00602b6d16f98a5235/CHANGELOG.md#221
     {
-      fixedIn: ['2.2.1'],
-      unconfirmedBefore: '2.2.0',
-      what: 'another policy name can resolve to the root policy (no source from HashiCorp)',
+      fixedIn: ['1.19.24', '1.21.13', '2.2.1'],
+      what: "another policy name can resolve to the root policy (Vault's changelog of 2.2.1)",
     },
     // Source: https://raw.githubusercontent.com/CVEProject/cvelistV5/main/cves/2026/92xxx/CVE-2026-92735.json
     {

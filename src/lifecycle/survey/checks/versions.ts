@@ -38,12 +38,10 @@ function checkVersion(view: Inspection, node: SurveyedNode): void {
   }
   const getsBackports = product === 'openbao' || isEnterprise(version);
   for (const defect of knownDefects[product]) {
-    const { fixedIn, unconfirmedBefore, what } = defect;
+    const { fixedIn, what } = defect;
     if (hasChange(version, fixedIn) || (defect.isEnterprise && !isEnterprise(version))) continue;
     const fix = getsBackports ? fixedIn.find(one => compareVersions(version, one) < 0) : fixedIn.at(-1);
-    if (unconfirmedBefore !== undefined && compareVersions(version, unconfirmedBefore) < 0)
-      view.unknown(`whether ${version} has a defect that ${fix} fixes: ${what}`);
-    else view.fail(`${nameOf(node)} runs ${version}; before ${fix}, ${what}`);
+    view.fail(`${nameOf(node)} runs ${version}; before ${fix}, ${what}`);
   }
   view.caveat(`the list of known defects is as of ${defectsAsOf[product]}; check for later advisories`);
 }

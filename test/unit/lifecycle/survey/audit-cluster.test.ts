@@ -136,6 +136,9 @@ it.each([
   ['1.19.25+ent', 'CVE-2026-92738', true],
   ['1.20.99+ent', 'CVE-2026-92735', true],
   ['1.21.14+ent', 'CVE-2026-92735', false],
+  ['1.21.12+ent', 'before 1.21.13, another policy name', true],
+  ['1.21.13+ent', 'another policy name', false],
+  ['1.19.24+ent', 'another policy name', false],
 ] as const)('for Vault %s, VER-1 names %s: %s', (version, id, expected) => {
   const { evidence } = finding(auditCluster(withNodes({ product: 'vault', version })), 'VER-1');
   expect(evidence.join().includes(id)).toBe(expected);
