@@ -20,14 +20,14 @@ jobs:
       matrix:
         stage: [long-openbao, long-vault, histories, load, aged, previous, interop, slow, soak, install, wine]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         # Earlier releases are built from the history.
         with: { persist-credentials: false, fetch-depth: 0 }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: { go-version: stable, cache: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # The script runs as root, so that it can install the programs that the tests use.
       - run: sudo env "PATH=$PATH" .ci/nightly ${{ matrix.stage }}
 
@@ -42,9 +42,9 @@ jobs:
       matrix:
         os: [macos-15, windows-2025]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm ci
       - run: npm test

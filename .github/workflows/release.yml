@@ -19,16 +19,16 @@ jobs:
   pack:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm ci --ignore-scripts
       - run: npx tsx scripts/release/check.ts "$TAG" "$GITHUB_REPOSITORY"
         env:
           TAG: ${{ inputs.tag || github.ref_name }}
       - run: npm pack
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: { name: package, path: "*.tgz", if-no-files-found: error }
 
   test:
@@ -43,11 +43,11 @@ jobs:
     needs: pack
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: package }
       - run: npm ci --ignore-scripts
       - run: npm run test:install -- --tarball ./*.tgz
@@ -65,10 +65,11 @@ jobs:
     environment: npm
     permissions:
       id-token: write
+    # Any action in this job can publish, so each is pinned to a commit. A tag can be moved.
     steps:
-      - uses: actions/setup-node@v5
-        with: { node-version: 26 }
-      - uses: actions/download-artifact@v5
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with: { node-version: 26, package-manager-cache: false }
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with: { name: package }
       # npm applies that dist-tag by itself, but its log would name `latest`.
       - run: |

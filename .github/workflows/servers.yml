@@ -28,13 +28,13 @@ jobs:
     env:
       VAULT_LIFECYCLE_SERVERS: ${{ matrix.server }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: { go-version: stable, cache: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends age postgresql tinyproxy-bin
       - run: npm ci
       - run: npm run test:live -- --project "*:$VAULT_LIFECYCLE_SERVERS"

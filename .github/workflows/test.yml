@@ -18,13 +18,13 @@ jobs:
       matrix:
         stage: [unit, package, contract, cluster, site]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         # Earlier releases are built from the history.
         with: { persist-credentials: false, fetch-depth: 0 }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: { go-version: stable, cache: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # The script runs as root, so that it can install the programs that the tests use.
       - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.stage }}
