@@ -1,10 +1,12 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { programIn } from '../../package/examples/run-operator.ts';
 import { type ServerCluster, startCluster } from '../../servers/index.ts';
 import { describeOnServers } from '../../servers/vitest/index.ts';
+import { needsProgram } from '../../support/needs-program.ts';
+import { AgeKey } from '../../unit/node/keys/age/age-tool.ts';
 import { programOf } from '../long/manual-on-terminal.ts';
 import { startHardenedCluster } from './hardened-cluster.ts';
 
@@ -48,11 +50,27 @@ describeOnServers('the first programs of the manual', flavor => {
     expect(readKeys() === keys).toBe(true);
   });
 
-  it('the README bootstraps a cluster, and can run again', async () => {
+  it("the README bootstraps a cluster, and can run again with the holder's root token", async context => {
+    needsProgram(context, 'age', 'age-keygen');
     await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, tls: true });
+    const { folder, first, caPem: ca = '' } = cluster;
+    writeFileSync(join(folder, 'ca.pem'), ca);
+    const [alice] = ['alice', 'bob', 'carol'].map(name => {
+      const key = new AgeKey();
+      onTestFinished(() => key.remove());
+      writeFileSync(join(folder, `${name}.pub`), `${key.recipient}\n`);
+      return key;
+    });
     const addresses = JSON.stringify(cluster.nodes.map(({ address }) => address));
     const code = programOf('../README.md', 'bootstrapCluster(').replace(/`https:.*`/, `${addresses}[n - 1]`);
-    const { run } = await runOn(cluster, code);
-    expect((await run()).code).toBe(0);
+    expect(code).not.toContain('10.0.0.');
+    expect(await programIn(folder, code).run([])).toMatchObject({ code: 0, err: '' });
+
+    const token = alice!.open(join(folder, 'envelopes', 'root-token-alice.age')).trim();
+    const vault = new VaultClient({ address: first.address, tls: { ca }, token });
+    expect((await vault.raft.configuration()).servers.map(({ voter }) => voter)).toEqual([true, true, true]);
+
+    const rerun = code.replace('(nodes, plan)', '(nodes, plan, { token: process.argv[2] })');
+    expect(await programIn(folder, rerun).run([token])).toMatchObject({ code: 0, err: '' });
   });
 });

@@ -26,6 +26,13 @@ const watchdog = `
     process.exit(1);
   }, 5000).unref();`;
 
+/** The holders' files. Nobody has their private keys, because no check here opens an envelope. */
+const publicKeys = {
+  'alice.pub': 'age1jkdvu4gl8snwcplxa2f3fxkywdlefgzkgqhhyx9vzt29t4y8ggtqck0mv3\n',
+  'bob.pub': 'age1fy0rkjvkz6va735r2c9z2s78t25g8s08c50fpxt40g0hrlg5uf2qrafn2m\n',
+  'carol.pub': 'age1qyhkem9exf8z53dm3q42524meyrc6etd4we6qjxa36uf24gwnvgq4jt4tm\n',
+};
+
 /** Runs a program, after which the expression `outcome` must be true. */
 type Run = (source: string, outcome: string, variables?: string) => Promise<void>;
 
@@ -49,7 +56,7 @@ const checks: Readonly<Record<string, (source: string, run: Run, project: Projec
 
   async 'Bootstrap a cluster'(source, run, project) {
     await using cluster = await startCluster({ nodes: 3, tls: true });
-    project.write({ 'ca.pem': cluster.caPem! });
+    project.write({ 'ca.pem': cluster.caPem!, ...publicKeys });
     const addresses = JSON.stringify(cluster.nodes.map(node => node.address));
     await run(
       replace(source, /`https:.*?`/g, `${addresses}[n - 1]`),

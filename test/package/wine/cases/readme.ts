@@ -1,5 +1,5 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { plainRequest, startCluster } from '../../../servers/index.ts';
 import { readmePrograms } from '../../install/readme-programs.ts';
@@ -12,7 +12,7 @@ type Check = (source: string, project: WineProject, server: Server) => Promise<v
 const checks: Readonly<Record<string, Check>> = {
   async 'Read a secret'(source, project, { env, rootToken }) {
     const withToken = { env: { ...env, VAULT_TOKEN: rootToken } };
-    equal(await project.runSource(`${source}console.log(data.user);`, withToken), 'shop\n');
+    equal(await project.runSource(source, withToken), 'shop\n');
   },
 
   async 'Keep a service logged in'(source, project, { vault, env }) {
@@ -36,11 +36,10 @@ const checks: Readonly<Record<string, Check>> = {
       `${JSON.stringify(cluster.nodes.map(node => node.address))}[n - 1]`,
     );
     project.write({ 'ca.pem': cluster.caPem! });
+    for (const name of ['alice', 'bob', 'carol'])
+      await project.run(`age-keygen -o ${name}.key && age-keygen -y -o ${name}.pub ${name}.key`);
     await project.runSource(program);
-    // The README calls the program idempotent.
-    await project.runSource(program);
-    const { keys, root_token: token } = JSON.parse(readFileSync(join(project.folder, 'keys.json'), 'utf8'));
-    equal(keys.length, 5);
+    const token = (await project.run('age -d -i alice.key envelopes/root-token-alice.age')).trim();
     const { body } = await plainRequest(cluster.first, 'GET', 'sys/storage/raft/autopilot/state', { token });
     deepEqual(Object(body?.['data']).voters.sort(), ['node1', 'node2', 'node3']);
   },
