@@ -35,7 +35,7 @@ function testedServers(when: string): string[] {
 /** Returns each version under "Tested runtimes and tools", such as `node 20.19.0`. */
 function testedTools(): string[] {
   const [, section = ''] = page.split('\n## Tested runtimes');
-  return [...section.matchAll(/(?:\*\*|;) (\w+)\D*([\d., ]+)/g)].flatMap(([, name = '', versions = '']) =>
+  return [...section.matchAll(/(?:^- .*?:|;) (\w+)\D*([\d., ]+)/gm)].flatMap(([, name = '', versions = '']) =>
     versions.split(', ').map(version => `${name.toLowerCase()} ${version}`),
   );
 }
