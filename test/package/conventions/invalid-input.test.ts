@@ -108,12 +108,13 @@ it('untilReplicated reports every node as not caught up ("missed") for an invali
   expect(await untilReplicated(vault)).toEqual({ missed: vault.nodes, isComplete: false });
 });
 
-it('token.create rejects a role_name in the request, unless the role or the policies are given too', async () => {
+it('token.create rejects a role_name in the request, unless the role is given too', async () => {
   const { token } = openCluster().vault.auth;
   await token.roles.write('ci', { allowed_policies: ['app'] });
   captureWarnings();
   const request = { ttl: '1h', role_name: 'ci' } as const;
   expect(await failure(token.create(request))).toMatchObject({ where: 'request.role_name' });
   expect((await token.create(request, { role: 'ci' })).policies).toContain('app');
-  expect((await token.create({ ...request, policies: ['web'] })).policies).toEqual(['default', 'web']);
+  const withPolicies = token.create({ ...request, policies: ['web'] });
+  expect(await failure(withPolicies)).toMatchObject({ where: 'request.role_name' });
 });
