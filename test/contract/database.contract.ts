@@ -86,10 +86,6 @@ describe('the database engine', () => {
     await expect(db.writeStaticRole('app-second', own)).rejects.toThrow("the connection's own user");
     await db.writeStaticRole('app-first', read);
     expect(await users.canLogIn(await db.staticCredentials('app-first'))).toBe(true);
-
-    const warnings = captureWarnings();
-    await db.writeStaticRole('app-first', { username: data.username, rotation_window: '2h' });
-    expect(warnings).toEqual([expect.stringContaining('"rotation_window" has no effect')]);
     await db.deleteStaticRole('app-first');
     await subject.root.sys.leases.revoke(lease_id);
   });
@@ -263,9 +259,8 @@ describe('the database engine', () => {
     });
 
     it.runIf(isVault).each([
-      [{ rotation_window: '1h' }, 'one of rotation_schedule or rotation_period must be provided'],
+      [{}, 'one of rotation_schedule or rotation_period must be provided'],
       [{ ...daily, rotation_period: '1h' }, 'mutually exclusive fields'],
-      [{ rotation_period: '1h', rotation_window: '1h' }, 'invalid with use of rotation_period'],
       [{ ...daily, rotation_window: '59m' }, 'rotation_window must be 3600 seconds or more'],
       [{ rotation_schedule: '' }, 'empty spec string'],
       [{ rotation_schedule: '@daily' }, 'parser does not accept descriptors: @daily'],
@@ -279,12 +274,23 @@ describe('the database engine', () => {
       expect((await responseError('INVALID_REQUEST', write(settings))).errors.join()).toContain(reason);
     });
 
+    it.runIf(isVault)('must accompany a new window, which the server would otherwise ignore', async () => {
+      onTestFinished(() => db.deleteStaticRole('legacy'));
+      const window = async () => (await db.readStaticRole('legacy')).rotation_window;
+      await write({ ...daily, rotation_window: 7200 });
+      const change = { username: 'legacy', rotation_window: 3600 };
+      await subject.root.write(`${mount}/static-roles/legacy`, change);
+      expect(await window()).toBe(7200);
+      await expect(write(change)).rejects.toMatchObject({ where: 'rotation_window' });
+      await write({ ...(await db.readStaticRole('legacy')), ...change });
+      expect(await window()).toBe(3600);
+    });
+
     it.runIf(isVault)('replaces a period, and keeps its window until a period replaces it', async () => {
       onTestFinished(() => db.deleteStaticRole('legacy'));
       const windowed = { ...daily, rotation_window: 3600 };
       for (const [change, settings] of [
         [windowed, windowed],
-        [{ rotation_window: 7200 }, windowed],
         [daily, windowed],
         [{ rotation_period: 600 }, { rotation_period: 600 }],
         [daily, daily],
