@@ -107,15 +107,6 @@ it('quotas.configure stores absolute_rate_limit_exempt_paths, or warns of it', a
   expect(await warnedOf(() => limits.configure({ absolute_rate_limit_exempt_paths: [] }))).toEqual([]);
 });
 
-it('groups.write warns of members that were added to an external group that was read', async () => {
-  const { entities, groups } = identity((await sharedNode()).root);
-  const group = await groups.write(unique('group'), { type: 'external' });
-  const member_entity_ids = [(await entities.write(unique('ada'))).id];
-  expect(await warnedOf(() => groups.write(group, { ...group, member_entity_ids }))).toEqual([
-    'member_entity_ids',
-  ]);
-});
-
 it('an alias stores its external_id for good on Vault 2, and warns of it elsewhere', async () => {
   const { root } = await sharedNode();
   const { entities, entityAliases } = identity(root);

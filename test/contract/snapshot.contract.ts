@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { verifySnapshot } from '../../src/raft/archive/index.ts';
 import { failure, responseError } from './errors.ts';
@@ -125,7 +125,7 @@ describe('raft.restore', () => {
     expect(servers.map(({ node_id }) => node_id).sort()).toEqual(['node1', 'node2', 'node3']);
   });
 
-  it('sent to a standby is applied on Vault, but on OpenBao restores nothing and seals the standby', async () => {
+  it('sent to a standby is applied on Vault, but rejected for OpenBao, whose standby would only seal itself', async () => {
     const [standby] = await subject.standbys();
     const node = standby as SubjectNode;
     const mount = unique('kv1');
@@ -133,8 +133,13 @@ describe('raft.restore', () => {
     await leader.kv1(mount).write('s', { n: 1 });
     const snapshot = await bytesOf(await leader.raft.snapshot());
     await leader.kv1(mount).write('s', { n: 2 });
-    await subject.root.withNode(node.address).raft.restore(snapshot);
+    const client = subject.root.withNode(node.address);
     const wanted = fact('restoreOnStandby');
+    if (wanted.standby === 'sealed') {
+      expect(await failure(client.raft.restore(snapshot))).toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
+      expect((await client.sys.health()).state).toBe('standby');
+      await client.send({ route: 'POST /sys/storage/raft/snapshot', rawBody: snapshot });
+    } else await client.raft.restore(snapshot);
     await restored(subject, async () => {
       const health = await subject.at(node).sys.health({ timeoutMs: 20_000 });
       const found = await leader.kv1(mount).read('s', { timeoutMs: 20_000 });
@@ -145,6 +150,19 @@ describe('raft.restore', () => {
       return (await subject.at(node).sys.health()).state === 'standby';
     });
   });
+
+  it.runIf(fact('restoreOnStandby').standby === 'sealed')(
+    'sent to a standby with disable_standby_reads follows its redirect, and is applied',
+    async () => {
+      const own = await startReady({ nodes: 3, timing: 'restore', disableStandbyReads: true });
+      onTestFinished(() => own.stop());
+      const [standby] = await own.standbys();
+      const snapshot = await bytesOf(await own.root.withNode((await own.active()).address).raft.snapshot());
+      await own.root.sys.policies.write('later', 'path "a" { capabilities = ["read"] }');
+      await own.root.withNode((standby as SubjectNode).address).raft.restore(snapshot);
+      await restored(own, async () => !(await own.root.sys.policies.list()).includes('later'));
+    },
+  );
 
   it("with force restores another cluster's data, which needs that cluster's keys", async () => {
     const [one, two] = [

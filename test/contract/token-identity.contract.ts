@@ -1,6 +1,7 @@
 // @module-tag heavy
 
 import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { identity } from '../../src/engines/index.ts';
 import { startLdap } from '../support/logins/directory-stand-ins.ts';
 import { jwtIssuer } from '../support/logins/jwt-issuer.ts';
 import { fact } from './facts.ts';
@@ -31,6 +32,7 @@ async function mountWithGroup(type: string) {
   const { id } = (await root.write('identity/group-alias', { ...alias, name: 'ops' })).data;
   return {
     mount,
+    groupId: String(alias.canonical_id),
     renameAlias: (name: string) => root.write(`identity/group-alias/id/${id}`, { ...alias, name }),
     deleteAlias: () => root.delete(`identity/group-alias/id/${id}`),
   };
@@ -153,6 +155,29 @@ describe('the membership of an external group', () => {
       [],
       [],
     ]);
+  });
+
+  it('cannot be changed by groups.write, which rejects that before it writes the other fields', async () => {
+    const { logIn, groupId: id } = await mountJwt();
+    const { groups } = identity(subject.root);
+    const { client_token, entity_id } = (await logIn()).auth;
+    const removal = { ...(await groups.read({ id })), member_entity_ids: [], policies: ['other'] };
+    const rejection = { code: 'INVALID_INPUT', where: 'request.member_entity_ids' };
+    await expect(groups.write({ id }, removal)).rejects.toMatchObject(rejection);
+    expect(await lookUp(client_token)).toEqual(['ops']);
+    const request = { type: 'external', member_entity_ids: [entity_id] } as const;
+    await expect(groups.write(unique('group'), request)).rejects.toMatchObject(rejection);
+  });
+
+  it('does not keep groups.write from copying the group, or writing back a read from before a login', async () => {
+    const { logIn, groupId: id } = await mountJwt();
+    const { groups } = identity(subject.root);
+    const beforeLogin = await groups.read({ id });
+    const { entity_id } = (await logIn()).auth;
+    const written = await groups.write({ id }, { ...beforeLogin, policies: ['other'] });
+    expect(written).toMatchObject({ policies: ['other'], member_entity_ids: [entity_id] });
+    await groups.write({ id }, written);
+    expect((await groups.write(unique('copy'), written)).policies).toEqual(['other']);
   });
 
   it('is lost at the next renewal after its alias is renamed, and only a login restores it', async () => {

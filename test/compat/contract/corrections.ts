@@ -63,6 +63,11 @@ const refusals: readonly (readonly [string, ...(readonly [RegExp, string])[]])[]
     'passes an accessor or a hash to `token.revoke`',
     [/token\.revoke\w* with .* gives a warning/, "'an error'"],
   ],
+  ['changes the members of an external group', [/groups.write warns of members/, 'cannot change']],
+  [
+    'calls `raft.restore` on a standby of OpenBao',
+    [/raft.restore > sent to a standby/, 'would restore nothing'],
+  ],
   ['and so do logins', [/is named in the error for a new/, 'should have failed']],
   [
     'copies a static role with its `username`',
