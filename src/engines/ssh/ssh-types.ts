@@ -3,10 +3,7 @@ import type { Duration } from '../../core/duration.ts';
 export interface SshSignRequest {
   /** The content of a `.pub` file. */
   readonly public_key: string;
-  /**
-   * User names, or host names for a host certificate. Default: the role's `default_user`. **For an empty list,
-   * OpenBao signs a certificate for any user or host** if the role allows `*`.
-   */
+  /** User names, or host names for a host certificate. Default: the role's `default_user`. */
   readonly valid_principals?: string | readonly string[] | undefined;
   /** Default `user`. */
   readonly cert_type?: 'user' | 'host' | undefined;

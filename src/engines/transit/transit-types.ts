@@ -8,7 +8,7 @@ export type TransitInput = Uint8Array | string | Secret;
 export type TransitHash = 'sha1' | `sha${2 | 3}-${224 | 256 | 384 | 512}`;
 
 export interface TransitContext {
-  /** Selects the subkey of a key with `derived: true`, for example a tenant. Other keys ignore it. */
+  /** Selects the subkey of a key with `derived: true`, for example a tenant. Pass none for other keys. */
   readonly context?: TransitInput | undefined;
 }
 

@@ -12,7 +12,7 @@ import type { UpgradeRun } from './upgrade-run.ts';
 const maxConcurrency = 5;
 
 /**
- * Reads policies and identities from the active node. Their check only warns, so a failure must not stop the upgrade.
+ * Reads policies and identities from the active node. A failure proves no lockout, so it must not stop the upgrade.
  * It is recorded in `gaps` instead.
  */
 export class IdentityReader {
