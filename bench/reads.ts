@@ -1,14 +1,13 @@
-// KV reads from a real server on loopback: bare node:http(s), the built package, and the package with useNodeHttp.
+// KV reads from a real server on loopback: bare node:http(s), the built package, and the fastest npm peer.
 //
-//   npm run servers && npm run build && npx tsx bench/reads.ts
+//   npm run servers && npm run build && npm ci --prefix bench/http && npx tsx bench/reads.ts
 //     --server openbao-2.7.2
 //     --rounds 5      how often each figure is measured; the table has the medians
 //     --ms 1000       the length of a round
-//     --beside FOLDER another checkout of this package, built: both its transports are measured in the same rounds
+//     --beside FOLDER another checkout of this package, built: it is measured in the same rounds
 //     --standby       three nodes: the package gets all addresses with a standby first, and node:http(s) only the leader
 import { writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { VaultClient } from '../src/index.ts';
 import {
@@ -33,10 +32,9 @@ const { values: options } = parseArgs({
 const [flavor, rounds, forMs] = [flavorIdOf(options.server), Number(options.rounds), Number(options.ms)];
 const contestants = [
   ...all.slice(0, 1),
-  ...transportsOf('@org/vault-lifecycle', fileURLToPath(new URL('..', import.meta.url))),
-  ...(options.beside === undefined
-    ? []
-    : transportsOf(basename(resolve(options.beside)), resolve(options.beside))),
+  ...all.slice(1, 2),
+  ...(options.standby ? [] : all.slice(-1)),
+  ...(options.beside === undefined ? [] : [checkout(resolve(options.beside))]),
 ];
 
 const servers = options.standby ? `${flavor}, 3 nodes, standby first` : flavor;
@@ -58,12 +56,9 @@ for (const tls of [false, true]) {
   for (const reader of readers) reader.stop();
 }
 
-function transportsOf(name: string, folder: string): Contestant[] {
+function checkout(folder: string): Contestant {
   const file = `${new URL('http/clients/build.mjs', import.meta.url)}?${new URLSearchParams({ folder })}`;
-  return [
-    { name, file },
-    { name: 'with useNodeHttp', file: `${file}&useNodeHttp` },
-  ];
+  return { name: basename(folder), file };
 }
 
 /** A cluster with integrated storage, one secret, and a token that may only read it. */

@@ -5,7 +5,6 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { Interceptors } from '../../src/node/transport/interceptors.ts';
 import './open-handles.ts';
 
 /** Each file first checks that the files before it in the worker have left nothing. */
@@ -106,10 +105,6 @@ for (const [index, { has, errors }] of files.entries())
   test(`the leak guard blames a file with ${has} for its own leaks only`, () => {
     expect(new Map(results).get(index)).toEqual(errors);
   });
-
-test('the leak guard does not make nodeTransport fall back to node:http', () => {
-  expect(new Interceptors(true, () => {}).arePresent()).toBe(false);
-});
 
 // The clean file is last, so that every leak has a file after it.
 test('the seed alone decides the order of shuffled files', () => {

@@ -16,7 +16,7 @@ declare module 'vitest' {
 /** The handles that these files open belong to no test. */
 const shared = [
   // The sweeps of idle connections have no `close`, and end by themselves. The connections are still checked.
-  /^an interval .*\/src\/node\/transport\/(?:close-when-idle|http1\/pool)\.ts/,
+  /^an interval .*\/src\/node\/transport\/close-when-idle\.ts/,
   // Node's `fetch` has one timer for all requests.
   /^a timeout .*node:internal\/deps\/undici/,
   // Each worker keeps its range of ports, the process that cleans up after it, and the service of esbuild.

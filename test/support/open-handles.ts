@@ -84,7 +84,6 @@ function startRecording(): void {
     record('a server', { isOpen: () => server.listening, close: () => server.close() }),
   );
 
-  // If `connect` were wrapped, `nodeTransport` would detect a mock and stop using its own HTTP client.
   for (const side of ['client', 'server']) {
     subscribe(`net.${side}.socket`, message => {
       const { socket } = message as { socket: Socket };

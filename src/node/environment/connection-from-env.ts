@@ -27,7 +27,7 @@ export function connectionFromEnv(
   address: ServerAddress,
   options: FromEnvOptions,
 ): Pick<VaultClientOptions, 'tls' | 'transport'> {
-  const { nodes = [], fetch, transport, useNodeHttp, maxSockets } = options;
+  const { nodes = [], fetch, transport, maxSockets } = options;
   const given = givenTls(options.tls);
   const headers = headersOf(readSetting(environment, 'HEADERS'));
   const own = ownTransport({ fetch, transport, tls: given });
@@ -49,10 +49,10 @@ export function connectionFromEnv(
   const proxies = origins.flatMap(origin => (origin.startsWith('unix:') ? [] : (proxyOf(origin) ?? [])));
   for (const { value, variable } of proxies) parseProxy(value, variable);
   const trust = secure && tls?.ca === undefined && systemCasOption(environment);
-  if ((proxies[0] ?? headers ?? userinfo ?? useNodeHttp ?? maxSockets) === undefined)
+  if ((proxies[0] ?? headers ?? userinfo ?? maxSockets) === undefined)
     return { ...(tls && { tls }), ...trust };
   const open: OpenTransport = tls =>
-    openNodeTransport({ tls, useNodeHttp, maxSockets, proxy: origin => proxyOf(origin)?.value });
+    openNodeTransport({ tls, maxSockets, proxy: origin => proxyOf(origin)?.value });
   return {
     transport: complete(withSystemTrust(open, environment)(tls)),
     ...trust,

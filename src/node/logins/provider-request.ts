@@ -73,7 +73,7 @@ async function requestThrough(
   const proxy = setting && parseProxy(setting.value, setting.variable, finished.signal);
   const via = proxy ? ` through the proxy ${proxy.name} of ${setting?.variable}` : '';
   const where = `${label} at ${origin}${via}`;
-  const transport = socketTransport({ useNodeHttp: true, proxyOf: () => proxy });
+  const transport = socketTransport({ proxyOf: () => proxy });
   // Outside a cloud, a metadata service never responds. Its timeout is short so that `firstOf` still has time
   // for its next method.
   const timeoutMs = proxies ? 8000 : 4000;

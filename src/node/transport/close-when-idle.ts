@@ -1,6 +1,7 @@
 import type { Agent, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { startInterval, stopInterval, type Timer, unrefTimer } from '../../core/timers.ts';
+import { headerOf } from './header-of.ts';
 import { keepAliveTimeoutMs, sweepEveryMs } from './keep-alive.ts';
 
 /**
@@ -27,7 +28,7 @@ export function closeWhenIdle<Kind extends Agent>(agent: Kind): Kind {
   agent.keepSocketAlive = duplex => {
     const socket = duplex as Socket;
     const { _httpMessage: request } = socket as { _httpMessage?: { readonly res?: IncomingMessage } };
-    const leftMs = keepAliveTimeoutMs(request?.res?.headers['keep-alive']?.toString()) - 1000;
+    const leftMs = keepAliveTimeoutMs(request?.res && headerOf(request.res, 'keep-alive')) - 1000;
     if (leftMs <= 0) return false;
     const timeoutMs = leftMs < 2 * sweepEveryMs ? leftMs : 0;
     // The agent closes the socket if it is still idle when this timeout fires.

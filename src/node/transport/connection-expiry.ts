@@ -25,10 +25,10 @@ export class ConnectionExpiry {
   #generation = 0;
 
   /** Call it for each new connection. Returns a function that says whether that connection has expired. */
-  track(): () => boolean {
+  track(): (nowMs: number) => boolean {
     const generation = this.#generation;
     const expiresMs = performance.now() + maxAgeMs;
-    return () => generation !== this.#generation || performance.now() >= expiresMs;
+    return nowMs => generation !== this.#generation || nowMs >= expiresMs;
   }
 
   recordResponse(status: number, text = ''): void {

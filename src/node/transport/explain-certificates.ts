@@ -20,8 +20,7 @@ export function explainCertificates(agent: Agent): void {
   };
 }
 
-/** Adds the same advice as {@link explainCertificates} for a single connection. */
-export function explainSocketErrors(socket: TLSSocket): void {
+function explainSocketErrors(socket: TLSSocket): void {
   // Node verifies the server's certificate on this event, after this listener. `getPeerX509Certificate` must
   // not be called here, because Node's verification then finds no names in the certificate.
   socket.prependOnceListener('secure', () => {

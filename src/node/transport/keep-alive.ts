@@ -1,9 +1,6 @@
 import type { Socket } from 'node:net';
 
-/**
- * Enables TCP keep-alive and disables Nagle's algorithm. `tls.connect` of Node 20 ignores the options for
- * both.
- */
+/** Enables TCP keep-alive and disables Nagle's algorithm. The agent's options for both do not reach a tunnel. */
 export function tuneSocket(socket: Socket): void {
   socket.setKeepAlive(true, 1000);
   socket.setNoDelay(true);

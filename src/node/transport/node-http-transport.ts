@@ -3,7 +3,6 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { annotateError } from '../../core/annotate-error.ts';
 import { isBackground } from '../../core/background.ts';
-import { streamWithTimeout } from '../../http/pulled-stream.ts';
 import { RequestTimer } from '../../http/request-timer.ts';
 import {
   provablyUnsent,
@@ -17,51 +16,64 @@ import type { ConnectionObserver } from './connection-observer.ts';
 import type { Destination } from './destination.ts';
 import { headerLimitAdvice } from './header-limit.ts';
 import { NodeAgent } from './node-agent.ts';
+import { nodeResponse } from './node-response.ts';
 import { withSparePools } from './spare-pools.ts';
-import { readTextBody } from './text-body.ts';
 import { Upload } from './upload.ts';
 import { userAgent } from './user-agent.ts';
 
-/** The `node:http` request options for a node, and its connection pools. */
+/** The `node:http` request options for a node. */
 interface Target {
-  readonly agentFor: (request: TransportRequest) => NodeAgent;
   readonly expiry: ConnectionExpiry;
   readonly protocol: string;
   readonly host: string;
   readonly port: number;
   readonly socketPath: string | undefined;
-  /** The Host header. */
-  readonly authority: string;
   /**
    * Prepended to the request path. It is the path prefix of the address, or the entire origin when an http://
    * request goes through a proxy.
    */
   readonly prefix: string;
-  /** Additional headers for the proxy. */
+  /** The headers of every request, with those for the proxy. */
   readonly headers: Readonly<Record<string, string>>;
   /** The advice for a connection failure, if the connection goes to a proxy and not to the node itself. */
   readonly advice: string | undefined;
 }
 
-/**
- * Returns a transport that uses `node:http`, which supports all requests, including streams, large uploads
- * and proxies for http://.
- */
+/** Returns the transport for one address. */
 export function nodeHttpTransport(destination: Destination, observer?: ConnectionObserver): Transport {
   const { origin, address, proxy, expiry } = destination;
   const { secure, host, port, socketPath, authority } = address;
   const protocol = secure ? 'https:' : 'http:';
   const agentFor = withSparePools(() => new NodeAgent(destination));
-  const target = { agentFor, expiry, protocol, socketPath, authority };
+  const target = { expiry, protocol, socketPath };
+  const headers = { Host: authority, 'User-Agent': userAgent };
   const resolvedTarget: Target =
     !secure && proxy !== undefined && proxy.protocol !== 'socks5:'
-      ? { ...target, ...proxy, prefix: origin }
-      : { ...target, host, port, prefix: address.prefix, headers: {}, advice: undefined };
-  return request => send(resolvedTarget, request, observer);
+      ? { ...target, ...proxy, prefix: origin, headers: { ...headers, ...proxy.headers } }
+      : { ...target, host, port, prefix: address.prefix, headers, advice: undefined };
+  return request => {
+    const agent = agentFor(request);
+    if (agent.prepare()) return send(resolvedTarget, agent, request, observer);
+    // The process may have been suspended or busy. After two turns of the event loop, it has seen whether the peer
+    // has closed the connection in the meantime. Only recent versions of Node check that themselves.
+    return nextTurn()
+      .then(nextTurn)
+      .then(() => {
+        if (request.signal?.aborted) request.onUnsentAbort?.();
+        agent.prepare();
+        return send(resolvedTarget, agent, request, observer);
+      });
+  };
+}
+
+/** It avoids `setImmediate`, which the fake timers of test runners replace. */
+function nextTurn(): Promise<void> {
+  return process.getBuiltinModule('node:timers/promises').scheduler.yield();
 }
 
 function send(
   target: Target,
+  agent: NodeAgent,
   request: TransportRequest,
   observer: ConnectionObserver | undefined,
 ): Promise<TransportResponse> {
@@ -69,7 +81,6 @@ function send(
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const upload = Upload.of(body);
-    const agent = target.agentFor(request);
     const { expiry, protocol, host, port, socketPath, prefix } = target;
     const path = prefix + request.path;
     const headers = headersOf(request, target);
@@ -97,6 +108,8 @@ function send(
     });
     timer.refresh();
     outgoing.on('error', error => {
+      // Bytes after a complete response end only the connection.
+      if (incoming?.complete) return;
       timer.stop();
       // Nothing was sent unless a connection was established. The error code cannot show that, because a
       // handshake can also fail with ECONNRESET.
@@ -112,26 +125,32 @@ function send(
       incoming = message;
       request.onCertificate?.((message.socket as Partial<TLSSocket>).getPeerCertificate?.());
       timer.refresh();
-      resolve(responseOf(message, timer, request, expiry));
+      const response = nodeResponse(message, timer, request, expiry);
+      if (request.streams !== false) return resolve(response);
+      // Reading at once frees the connection, also if a wrapper of this transport discards the response.
+      response.text().then(text => resolve({ ...response, text: async () => text }), reject);
     });
     if (upload !== undefined) upload.writeTo(outgoing, timer);
     else outgoing.end(body);
   });
 }
 
-/**
- * Returns the headers as an object with unique names. Tracers and mocks do not accept an array, and nock
- * rejects two spellings of one name.
- */
+/** The headers that the transport sets, by their lower-case names. nock rejects two spellings of one name. */
+const spellings: ReadonlyMap<string, string> = new Map([
+  ['host', 'Host'],
+  ['user-agent', 'User-Agent'],
+  ['content-length', 'Content-Length'],
+  ['proxy-authorization', 'Proxy-Authorization'],
+]);
+
+/** Returns the headers as an object, because tracers and mocks do not accept an array. */
 function headersOf({ method, headers, body }: TransportRequest, target: Target): Record<string, string> {
-  const all: Record<string, string> = { Host: target.authority, 'User-Agent': userAgent };
-  Object.assign(all, target.headers, headers);
+  const all = { ...target.headers };
+  for (const name in headers) all[spellings.get(name.toLowerCase()) ?? name] = headers[name] as string;
   if (typeof body === 'string') all['Content-Length'] = String(Buffer.byteLength(body));
-  else if (body === undefined && !/^(?:GET|HEAD|DELETE)$/.test(method)) all['Content-Length'] = '0';
-  const names = Object.keys(all).map(name => name.toLowerCase());
-  if (names.every((name, at) => names.indexOf(name) === at)) return all;
-  const byName = new Map(Object.entries(all).map(entry => [entry[0].toLowerCase(), entry]));
-  return Object.fromEntries(byName.values());
+  else if (body === undefined && method !== 'GET' && method !== 'HEAD' && method !== 'DELETE')
+    all['Content-Length'] = '0';
+  return all;
 }
 
 /**
@@ -140,44 +159,15 @@ function headersOf({ method, headers, body }: TransportRequest, target: Target):
  */
 function trackSending(outgoing: ClientRequest): () => boolean {
   let written = false;
-  outgoing.on('finish', () => {
-    written = outgoing.socket?.destroyed === false;
-  });
+  if (!outgoing.reusedSocket)
+    outgoing.on('finish', () => {
+      written = outgoing.socket?.destroyed === false;
+    });
   return () => {
     const socket = outgoing.socket as (Socket & { readonly secureConnecting?: boolean }) | null;
     if (socket === null) return !written;
     // The sockets of nock 14 and MSW 2 do not acknowledge a write before they respond.
     if (written || 'passthrough' in socket) return false;
     return socket.connecting || socket.secureConnecting === true;
-  };
-}
-
-function responseOf(
-  incoming: IncomingMessage,
-  timer: RequestTimer,
-  request: TransportRequest,
-  expiry: ConnectionExpiry,
-): TransportResponse {
-  const status = incoming.statusCode ?? 0;
-  expiry.recordResponse(status);
-  return {
-    status,
-    header(name) {
-      const value = incoming.headers[name];
-      return Array.isArray(value) ? value[0] : value;
-    },
-    async text() {
-      const text = await readTextBody(incoming, timer, request);
-      if (status === 500) expiry.recordResponse(status, text);
-      return text;
-    },
-    stream() {
-      const iterator = incoming[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-      return streamWithTimeout(
-        timer,
-        () => iterator.next(),
-        () => incoming.destroy(),
-      );
-    },
   };
 }

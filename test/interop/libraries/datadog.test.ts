@@ -25,8 +25,8 @@ const init = `require('dd-trace').init();`;
 /** @param afterConnecting - Code that runs when the clients already have open connections. */
 const job = (afterConnecting = ''): string => `
   (async () => {
-    const { origins, ca, login, useNodeHttp } = JSON.parse(process.env.JOB);
-    const transport = nodeTransport({ tls: { ca }, useNodeHttp });
+    const { origins, ca, login } = JSON.parse(process.env.JOB);
+    const transport = nodeTransport({ tls: { ca } });
     const clients = origins.map(address => new VaultClient({ address, transport }));
     for (const vault of clients) await vault.sys.sealStatus();
     ${afterConnecting}
@@ -78,7 +78,7 @@ interface Traced {
 }
 
 /** Runs the job, with and without TLS, through a relay that notes what arrives at the real server. */
-async function run(node: string, command: string, useNodeHttp: boolean): Promise<Traced> {
+async function run(node: string, command: string): Promise<Traced> {
   const arrived: IncomingMessage[] = [];
   const relay: RequestListener = (incoming, response) => {
     const { method, url, headers } = incoming;
@@ -96,7 +96,7 @@ async function run(node: string, command: string, useNodeHttp: boolean): Promise
     response.end('{}');
   });
   const env = {
-    JOB: JSON.stringify({ origins: relays.map(({ origin }) => origin), ca, login, useNodeHttp }),
+    JOB: JSON.stringify({ origins: relays.map(({ origin }) => origin), ca, login }),
     DD_TRACE_AGENT_URL: agent.origin,
     // The tracer must contact nothing but that agent.
     DD_INSTRUMENTATION_TELEMETRY_ENABLED: 'false',
@@ -131,7 +131,7 @@ const commands = [
 ];
 
 describe.each(commands)('dd-trace records every request and no secret under node %s', command => {
-  test.each([false, true])('with useNodeHttp: %s', async useNodeHttp => {
-    expectSpansWithoutSecrets(await run(process.execPath, command, useNodeHttp));
+  test('every request has a span, without secrets', async () => {
+    expectSpansWithoutSecrets(await run(process.execPath, command));
   });
 });

@@ -12,25 +12,22 @@ test("a timer of Node keeps the process alive unless it is unref'd", () => {
   expect(timer.hasRef()).toBe(true);
 });
 
-test.each([false, true])(
-  'where timers are numbers, reads from the fake work and add no intervals, with useNodeHttp: %s',
-  async useNodeHttp => {
-    const real = { setTimeout, setInterval };
-    const interval = vi.fn((work: () => void, ms: number) => Number(real.setInterval(work, ms)));
-    vi.stubGlobal('setTimeout', (work: () => void, ms: number) => Number(real.setTimeout(work, ms)));
-    vi.stubGlobal('setInterval', interval);
-    onTestFinished(() => {
-      vi.unstubAllGlobals();
-      for (const { value } of interval.mock.results) clearInterval(value);
-    });
-    const fake = createFakeVault({ rootToken: 'root' });
-    fake.seed({ kv: { 'secret/app': { colour: 'blue' } } });
-    const { url, close } = await fake.listen();
-    onTestFinished(() => close());
-    const vault = new VaultClient({ address: url, token: 'root', transport: nodeTransport({ useNodeHttp }) });
-    for (let read = 0; read < 5; read++)
-      expect((await vault.kv('secret').get('app')).data).toEqual({ colour: 'blue' });
-    // The client and the fake each have one, which closes idle connections.
-    expect(interval.mock.calls.length).toBeLessThanOrEqual(2);
-  },
-);
+test('where timers are numbers, reads from the fake work and add no intervals', async () => {
+  const real = { setTimeout, setInterval };
+  const interval = vi.fn((work: () => void, ms: number) => Number(real.setInterval(work, ms)));
+  vi.stubGlobal('setTimeout', (work: () => void, ms: number) => Number(real.setTimeout(work, ms)));
+  vi.stubGlobal('setInterval', interval);
+  onTestFinished(() => {
+    vi.unstubAllGlobals();
+    for (const { value } of interval.mock.results) clearInterval(value);
+  });
+  const fake = createFakeVault({ rootToken: 'root' });
+  fake.seed({ kv: { 'secret/app': { colour: 'blue' } } });
+  const { url, close } = await fake.listen();
+  onTestFinished(() => close());
+  const vault = new VaultClient({ address: url, token: 'root', transport: nodeTransport() });
+  for (let read = 0; read < 5; read++)
+    expect((await vault.kv('secret').get('app')).data).toEqual({ colour: 'blue' });
+  // The client and the fake each have one, which closes idle connections.
+  expect(interval.mock.calls.length).toBeLessThanOrEqual(2);
+});

@@ -4,7 +4,6 @@ import { VaultClient } from '../../../src/index.ts';
 import { nodeTransport } from '../../../src/node/index.ts';
 import { createFakeVault } from '../../support/fakes.ts';
 import { bodyOf, loopback } from '../node/loopback.ts';
-import { transports } from '../node/transports.ts';
 import { one, scriptedCluster, two } from './scripted-cluster.ts';
 
 const store = new AsyncLocalStorage<string>();
@@ -38,29 +37,26 @@ test.each(['vault', 'openbao'] as const)(
   },
 );
 
-test.each(transports)(
-  'over %s, calls that queue for one connection keep their async context',
-  async (_, options) => {
-    const { origin } = await loopback(async (request, response) => {
-      const data = [request.headers['x-vault-token'], String(await bodyOf(request))];
-      response.end(JSON.stringify({ data }));
-    });
-    const events: unknown[] = [];
-    const vault = new VaultClient({
-      address: origin,
-      transport: nodeTransport({ ...options, maxSockets: 1 }),
-      onEvent: () => events.push(store.getStore()),
-    }).withAuthority(fromContext);
-    async function* rawBody() {
-      yield Buffer.from(String(store.getStore()));
-    }
-    const reads = await asEach(() => vault.send({ route: 'GET /kv/a' }));
-    const uploads = await asEach(() => vault.send({ route: 'POST /kv/a', rawBody }));
-    expect(reads.map(({ body }) => body)).toEqual(users.map(user => ({ data: [user, ''] })));
-    expect(uploads.map(({ body }) => body)).toEqual(users.map(user => ({ data: [user, user] })));
-    expect(events).toEqual([...users, ...users]);
-  },
-);
+test('calls that queue for one connection keep their async context', async () => {
+  const { origin } = await loopback(async (request, response) => {
+    const data = [request.headers['x-vault-token'], String(await bodyOf(request))];
+    response.end(JSON.stringify({ data }));
+  });
+  const events: unknown[] = [];
+  const vault = new VaultClient({
+    address: origin,
+    transport: nodeTransport({ maxSockets: 1 }),
+    onEvent: () => events.push(store.getStore()),
+  }).withAuthority(fromContext);
+  async function* rawBody() {
+    yield Buffer.from(String(store.getStore()));
+  }
+  const reads = await asEach(() => vault.send({ route: 'GET /kv/a' }));
+  const uploads = await asEach(() => vault.send({ route: 'POST /kv/a', rawBody }));
+  expect(reads.map(({ body }) => body)).toEqual(users.map(user => ({ data: [user, ''] })));
+  expect(uploads.map(({ body }) => body)).toEqual(users.map(user => ({ data: [user, user] })));
+  expect(events).toEqual([...users, ...users]);
+});
 
 test.each(['an-expired-token', 'not a token'])(
   "a KV version lookup that fails for the token '%s' does not decide another caller's list",

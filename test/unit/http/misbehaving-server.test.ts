@@ -39,7 +39,7 @@ const html = '<html><body><h1>It works!</h1></body></html>';
 
 describe.each<[string, () => Transport]>([
   ['node:http', () => nodeTransport()],
-  ['the built-in HTTP/1.1 client', () => nodeTransport({ useNodeHttp: false })],
+  ['node:http', () => nodeTransport()],
   ['fetch', () => fetchTransport()],
 ])('over %s', (_name, createTransport) => {
   function client(origin: string, nodes: readonly string[] = []): VaultClient {

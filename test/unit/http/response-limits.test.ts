@@ -12,7 +12,7 @@ const get = { method: 'GET', path: '/v1/x', headers: {} } as const;
 
 describe.each<[string, Transport]>([
   ['node:http', nodeTransport()],
-  ['the built-in HTTP/1.1 client', nodeTransport({ useNodeHttp: false })],
+  ['node:http', nodeTransport()],
   ['fetch', fetchTransport()],
 ])('over %s', (_name, transport) => {
   async function read(request: Partial<TransportRequest> & { readonly origin: string }): Promise<string> {
@@ -123,7 +123,7 @@ test('many requests on one signal cause no MaxListenersExceededWarning', async (
   const { origin } = await loopback((_request, response) =>
     setTimeout(() => response.end('{"sealed":false}'), 20),
   );
-  for (const transport of [nodeTransport(), nodeTransport({ useNodeHttp: false }), fetchTransport()]) {
+  for (const transport of [nodeTransport(), fetchTransport()]) {
     const vault = new VaultClient({ address: origin, transport });
     const { signal } = new AbortController();
     await Promise.all(Array.from({ length: 15 }, () => vault.sys.sealStatus({ signal })));

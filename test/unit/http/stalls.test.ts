@@ -11,11 +11,10 @@ import { nodeTransport } from '../../../src/node/index.ts';
 import { createFakeCluster } from '../../../src/testing/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { loopback } from '../node/loopback.ts';
-import { transports } from '../node/transports.ts';
 import { scriptedCluster, three, two } from './scripted-cluster.ts';
 
 describe.for<readonly [string, Transport]>([
-  ...transports.map(([name, options]) => [name, nodeTransport(options)] as const),
+  ['node:http', nodeTransport()],
   ['fetch', fetchTransport()],
 ])('over %s', ([, transport]) => {
   test('a read fails over from a frozen node before its timeout, and closes the connection', async () => {
@@ -35,49 +34,43 @@ describe.for<readonly [string, Transport]>([
   });
 });
 
-test.each(transports)(
-  'over %s, a probe does not queue behind the slow reads of a healthy node',
-  async (_, options) => {
-    const held: ServerResponse[] = [];
-    let probes = 0;
-    const busy = await loopback((request, response) => {
-      if (request.url === '/v1/kv/a') return void held.push(response);
-      response.end('{"is_self":false}');
-      if (++probes === 2) for (const one of held) one.end('{}');
-    });
-    const active = await loopback((_request, response) => void response.end('{"is_self":true}'));
-    const transport = nodeTransport({ ...options, maxSockets: 1 });
-    // The read ends only after two probes have arrived. With one attempt, a slow machine cannot make it fail over.
-    const vault = new VaultClient({
-      address: busy.origin,
-      nodes: [active.origin],
-      transport,
-      retry: { attempts: 1 },
-    });
-    expect((await vault.send({ route: 'GET /kv/a' })).node).toBe(busy.origin);
-  },
-);
+test('a probe does not queue behind the slow reads of a healthy node', async () => {
+  const held: ServerResponse[] = [];
+  let probes = 0;
+  const busy = await loopback((request, response) => {
+    if (request.url === '/v1/kv/a') return void held.push(response);
+    response.end('{"is_self":false}');
+    if (++probes === 2) for (const one of held) one.end('{}');
+  });
+  const active = await loopback((_request, response) => void response.end('{"is_self":true}'));
+  const transport = nodeTransport({ maxSockets: 1 });
+  // The read ends only after two probes have arrived. With one attempt, a slow machine cannot make it fail over.
+  const vault = new VaultClient({
+    address: busy.origin,
+    nodes: [active.origin],
+    transport,
+    retry: { attempts: 1 },
+  });
+  expect((await vault.send({ route: 'GET /kv/a' })).node).toBe(busy.origin);
+});
 
-test.each(transports)(
-  'over %s, a probe opens the first connection, but does not take it from the requests later',
-  async (_, options) => {
-    const arrived: string[] = [];
-    const { origin, sockets } = await loopback(({ url, socket }, response) => {
-      arrived.push(`${url} ${sockets.indexOf(socket)}`);
-      response.end('{"is_self":true,"performance_standby":false}');
-    });
-    const clock = new VirtualClock();
-    const nodes = [(await loopback(() => {})).origin];
-    // Without stalls, a slow machine cannot end the wait for a probe.
-    const pooled = nodeTransport(options);
-    const transport: Transport = request => pooled({ ...request, firstStallMs: 60_000 });
-    const vault = new VaultClient({ address: origin, nodes, clock, transport });
-    await vault.write('kv/a');
-    await clock.advance(6000);
-    await vault.write('kv/a');
-    expect(arrived).toEqual(['/v1/sys/leader 0', '/v1/kv/a 0', '/v1/sys/leader 1', '/v1/kv/a 0']);
-  },
-);
+test('a probe opens the first connection, but does not take it from the requests later', async () => {
+  const arrived: string[] = [];
+  const { origin, sockets } = await loopback(({ url, socket }, response) => {
+    arrived.push(`${url} ${sockets.indexOf(socket)}`);
+    response.end('{"is_self":true,"performance_standby":false}');
+  });
+  const clock = new VirtualClock();
+  const nodes = [(await loopback(() => {})).origin];
+  // Without stalls, a slow machine cannot end the wait for a probe.
+  const pooled = nodeTransport();
+  const transport: Transport = request => pooled({ ...request, firstStallMs: 60_000 });
+  const vault = new VaultClient({ address: origin, nodes, clock, transport });
+  await vault.write('kv/a');
+  await clock.advance(6000);
+  await vault.write('kv/a');
+  expect(arrived).toEqual(['/v1/sys/leader 0', '/v1/kv/a 0', '/v1/sys/leader 1', '/v1/kv/a 0']);
+});
 
 test('a stream that stalls after its response has begun is not hedged', async () => {
   const cluster = scriptedCluster('openbao');
@@ -114,7 +107,7 @@ test('the probe of a frozen node is aborted once the client is idle, so that the
   await expect.poll(() => probe?.signal?.aborted, { timeout: 20_000 }).toBe(true);
 });
 
-describe.each(transports)('over %s', (_, options) => {
+describe('nodeTransport', () => {
   /** Returns the https address of a port that accepts connections, and never completes a handshake. */
   async function withoutHandshake(onConnection = () => {}): Promise<string> {
     const server = createServer(socket => {
@@ -128,7 +121,7 @@ describe.each(transports)('over %s', (_, options) => {
 
   test('a write fails over from a node that does not complete the TLS handshake', async () => {
     const active = await loopback((_, response) => void response.end('{"is_self":true}'));
-    const transport = nodeTransport(options);
+    const transport = nodeTransport();
     const vault = new VaultClient({
       address: await withoutHandshake(),
       nodes: [active.origin],
@@ -145,7 +138,7 @@ describe.each(transports)('over %s', (_, options) => {
     const controller = new AbortController();
     const abort = () => controller.abort();
     const address = unsent ? await withoutHandshake(abort) : (await loopback(abort)).origin;
-    const vault = new VaultClient({ address, transport: nodeTransport(options) });
+    const vault = new VaultClient({ address, transport: nodeTransport() });
     const writing = vault.write('kv/a', {}, { signal: controller.signal });
     await expect(writing).rejects.toMatchObject({ code: 'ABORTED', unsent });
   });

@@ -7,13 +7,12 @@ import {
   createCertificateAuthority,
 } from '../../servers/certificate-authority.ts';
 import { loopback } from './loopback.ts';
-import { transports } from './transports.ts';
 
 const authority = createCertificateAuthority();
 
-describe.each(transports)('with %s', (_, options) => {
+describe('nodeTransport', () => {
   const outcome = (address: string, tls?: object) =>
-    new VaultClient({ address, transport: nodeTransport({ ...options, tls }), retry: { attempts: 1 } })
+    new VaultClient({ address, transport: nodeTransport({ tls }), retry: { attempts: 1 } })
       .read('a')
       .then(() => 'works', String);
 
@@ -68,7 +67,7 @@ describe.each(transports)('with %s', (_, options) => {
 
   test.each([
     [64, /works/],
-    [66, /^(?!.*useNodeHttp).*more than 64 kB of headers/],
+    [66, /more than 64 kB of headers/],
   ])('a response with %i cookies of 1 kB matches %s', async (length, expected) => {
     const cookies = Array.from({ length }, () => 'a'.repeat(1000));
     const { origin } = await loopback((_, response) =>

@@ -1,13 +1,9 @@
 // @module-tag heavy
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import {
-  nodeTransport as createTransport,
-  type NodeTransportOptions,
-} from '../../../src/node/transport/node-transport.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { loopback, patiently } from './loopback.ts';
-import { transports } from './transports.ts';
 
 const { caPem, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
@@ -16,9 +12,7 @@ const tls = { cert, key };
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
 
-describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
-  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
-
+describe('nodeTransport', () => {
   test.each(['http', 'https'])(
     'an idle %s connection is kept for 20 seconds and closed within 40',
     async scheme => {

@@ -7,12 +7,11 @@ import { type NodeTransportOptions, nodeTransport } from '../../../src/node/tran
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { needsProc } from '../../support/needs-program.ts';
 import { bodyOf, loopback } from './loopback.ts';
-import { transports } from './transports.ts';
 
 const { caPem: ca, issue } = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = issue();
 
-describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
+describe('nodeTransport', () => {
   /** `send` requests a response with this status and body, and returns the client's port. Status 0 waits for `held`. */
   async function connect(options?: NodeTransportOptions) {
     const held: (() => void)[] = [];
@@ -25,7 +24,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
       { tls: { cert, key } },
     );
     server.keepAliveTimeout = 0;
-    const transport = nodeTransport({ ...variant, ...options, tls: { ca } });
+    const transport = nodeTransport({ ...options, tls: { ca } });
     const send = async (
       status = 200,
       body = '',

@@ -1,6 +1,7 @@
 // @module-tag heavy
 
 import { fork } from 'node:child_process';
+import { channel } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -28,7 +29,7 @@ describe('a keep-alive connection that is reset as it is reused', () => {
     const retry = { attempts: 3, baseDelayMs: 1 };
     const vault = new VaultClient({
       address: origin,
-      transport: nodeTransport({ useNodeHttp: false }),
+      transport: nodeTransport(),
       retry,
     });
     await vault.sys.sealStatus();
@@ -57,7 +58,17 @@ test('nodeTransport sends a write once, on a new connection, if the idle one clo
   const received: unknown[] = [];
   server.on('message', method => received.push(method));
 
-  const transport = nodeTransport({ useNodeHttp: false });
+  // This hides the check that only recent versions of Node have.
+  const hideCheck = (message: unknown) => {
+    const { socket } = Object(message);
+    socket.once('connect', () =>
+      Object.defineProperty(socket._handle, 'hasPendingRead', { value: undefined }),
+    );
+  };
+  channel('net.client.socket').subscribe(hideCheck);
+  onTestFinished(() => void channel('net.client.socket').unsubscribe(hideCheck));
+
+  const transport = nodeTransport();
   const request = { origin: `http://127.0.0.1:${port}`, path: '/v1/x', headers: {}, streams: false };
   await (await transport({ ...request, method: 'GET' })).text();
   for (const until = performance.now() + 1200; performance.now() < until;);

@@ -10,15 +10,11 @@ import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { provablyUnsent, type TransportRequest } from '../../../src/http/transport.ts';
-import {
-  nodeTransport as createTransport,
-  type NodeTransportOptions,
-} from '../../../src/node/transport/node-transport.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { failureOf } from '../../support/failure.ts';
 import { needsPosix } from '../../support/needs-program.ts';
 import { testChunkTimeouts } from '../http/chunk-timeouts.ts';
 import { bodyOf, heldBack, loopback, patiently, rawLoopback, stopTime, whileTimePasses } from './loopback.ts';
-import { transports } from './transports.ts';
 
 const get = { method: 'GET', path: '/v1/x', headers: {}, streams: false } as const;
 const getStream = { ...get, streams: true } as const;
@@ -27,9 +23,7 @@ function respondOk(_request: IncomingMessage, response: ServerResponse): void {
   response.end('{"a":1}');
 }
 
-describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
-  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
-
+describe('nodeTransport', () => {
   async function send(origin: string, request: Partial<TransportRequest> = {}): Promise<string> {
     return await (await nodeTransport()({ ...get, origin, ...request })).text();
   }
@@ -219,7 +213,7 @@ describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
     test('that is not HTTP is rejected', async () => {
       const { origin } = await rawLoopback(socket => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
       await expect(send(origin)).rejects.toMatchObject({
-        code: expect.stringMatching(/^HPE_|^INVALID_HTTP$/),
+        code: expect.stringMatching(/^HPE_/),
       });
     });
   });

@@ -18,7 +18,7 @@ const certificate = {
 
 it.each<[string, (tls: object) => unknown]>([
   ['fromEnv', tls => new VaultClient(node.fromEnv(shell, { tls }))],
-  ['fromEnv', tls => new VaultClient(node.fromEnv(shell, { tls, maxSockets: 4, useNodeHttp: true }))],
+  ['fromEnv', tls => new VaultClient(node.fromEnv(shell, { tls, maxSockets: 4 }))],
   ['nodeTransport', tls => node.nodeTransport({ tls })],
   ['backupBucket', tls => node.backupBucket({ ...bucket, tls })],
   ['kubernetesKeyStore', tls => node.kubernetesKeyStore('keys', { ...store, tls })],

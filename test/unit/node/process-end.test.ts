@@ -10,17 +10,16 @@ import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { loopback } from './loopback.ts';
-import { transports } from './transports.ts';
 
 const authority = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = authority.issue();
 
 /** Runs a program that has `transport`, `request` and `late` in a process of its own; returns its output. */
-async function run(program: string, variant: object, origin: string): Promise<string> {
+async function run(program: string, origin: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'ends-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const outfile = join(folder, 'program.mjs');
-  const options = JSON.stringify({ ...variant, tls: { ca: authority.caPem } });
+  const options = JSON.stringify({ tls: { ca: authority.caPem } });
   const request = JSON.stringify({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false });
   await build({
     stdin: {
@@ -38,11 +37,9 @@ async function run(program: string, variant: object, origin: string): Promise<st
   return (await promisify(execFile)(process.execPath, [outfile], { timeout: 60_000 })).stdout.trim();
 }
 
-test.each(
-  transports.flatMap(([name, variant]) => ['http', 'https'].map(scheme => [scheme, name, variant] as const)),
-)(
-  'over %s with %s, idle connections do not keep the process alive, but a pending response does',
-  async (scheme, _name, variant) => {
+test.each(['http', 'https'])(
+  'over %s, idle connections do not keep the process alive, but a pending response does',
+  async scheme => {
     const { origin, server } = await loopback(
       (_request, response) => void setTimeout(() => response.end('late'), 300),
       scheme === 'https' ? { tls: { cert, key } } : {},
@@ -53,6 +50,6 @@ test.each(
       console.log(bodies.join());
       process.on('exit', () => console.log(performance.now() - ended < 5000 ? 'at once' : 'later'));
       const ended = performance.now();`;
-    expect(await run(program, variant, origin)).toBe('late,late,late\nat once');
+    expect(await run(program, origin)).toBe('late,late,late\nat once');
   },
 );

@@ -5,16 +5,12 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
-import {
-  nodeTransport as createTransport,
-  type NodeTransportOptions,
-} from '../../../src/node/transport/node-transport.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { parseProxy } from '../../../src/node/transport/proxy.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
 import { loopback } from './loopback.ts';
 import { shown } from './shown.ts';
-import { transports } from './transports.ts';
 
 const authority = createCertificateAuthority();
 const { certificatePem: cert, keyPem: key } = authority.issue({ dnsNames: ['vault.test'] });
@@ -65,9 +61,7 @@ test('a tunnel is still connecting when node:http attaches it, which rejects a s
   expect(wasConnecting).toBe(true);
 });
 
-describe.each(transports)('nodeTransport with a proxy, over %s', (_variant, variant) => {
-  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
-
+describe('nodeTransport with a proxy', () => {
   test("https uses a reusable CONNECT tunnel, and verifies the node's certificate", async () => {
     const { origin, sockets } = await loopback((_request, response) => response.end(sealed), {
       tls: { cert, key },

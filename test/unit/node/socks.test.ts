@@ -95,11 +95,7 @@ test.each([
   expect(parseProxy(address)).toMatchObject({ protocol: 'socks5:', host, port });
 });
 
-describe.each([
-  ['https', false],
-  ['https', true],
-  ['http', false],
-])('%s through a SOCKS proxy, with useNodeHttp: %s', (scheme, useNodeHttp) => {
+describe.each(['https', 'http'])('%s through a SOCKS proxy', scheme => {
   async function setUp(userinfo: string, create = socksProxy, more = {}) {
     const node = await loopback(
       ({ url, headers }, response) =>
@@ -117,7 +113,7 @@ describe.each([
       VAULT_MAX_RETRIES: '0',
       ...more,
     };
-    return { node, proxy, tunnels, vault: new VaultClient(fromEnv(environment, { useNodeHttp })) };
+    return { node, proxy, tunnels, vault: new VaultClient(fromEnv(environment)) };
   }
 
   test("requests share a tunnel, and do not carry the proxy's password", async () => {

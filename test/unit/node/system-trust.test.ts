@@ -72,7 +72,7 @@ test("a client with a named CA, or without fromEnv, does not trust the system's 
     { ...fromEnv(environment), tls: { ca: other.caPem } },
     Object.assign(fromEnv(environment), { tls: { ca: other.caPem } }),
     fromEnv({ ...environment, VAULT_CACERT_BYTES: other.caPem }),
-    fromEnv({ ...environment, VAULT_CACERT_BYTES: other.caPem }, { useNodeHttp: true }),
+    fromEnv({ ...environment, VAULT_CACERT_BYTES: other.caPem }, { maxSockets: 4 }),
   ])
     await expect(new VaultClient(options).read('a')).rejects.toThrow('is not trusted');
 });

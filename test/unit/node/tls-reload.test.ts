@@ -79,10 +79,10 @@ async function nameOf(vault: VaultClient, signal?: AbortSignal): Promise<unknown
   return Object((await vault.write('name', {}, { signal }))?.data).name;
 }
 
-for (const options of [{}, { useNodeHttp: true }])
+for (const options of [{}, { maxSockets: 4 }])
   describe(
     `a client from fromEnv with the options ${JSON.stringify(options)}`,
-    heavyUnless(!options.useNodeHttp),
+    heavyUnless(!options.maxSockets),
     () => {
       async function working(...server: Parameters<typeof setUp>) {
         const site = await setUp(...server);

@@ -5,14 +5,10 @@ import { describe, expect, test, vi } from 'vitest';
 import { Secret } from '../../../src/core/secret.ts';
 import { provablyUnsent, type TlsOptions } from '../../../src/http/transport.ts';
 import { VaultClient } from '../../../src/index.ts';
-import {
-  nodeTransport as createTransport,
-  type NodeTransportOptions,
-} from '../../../src/node/transport/node-transport.ts';
+import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
 import { failure } from '../../support/failure.ts';
 import { loopback, rawLoopback } from './loopback.ts';
-import { transports } from './transports.ts';
 
 const ca = createCertificateAuthority();
 const stranger = createCertificateAuthority('another CA');
@@ -20,9 +16,7 @@ const { caPem } = ca;
 const server = ca.issue();
 const tls = { cert: server.certificatePem, key: server.keyPem };
 
-describe.each(transports)('nodeTransport over %s', (_variant, variant) => {
-  const nodeTransport = (options?: NodeTransportOptions) => createTransport({ ...variant, ...options });
-
+describe('nodeTransport', () => {
   async function read(origin: string, options?: TlsOptions): Promise<string> {
     const transport = nodeTransport({ tls: options });
     const response = await transport({ method: 'GET', origin, path: '/v1/x', headers: {}, streams: false });

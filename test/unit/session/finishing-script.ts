@@ -2,21 +2,19 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { certificate } from '../../../src/engines/pki/certificate.ts';
 import { appRole, openSession, VaultClient } from '../../../src/index.ts';
-import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { LeaseSet, loadConfig, secretCache, watchSecret } from '../../../src/secrets/index.ts';
 import { wrappedSecretId } from '../../../src/session/methods/index.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-const { address, nowMs, wrappingToken, roleId, useNodeHttp, hasTwoNodes, watches } = JSON.parse(
+const { address, nowMs, wrappingToken, roleId, hasTwoNodes, watches } = JSON.parse(
   process.env['SERVICE'] as string,
 );
 const minute = 60_000;
 // No request times out while the test is running.
 const long = 1000 * minute;
 const clock = new VirtualClock(nowMs);
-const transport = nodeTransport({ useNodeHttp });
 const nodes = hasTwoNodes ? [address.replace('127.0.0.1', 'localhost')] : [];
-const vault = new VaultClient({ address, nodes, transport, clock, timeoutMs: long, retry: { forMs: long } });
+const vault = new VaultClient({ address, nodes, clock, timeoutMs: long, retry: { forMs: long } });
 
 let delivered: string = wrappingToken;
 let announce = (): void => {};

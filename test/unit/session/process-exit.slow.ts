@@ -4,7 +4,6 @@ import { runFinishingScript } from './run-finishing-script.ts';
 it.concurrent.each([
   ['an outage in which two nodes hang', 'silent', { hasTwoNodes: true }],
   ['an election', 'election', {}],
-  ['a request through node:http to a server that hangs', 'silent', { useNodeHttp: true }],
 ] as const)(
   'background renewals and polls do not keep a finished process alive during %s',
   async (_, outage, options) => {

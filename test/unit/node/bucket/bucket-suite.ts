@@ -229,7 +229,7 @@ function withSettings(newBucket: NewBucket, { pageSize, checksRegion, hasKms }: 
     const options = {
       ...(await newBucket(true)),
       folder: 'vault',
-      transport: nodeTransport({ useNodeHttp: true }),
+      transport: nodeTransport(),
     };
     const names = Array.from({ length: pageSize + 2 }, (_, n) => `n${10_000 + n}`);
     for (let at = 0; at < names.length; at += 8)

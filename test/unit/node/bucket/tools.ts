@@ -73,7 +73,7 @@ export function storeBehind(
   options: BackupBucketOptions,
   fault: (request: TransportRequest, send: Transport) => Promise<TransportResponse>,
 ): BackupStore {
-  const send = options.transport ?? nodeTransport({ useNodeHttp: true });
+  const send = options.transport ?? nodeTransport();
   return backupBucket({ ...options, partBytes, random: () => 0, transport: request => fault(request, send) });
 }
 

@@ -1,37 +1,14 @@
 import { channel } from 'node:diagnostics_channel';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
-import https from 'node:https';
-import net from 'node:net';
-import tls from 'node:tls';
 import { HttpResponse, http as msw } from 'msw';
 import { setupServer } from 'msw/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
-import { Interceptors } from '../../../src/node/transport/interceptors.ts';
 import { nodeTransport } from '../../../src/node/transport/node-transport.ts';
 import { loopback } from './loopback.ts';
 
 const respondOk = (_request: IncomingMessage, response: ServerResponse): void =>
   void response.end('{"sealed":false}');
-
-test.each([
-  ['http.request', http, 'request'],
-  ['https.request', https, 'request'],
-  ['addRequest of agents', http.Agent.prototype, 'addRequest'],
-  ['_storeHeader of requests', http.OutgoingMessage.prototype, '_storeHeader'],
-  ['end of requests', http.OutgoingMessage.prototype, 'end'],
-  ['onSocket of requests', http.ClientRequest.prototype, 'onSocket'],
-  ['net.connect', net, 'connect'],
-  ['tls.connect', tls, 'connect'],
-  ['connect of sockets', net.Socket.prototype, 'connect'],
-])('a monkey-patched %s counts as an HTTP interceptor until restored', (_what, holder: object, name) => {
-  const interceptors = new Interceptors(true, () => {});
-  expect(interceptors.arePresent()).toBe(false);
-  const spy = vi.spyOn(holder as Record<string, () => void>, name);
-  expect(interceptors.arePresent()).toBe(true);
-  spy.mockRestore();
-  expect(interceptors.arePresent()).toBe(false);
-});
 
 test('no header is lost when a tracer copies the headers to add its own', async () => {
   const { origin } = await loopback(({ headers }, response) => response.end(JSON.stringify(headers)));
@@ -53,7 +30,7 @@ test('no header is lost when a tracer copies the headers to add its own', async 
 
 test('MSW intercepts the requests of a client that has already been used', async () => {
   const { origin } = await loopback(respondOk);
-  const vault = new VaultClient({ address: origin, transport: nodeTransport({ useNodeHttp: false }) });
+  const vault = new VaultClient({ address: origin, transport: nodeTransport() });
   expect(await vault.sys.sealStatus()).toEqual({ sealed: false });
   const server = setupServer(
     msw.get(`${origin}/v1/sys/seal-status`, () => HttpResponse.json({ sealed: true })),
@@ -69,7 +46,7 @@ test('a library that wraps http.request sees every request', async () => {
   onTestFinished(() => request.mockRestore());
   await new VaultClient({
     address: origin,
-    transport: nodeTransport({ useNodeHttp: false }),
+    transport: nodeTransport(),
   }).sys.sealStatus();
   expect(request).toHaveBeenCalledTimes(1);
 });
@@ -82,7 +59,7 @@ test('a subscriber to the node:http diagnostics channel sees every request', asy
   onTestFinished(() => void started.unsubscribe(listener));
   await new VaultClient({
     address: origin,
-    transport: nodeTransport({ useNodeHttp: false }),
+    transport: nodeTransport(),
   }).sys.sealStatus();
   expect(listener).toHaveBeenCalledTimes(1);
 });
