@@ -1,4 +1,3 @@
-import { toNodeStream } from '#platform';
 import { InvalidInputError } from '../core/errors.ts';
 import { rejectExtra } from '../core/options/read-options.ts';
 import { pulledStream, streamWithTimeout } from './pulled-stream.ts';
@@ -117,7 +116,7 @@ interface BodyReader {
 /** The body is a Node stream in node-fetch, and is missing in polyfills that use XMLHttpRequest. */
 function readerOf(response: Response, controller: AbortController): BodyReader {
   if (response.body?.getReader) return response.body.getReader();
-  const body = nodeBodyOf(response);
+  const body: NodeBody = response.body ?? {};
   const chunks: AsyncIterator<Uint8Array> = body[Symbol.asyncIterator]?.() ?? bufferedBody(response);
   // node-fetch 2 emits an error without ending the stream, so a later read would never settle.
   body.on?.('error', (error: Error) => body.destroy?.(error));
@@ -139,7 +138,7 @@ function tooLarge(timer: RequestTimer, maxTextBytes: number): never {
 
 /**
  * Sends a body as a web stream. node-fetch does not know those, and would send "[object ReadableStream]". That
- * conversion is made to fail before anything is sent, and such a `fetch` is then given a Node stream.
+ * conversion is made to fail before anything is sent.
  */
 async function upload(
   send: (content: RequestInit & { duplex: 'half' }) => Promise<Response>,
@@ -149,52 +148,26 @@ async function upload(
   const iterator = body[Symbol.asyncIterator]();
   const close = async (): Promise<unknown> => iterator.return?.();
   let isRead = false;
-  let unsupported: Error | undefined;
   const stream = pulledStream(async () => {
     isRead = true;
-    try {
-      if (timer.refresh()) return await iterator.next();
-    } catch (error) {
-      // node-fetch 2 would wait for the rest of the body.
-      if (unsupported) timer.end(error as Error);
-      throw error;
-    }
+    if (timer.refresh()) return await iterator.next();
     // Otherwise `fetch` would read the body to its end.
     await close();
     throw timer.reason;
   }, close);
   stream.toString = () => {
     if (isRead || stream.locked) return '[object ReadableStream]';
-    unsupported = new InvalidInputError(
+    close().catch(() => {});
+    throw new InvalidInputError(
       'fetch',
-      'cannot upload a stream; pass the bytes, or use another fetch',
+      'cannot upload a stream; pass a Uint8Array, as in raft.restore(bytes), or use the global fetch or that of undici',
     );
-    throw unsupported;
   };
-  try {
-    return await send({ body: stream, duplex: 'half' });
-  } catch (error) {
-    const nodeStream = unsupported && !isRead && toNodeStream(stream);
-    if (!nodeStream) throw error;
-    try {
-      const response = await send({ body: nodeStream as unknown as BodyInit, duplex: 'half' });
-      // node-fetch 2 leaves the source open if the server responds before it has read the body.
-      nodeBodyOf(response).once?.('close', () => nodeStream.destroy());
-      return response;
-    } catch (failure) {
-      nodeStream.destroy();
-      throw failure;
-    }
-  }
+  return await send({ body: stream, duplex: 'half' });
 }
 
 /** The body of a node-fetch response is a Node stream. That of other implementations has none of these methods. */
 interface NodeBody extends Partial<AsyncIterable<Uint8Array>> {
   on?(event: 'error', listener: (error: Error) => void): unknown;
-  once?(event: 'close', listener: () => void): unknown;
   destroy?(error: Error): unknown;
-}
-
-function nodeBodyOf({ body }: Response): NodeBody {
-  return body ?? {};
 }

@@ -1,5 +1,4 @@
 import { PassThrough, Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { describe, expect, test, vi } from 'vitest';
 import { fetchTransport } from '../../../src/http/fetch-transport.ts';
 import type { TransportRequest, TransportResponse } from '../../../src/http/transport.ts';
@@ -54,31 +53,22 @@ describe('with a fetch like node-fetch', () => {
     await expect(response.text()).rejects.toThrow('reset');
   });
 
-  test.each([
-    ['fails', () => Promise.reject(new Error('reset'))],
-    ['is denied early', () => ({ status: 403, body: Readable.from([]) })],
-  ])('an upload that %s closes its source', async (_, respond) => {
+  test('a stream is rejected before anything is sent, and its source is closed', async () => {
     const close = vi.fn(async () => ({ done: true, value: undefined }) as const);
     const body = {
       [Symbol.asyncIterator]: () => ({ next: async () => ({ value: Buffer.of(1) }), return: close }),
     };
-    const sent = send(init => (init.body instanceof Readable ? respond() : [String(init.body)]), { body });
-    await Promise.allSettled([sent.then(response => response.text())]);
+    const respond = vi.fn((init: RequestInit) => (init.body instanceof Readable ? {} : [String(init.body)]));
+    await expect(send(respond, { body })).rejects.toMatchObject({
+      code: 'INVALID_INPUT',
+      message: expect.stringMatching(/cannot upload a stream.*Uint8Array/),
+    });
+    expect(respond).toHaveBeenCalledOnce();
     await vi.waitFor(() => expect(close).toHaveBeenCalled(), patiently);
-  });
-
-  test('an upload is sent once, as a Node stream', async () => {
-    const sent: string[] = [];
-    const response = await send(
-      async ({ body }) => void sent.push(body instanceof Readable ? await text(body) : String(body)),
-      { body: Readable.from([Buffer.from('snapshot')]) },
-    );
-    await response.text();
-    expect(sent).toEqual(['snapshot']);
   });
 });
 
-test('an upload is not sent again if fetch prints the body that it has read', async () => {
+test('a fetch may print the body that it has read', async () => {
   const sent: string[] = [];
   const respond = async ({ body }: RequestInit): Promise<never> => {
     sent.push(await new Response(body).text());
@@ -88,17 +78,4 @@ test('an upload is not sent again if fetch prints the body that it has read', as
     'cannot send',
   );
   expect(sent).toEqual(['snapshot']);
-});
-
-test('an upload is not sent again if fetch has read from it after a failed conversion', async () => {
-  const respond = vi.fn(async ({ body }: RequestInit): Promise<never> => {
-    expect(() => String(body)).toThrow('cannot upload a stream');
-    const reader = (body as ReadableStream).getReader();
-    await reader.read();
-    reader.releaseLock();
-    throw new Error('reset');
-  });
-  const body = Readable.from([Buffer.from('snap'), Buffer.from('shot')]);
-  await expect(send(respond, { body })).rejects.toThrow('reset');
-  expect(respond).toHaveBeenCalledOnce();
 });

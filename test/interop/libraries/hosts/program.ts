@@ -97,7 +97,7 @@ const result = {
   names,
   brokenUpload: await outcome(root.raft.restore(() => chunks(true))),
   // The server verifies the snapshot's checksums, which covers both directions.
-  restore: await outcome(root.raft.restore(() => chunks(false))),
+  restore: await outcome(root.raft.restore(/-fetch/.test(host) ? snapshot : () => chunks(false))),
   withoutTls: await outcome(client(job.outsider).read('without-tls')),
   withoutCa: await outcome(client(job.outsider, pairs[0]).read('without-ca')),
   outsideCa: await outcome(client(job.outsider, { ca }).read('outside-ca')),
