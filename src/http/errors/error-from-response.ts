@@ -60,7 +60,7 @@ export class ResponseError extends VaultError implements ResponseErrorFields {
     traits: Traits = {},
   ) {
     const messages = fields.errors.length > 0 ? fields.errors : fields.warnings;
-    const message = messages.map(toSingleLine).join('; ');
+    const message = shorten(messages.map(text => toSingleLine(shorten(text))).join('; '));
     // These depend only on the fields, so they survive when a module rethrows an error with its own advice.
     const allAdvice = [fields.hint, advice, adviceOnKvPath(fields)].filter(Boolean).join('; ');
     const reason = allAdvice === '' || message === '' ? message || allAdvice : `${message} (${allAdvice})`;
@@ -355,6 +355,11 @@ function adviceOnCas(rawErrors: readonly string[]): string | undefined {
   if (message === undefined) return undefined;
   const option = message.startsWith('metadata') ? 'metadata_cas' : 'cas';
   return `pass "${option}": the version that you read, or 0 for a new secret`;
+}
+
+/** Keeps both ends of a long text, because Go puts the cause of an error last. `errors` has the complete text. */
+function shorten(text: string): string {
+  return text.length <= 4001 ? text : `${text.slice(0, 2000)}…${text.slice(-2000)}`.toWellFormed();
 }
 
 /** Puts an error that the server formatted as a list on one line. */

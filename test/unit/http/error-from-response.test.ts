@@ -153,3 +153,14 @@ test("errorFromResponse picks the right error code even if redaction removed a w
   expect(error.code).toBe('CREDENTIALS_REJECTED');
   expect(error.message).toContain('invalid [not shown] or secret ID');
 });
+
+test.each([
+  ['one long text', ['x'.repeat(6_000_000)]],
+  ['many texts', Array<string>(100_000).fill('too many')],
+  ['a long run of spaces', [`a${' '.repeat(6_000_000)}b`]],
+])("a server's error with %s is shortened in the message, which keeps its advice", (_, errors) => {
+  const fields = { status: 503, warnings: [], route: 'GET /a', node: 'n', requestId: undefined, attempts: 1 };
+  const { message } = errorFromResponse({ ...fields, errors: [...errors, 'Vault is sealed'] });
+  expect(message.length).toBeLessThan(4300);
+  expect(message).toMatch(/….*Vault is sealed \(unseal this node/);
+});
