@@ -1,6 +1,9 @@
 import { isInstance } from './brand.ts';
 import { Secret } from './secret.ts';
 
+// `JSON.parse` rounds 64-bit integers, and the source text of a reviver and `JSON.rawJSON`, which could replace this
+// module on Node, are missing in older browsers.
+
 const number = /-?\d[\d.eE+-]*/g;
 const isInteger = /^-?\d+$/;
 

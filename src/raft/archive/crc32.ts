@@ -1,3 +1,5 @@
+// This module is for runtimes without `node:zlib`, such as browsers, because no web API computes a CRC.
+
 /**
  * Returns the CRC-32 of `bytes` as an unsigned number, continuing from `previous`. It has the signature of
  * `crc32` in `node:zlib`.

@@ -24,9 +24,8 @@ const startState = rootsOfPrimes(8, 2);
 const roundConstants = rootsOfPrimes(64, 3);
 
 /**
- * Creates an incremental SHA-256 hash, which `crypto.subtle` does not offer. It is plain TypeScript, so it
- * runs anywhere. Prefer a native implementation where there is one (`createHash('sha256')` of `node:crypto`),
- * because that is several times faster.
+ * Creates an incremental SHA-256 hash for runtimes without `node:crypto`, because `crypto.subtle` cannot hash a
+ * stream. Prefer `createHash('sha256')` where it exists, which is several times faster.
  */
 export function sha256(): Sha256 {
   const state = startState.slice();
