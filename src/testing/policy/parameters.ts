@@ -1,3 +1,4 @@
+import { isRecord } from '../../core/json.ts';
 import type { HclPlain } from '../../hcl/decode-hcl.ts';
 import { affixGlobMatches } from '../wire/affix-glob.ts';
 import { type FakeFlavor, vaultFlavors } from '../wire/flavor.ts';
@@ -56,14 +57,10 @@ function isEqual(listed: unknown, value: unknown): boolean {
       listed.every((each, index) => isEqual(each, value[index]))
     );
   }
-  if (!isObject(listed)) return typeof listed !== 'number' && listed === value;
+  if (!isRecord(listed)) return typeof listed !== 'number' && listed === value;
   return (
-    isObject(value) &&
+    isRecord(value) &&
     Object.keys(value).length === Object.keys(listed).length &&
-    Object.entries(listed).every(([name, member]) => !isObject(member) && isEqual(member, value[name]))
+    Object.entries(listed).every(([name, member]) => !isRecord(member) && isEqual(member, value[name]))
   );
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -49,7 +49,3 @@ export function decodeBase64Url(text: string): Uint8Array | undefined {
   for (const char of plain) if (!alphabets.url.test(char)) return undefined;
   return new Uint8Array(Buffer.from(plain, 'base64url'));
 }
-
-export function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
-}

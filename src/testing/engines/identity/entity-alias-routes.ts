@@ -1,3 +1,4 @@
+import { isSame } from '../../../core/json.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { InputOf } from '../../endpoint/fields.ts';
@@ -101,7 +102,7 @@ function updateAlias(
   const canonicalId = canonicalOf(input) || owner.id;
   const renamed = name !== alias.name || accessor !== alias.mount_accessor;
   const moved = canonicalId !== owner.id;
-  if (!renamed && !moved && sameTexts(customMetadata, alias.custom_metadata)) return undefined;
+  if (!renamed && !moved && isSame(customMetadata ?? {}, alias.custom_metadata ?? {})) return undefined;
   checkAccessor(call, accessor);
   if (renamed && !isNamed(alias, accessor, name)) {
     const others = owner.aliases.filter(each => each.id !== alias.id);
@@ -144,11 +145,6 @@ function checkAccessor({ core }: AliasCall, accessor: string): void {
 
 function isNamed(alias: EntityAlias, accessor: string, name: string): boolean {
   return alias.mount_accessor === accessor && alias.name.toLowerCase() === name.toLowerCase();
-}
-
-function sameTexts(a: EntityAlias['metadata'], b: EntityAlias['metadata']): boolean {
-  const left = Object.entries(a ?? {}).sort();
-  return JSON.stringify(left) === JSON.stringify(Object.entries(b ?? {}).sort());
 }
 
 function readAlias({ core, params }: Call<unknown, { readonly id: string }>): LogicalResponse | undefined {

@@ -2,6 +2,7 @@ import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { anyNames } from '../../wire/null-prototype.ts';
+import { isObject } from '../../wire/parse-body.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 import { DecodeFailure, toInt } from '../../wire/weak-decode.ts';
 import { invalidPath } from './invalid-path.ts';
@@ -120,10 +121,6 @@ function mergePatch(target: JsonObject, patch: JsonObject): JsonObject {
     } else merged[name] = value;
   }
   return merged;
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** This engine converts numbers to floating point, so long integers lose digits. */

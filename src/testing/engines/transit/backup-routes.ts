@@ -1,8 +1,9 @@
+import { toBase64 } from '../../../core/bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName, isName } from '../../wire/check-name.ts';
-import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
+import { decodeBase64 } from '../../wire/go-base64.ts';
 import { GoSyntaxError, parseGoJson } from '../../wire/go-json-parse.ts';
 import { writeGoJson } from '../../wire/go-json-write.ts';
 import type { Json } from '../../wire/json.ts';

@@ -1,10 +1,9 @@
 import { constants, createCipheriv, createPrivateKey, publicEncrypt } from 'node:crypto';
-import { fromBase64 } from '../../../core/bytes.ts';
+import { fromBase64, toBase64 } from '../../../core/bytes.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { ed25519Pkcs8 } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
-import { toBase64 } from '../../wire/go-base64.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { findKey } from './find-key.ts';
 import { keyType } from './key-types.ts';

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
+import { toBase64 } from '../../../core/bytes.ts';
 import { checkRandomBytes } from '../../endpoint/check-random-bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import { hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
-import { toBase64 } from '../../wire/go-base64.ts';
 import { goQuote } from '../../wire/go-quote.ts';
 import { errorResponse } from '../../wire/server-error.ts';
 import { decodeInput, replacedByPath } from './request-input.ts';

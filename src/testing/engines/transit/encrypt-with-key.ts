@@ -1,6 +1,7 @@
 import { createHmac, createPrivateKey, createPublicKey } from 'node:crypto';
+import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
-import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
+import { decodeBase64 } from '../../wire/go-base64.ts';
 import { nonceBytes, open, seal } from './aead.ts';
 import { keyBytes } from './derived-key.ts';
 import { base64OrFail, KeyFailure } from './key-failure.ts';

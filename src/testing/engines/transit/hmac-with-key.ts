@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import { toBase64 } from '../../../core/bytes.ts';
 import { type HashAlgorithm, hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
 import type { Facts } from '../../wire/flavor.ts';
-import { toBase64 } from '../../wire/go-base64.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { base64OrFail, KeyFailure } from './key-failure.ts';
 import { splitVersioned } from './split-versioned.ts';

@@ -1,7 +1,8 @@
 import { constants, createDecipheriv, createPrivateKey, type KeyObject, privateDecrypt } from 'node:crypto';
+import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
-import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
+import { decodeBase64 } from '../../wire/go-base64.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { KeyFailure } from './key-failure.ts';

@@ -1,10 +1,11 @@
+import { toBase64 } from '../../../core/bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
+import { decodeBase64 } from '../../wire/go-base64.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
 import { listPage, pageFields } from '../list-page.ts';

@@ -1,9 +1,9 @@
 import { createPublicKey } from 'node:crypto';
+import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import { type CurveName, curvePem, newScalar } from '../../engine-parts/ecdsa.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { newRsaKey } from '../../engine-parts/rsa-key.ts';
-import { toBase64 } from '../../wire/go-base64.ts';
 import { KeyFailure } from './key-failure.ts';
 import { type KeyTypeName, keyType } from './key-types.ts';
 import { type KeyVersion, type TransitKey, versionOf } from './transit-key.ts';

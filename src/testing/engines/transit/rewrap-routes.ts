@@ -1,9 +1,10 @@
+import { toBase64 } from '../../../core/bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { checkName } from '../../wire/check-name.ts';
 import { vaultFlavors } from '../../wire/flavor.ts';
-import { decodeBase64, toBase64 } from '../../wire/go-base64.ts';
+import { decodeBase64 } from '../../wire/go-base64.ts';
 import type { Json, JsonObject } from '../../wire/json.ts';
 import { errorResponse, multiErrorResponse } from '../../wire/server-error.ts';
 import { type CipherItem, checkContexts, emptyItem } from './cipher-batch.ts';

@@ -1,10 +1,11 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import type { HashAlgorithm } from '../../endpoint/hash-algorithms.ts';
 import { fromBase64Url } from '../../engine-parts/big-integers.ts';
 import { ecdsaSign, ecdsaVerify } from '../../engine-parts/ecdsa.ts';
 import { ed25519Key, ed25519Sign, ed25519Verify } from '../../engine-parts/ed25519.ts';
-import { decodeBase64, decodeBase64Url, toBase64 } from '../../wire/go-base64.ts';
+import { decodeBase64, decodeBase64Url } from '../../wire/go-base64.ts';
 import { keyBytes } from './derived-key.ts';
 import { fromAsn1, fromJws, toAsn1, toJws } from './ecdsa-encoding.ts';
 import { KeyFailure } from './key-failure.ts';
