@@ -60,7 +60,7 @@ type Person = Parameters<typeof holderFiles>[1][number];
 
 /** The people in `--holders`, or simulated ones. */
 const people: readonly Person[] = isReal
-  ? JSON.parse(readFileSync(values.holders as string, 'utf8'))
+  ? JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(values.holders as string)))
   : [
       { name: 'Alice', age: 'age1tfnnydkv4fgysflxmrj6mtts5et4ful4u8q7tqp9aeuhx8ed0unqwpxd0d' },
       { name: 'Bob', age: 'age1m07q6cvcdlvnxqwpf7rp30vh438plvw77079pndg4smap696r3lssq8req' },

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import type { VaultClient } from '@org/vault-lifecycle';
 
@@ -44,14 +45,14 @@ export function positiveInteger(flag: string, text: string): number {
   return Number(text);
 }
 
-/** Windows saves text with a byte order mark, and often as UTF-16. */
-export function textOf(bytes: Uint8Array): string {
-  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
+export function textOf(bytes: Uint8Array, path: string): string {
+  // UTF-16 without a byte order mark can be valid UTF-8, but has NULs.
+  if (!isUtf8(bytes) || bytes.includes(0)) throw new Error(`${path} is not UTF-8; save it as UTF-8`);
+  return new TextDecoder().decode(bytes);
 }
 
 export function readJson(path: string): object {
-  const text = textOf(readFileSync(path));
+  const text = textOf(readFileSync(path), path);
   try {
     return JSON.parse(text);
   } catch {

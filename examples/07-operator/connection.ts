@@ -22,7 +22,7 @@ export function clientOptions(value: Context['value'], addresses: readonly strin
     throw new Error('--address cannot be combined with --node or the nodes of a plan; leave it out');
   const file = (flag: string): string | undefined => {
     const path = value(flag);
-    return path ? textOf(readFileSync(path)) : undefined;
+    return path ? textOf(readFileSync(path), path) : undefined;
   };
   // The shell's address stays, because it may have the password of a gateway that is among the nodes.
   const isSet = process.env['BAO_ADDR'] ?? process.env['VAULT_ADDR'];

@@ -130,7 +130,7 @@ async function requests(entries: Entries, { connect, value, signal }: Context): 
     // Node's message would show a token that was passed in place of its file.
     throw new Error('--token-from must name a readable file that holds the token');
   });
-  const search = { token: textOf(bytes).trim(), device: value('device'), signal };
+  const search = { token: textOf(bytes, 'the file of --token-from').trim(), device: value('device'), signal };
   const data = [];
   for await (const { type, time, request, error } of tokenEntries(vault, entries, search)) {
     if (type !== 'request') continue;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { rebuildCluster } from '@org/vault-lifecycle/lifecycle';
 import { fileSource, promptShares } from '@org/vault-lifecycle/node';
 import { inspectSnapshot } from '@org/vault-lifecycle/raft/archive';
-import { type Command, type Context, exit, type Outcome } from './command.ts';
+import { type Command, type Context, exit, type Outcome, textOf } from './command.ts';
 import { plain } from './print.ts';
 import { restartWith } from './restore.ts';
 import { withFlags } from './restore-advice.ts';
@@ -38,7 +38,7 @@ async function run({ connect, paths: [file = ''], signal, value, values }: Conte
     {
       restart: restartWith(command),
       shares: seal?.type === 'shamir' ? promptShares({ threshold: seal.secretThreshold }) : undefined,
-      join: ca ? { leader_ca_cert: readFileSync(ca, 'utf8') } : undefined,
+      join: ca ? { leader_ca_cert: textOf(readFileSync(ca), ca) } : undefined,
     },
     {
       signal,

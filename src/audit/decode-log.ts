@@ -1,16 +1,15 @@
 import { concatBytes } from '../core/bytes.ts';
-import { encodingOf } from '../core/text-encoding.ts';
 import { gunzip, isGzip } from './gunzip.ts';
 import { magicBytes, rejectUnsupportedFormat } from './unsupported-formats.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** Returns the bytes of a log as UTF-8. It decompresses gzip and converts UTF-16 as needed. */
+/** Returns the bytes of a log, decompressed if they are gzip. */
 export function decodeLog(chunks: Chunks, where: string): Chunks {
   const unpacked = decodeByMagicBytes(chunks, (head, all) => (isGzip(head) ? gunzip(all, where) : all));
   return decodeByMagicBytes(unpacked, (head, all) => {
     rejectUnsupportedFormat(head, where);
-    return encodingOf(head) === 'utf-8' ? all : toUtf8(all, encodingOf(head));
+    return all;
   });
 }
 
@@ -37,9 +36,4 @@ async function* decodeByMagicBytes(
   } finally {
     await rest.return?.();
   }
-}
-
-async function* toUtf8(chunks: Chunks, encoding: string): Chunks {
-  const [decoder, encoder] = [new TextDecoder(encoding), new TextEncoder()];
-  for await (const chunk of chunks) yield encoder.encode(decoder.decode(chunk, { stream: true }));
 }

@@ -1,10 +1,12 @@
 import { concatBytes } from '../core/bytes.ts';
+import { decodeUtf8 } from '../core/decode-text.ts';
 
 const newline = 0x0a;
 
 /** Splits UTF-8 into lines. A line above the size limit is never buffered, and is yielded as `undefined`. */
 export class LineSplitter {
-  readonly #decoder = new TextDecoder();
+  /** False if the latest line had invalid bytes, which were replaced with U+FFFD. */
+  isUtf8: boolean = true;
   readonly #maxBytes: number;
   #buffered: Uint8Array[] = [];
   #bufferedBytes = 0;
@@ -30,18 +32,31 @@ export class LineSplitter {
         this.#buffer(block.subarray(0, start - 1));
         yield this.takeRest();
       }
-      if (last >= start) yield* this.#decoder.decode(block.subarray(start, last)).split('\n');
+      const text = last >= start ? decodeUtf8(block.subarray(start, last)) : undefined;
+      this.isUtf8 = true;
+      if (text !== undefined) yield* text.split('\n');
+      else
+        for (let end: number; start <= last; start = end + 1) {
+          end = block.indexOf(newline, start);
+          yield this.#decode(block.subarray(start, end));
+        }
       this.#buffer(block.subarray(last + 1));
     }
   }
 
   /** Returns the incomplete last line, and clears it. */
   takeRest(): string | undefined {
-    const line =
-      this.#bufferedBytes > this.#maxBytes ? undefined : this.#decoder.decode(concatBytes(this.#buffered));
+    const line = this.#bufferedBytes > this.#maxBytes ? undefined : this.#decode(concatBytes(this.#buffered));
     this.#buffered = [];
     this.#bufferedBytes = 0;
     return line;
+  }
+
+  /** One invalid line must not end the log, because syslog and container runtimes cut lines inside a character. */
+  #decode(line: Uint8Array): string {
+    const text = decodeUtf8(line);
+    this.isUtf8 = text !== undefined;
+    return text ?? new TextDecoder().decode(line);
   }
 
   /** Copies the bytes, because the source may reuse its buffer. */

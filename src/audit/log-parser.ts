@@ -14,8 +14,8 @@ export interface SkippedLine {
   /**
    * Why the line was skipped. Every reason except `not-an-entry` means that an entry may be missing. `cut`
    * means that the last line or a multi-line export is truncated. `damaged` means a partial entry, as when
-   * syslog shortens it, or NUL bytes after a power failure. `too-long` means that the line exceeds
-   * `maxLineBytes`, or that `journalctl -o json` omitted it because it ran without `--all`.
+   * syslog shortens it, NUL bytes after a power failure, or an entry that is not UTF-8. `too-long` means that the
+   * line exceeds `maxLineBytes`, or that `journalctl -o json` omitted it because it ran without `--all`.
    */
   readonly reason: 'not-an-entry' | 'damaged' | 'too-long' | 'cut';
 }
@@ -35,6 +35,8 @@ export function noEntryError(where: string, lines: number): InvalidInputError {
 export class LogParser {
   /** The number of the last line that was read. */
   line = 0;
+  /** True if an entry was skipped because it is not UTF-8. */
+  hasOtherEncoding: boolean = false;
   readonly #lines: LineSplitter;
   readonly #maxLineBytes: number;
   readonly #onSkip: (skipped: SkippedLine) => void;
@@ -74,6 +76,10 @@ export class LogParser {
     // before that offset are not lost data.
     // As a result, a power failure that overwrites the very start of a log with NUL bytes goes unnoticed.
     const text = this.line === 1 ? line.replace(/^\0+(?=[^\0])/, '') : line;
+    if (this.#isOtherEncoding(text)) {
+      this.hasOtherEncoding = true;
+      return this.#skip('damaged');
+    }
     const record = parseObject(text);
     if (isEntry(record)) return [record];
     if (record === undefined) {
@@ -94,6 +100,12 @@ export class LogParser {
       part && (this.#partialLines.has(part.stream) || (!part.isLast && found.entries.length === 0));
     if (isPart) return this.#join(part);
     return part?.text.trim() === '' && found.entries.length === 0 ? [] : this.#take(found);
+  }
+
+  /** Returns whether a line has JSON in UTF-16, or an entry with invalid bytes. A prefix may have any bytes. */
+  #isOtherEncoding(text: string): boolean {
+    if (text.includes('\0"\0:\0')) return true;
+    return !this.#lines.isUtf8 && JSON.stringify(findEntries(text).entries).includes('\ufffd');
   }
 
   #join(part: LinePart): readonly AuditLogEntry[] {

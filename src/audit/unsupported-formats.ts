@@ -1,4 +1,5 @@
 import { toHex } from '../core/bytes.ts';
+import { notUtf8 } from '../core/decode-text.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
 /** The number of leading bytes that are needed to recognize these formats. */
@@ -21,6 +22,8 @@ const formats: readonly (readonly [RegExp, string, string])[] = [
  */
 export function rejectUnsupportedFormat(head: Uint8Array, where: string): void {
   const hex = toHex(head.subarray(0, magicBytes));
+  // A log may contain NUL bytes, but only in UTF-16 is every second byte one.
+  if (/^(?:fffe|feff|(?:(?!00)..00){2}|(?:00(?!00)..){2})/.test(hex)) throw notUtf8(where);
   const [, name, command] = formats.find(([magic]) => magic.test(hex)) ?? [];
   if (name !== undefined) throw new InvalidInputError(where, `is ${name}; convert it with: ${command}`);
 }

@@ -1,3 +1,4 @@
+import { decodeText } from '../../core/decode-text.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { parseMark } from '../../seal/key-generation/key-mark.ts';
 import type { SnapshotFacts } from '../snapshots/snapshot-sink.ts';
@@ -114,7 +115,7 @@ export function formatManifest(manifest: BackupManifest): Uint8Array {
 export function parseManifest(bytes: Uint8Array): BackupManifest | undefined {
   let value: Partial<Record<keyof BackupManifest, unknown>>;
   try {
-    value = JSON.parse(new TextDecoder().decode(bytes)) as typeof value;
+    value = JSON.parse(decodeText(bytes, 'manifest')) as typeof value;
   } catch {
     return undefined;
   }

@@ -98,15 +98,14 @@ export async function sealDecryptor(seal: AutoSeal, signal: AbortSignal | undefi
 function staticKey({ key }: StaticSeal): Uint8Array {
   if (ArrayBuffer.isView(key) && key.length === 32) return new Uint8Array(key);
   const given = ArrayBuffer.isView(key) ? textOf(key) : key instanceof Secret ? key.reveal() : String(key);
-  // The text is ASCII, so this also reads a file in UTF-16, with or without a byte order mark.
-  const text = given
-    .replaceAll('\0', '')
-    .replace(/^\ufffd\ufffd/, '')
-    .trim();
+  const text = given.trim();
   if (base64Key.test(text)) return fromBase64(text);
   if (/^[0-9a-f]{64}$/i.test(text))
     return Uint8Array.from(text.match(/../g) ?? [], pair => Number.parseInt(pair, 16));
-  throw new InvalidInputError('seal.key', 'must be the key itself: 32 bytes, or those in hex or base64');
+  throw new InvalidInputError(
+    'seal.key',
+    'must be the key itself: 32 bytes, or those in hex or base64 as UTF-8',
+  );
 }
 
 function transitDecryptor(seal: TransitSeal, signal: AbortSignal | undefined): BlobDecryptor {

@@ -1,7 +1,7 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { parseObject } from '../../audit/unwrap-line.ts';
+import { decodeText } from '../../core/decode-text.ts';
 import { InvalidInputError } from '../../core/errors.ts';
-import { decodeText } from '../files/decode-text.ts';
 import { retryWhileLocked } from '../files/locked-file.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { withoutPath } from '../files/redact-path.ts';

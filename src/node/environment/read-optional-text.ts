@@ -1,4 +1,4 @@
-import { decodeText } from '../files/decode-text.ts';
+import { decodeText } from '../../core/decode-text.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
 
 /** Reads a text file of up to 64 kB. Returns `undefined` if that fails with one of the `missing` codes. */

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileVersion } from '../files/file-version.ts';
 import { readSmallFileSync } from '../files/read-small-file.ts';
-import { decodePem, pemBlocks, readCertificate } from '../transport/pem.ts';
+import { isDer, pemBlocks, readCertificate } from '../transport/pem.ts';
 import type { TrustedCertificate } from '../transport/tls-settings.ts';
 
 /** The values of `SSL_CERT_FILE` and `SSL_CERT_DIR`. */
@@ -42,7 +42,13 @@ export function findSystemCas([file, folders]: CaPaths): { readonly version: str
   const listed = isLinux && (file || folders) ? [] : inRuntimeStore();
   const read = (): SystemCas => {
     const sources = [
-      bundles.map(path => inFile(path, decodePem)),
+      // PEM blocks are ASCII, and the comments in the system's files may be in any code page.
+      bundles.map(path =>
+        inFile(
+          path,
+          bytes => (isDer(bytes) && readCertificate(bytes)?.toString()) || bytes.toString('latin1'),
+        ),
+      ),
       inFolders.map(path => inFile(path, bytes => bytes.toString('latin1'))),
     ];
     const [fromBundles = [], fromFolders = []] = sources.map(files => files.flatMap(found => found ?? []));
@@ -56,8 +62,10 @@ export function findSystemCas([file, folders]: CaPaths): { readonly version: str
         : [];
     });
     const problems: string[] = [];
-    if (file && fromBundles.length === 0) problems.push('SSL_CERT_FILE names no readable certificate');
-    if (folders && fromFolders.length === 0) problems.push('SSL_CERT_DIR names no readable certificate');
+    if (file && fromBundles.length === 0)
+      problems.push('SSL_CERT_FILE names no readable certificate (PEM must be saved as UTF-8)');
+    if (folders && fromFolders.length === 0)
+      problems.push('SSL_CERT_DIR names no readable certificate (PEM must be saved as UTF-8)');
     if (isLinux) {
       if (certificates.length + problems.length === 0)
         problems.push('no CA of the system can be read in /etc/ssl');

@@ -9,7 +9,7 @@ const maxBytes = 1_048_576;
 /**
  * Returns a `fallback` for a cached read, which reads the secret from a file while the server is unavailable.
  * The file contains one JSON object with the data of the secret. It is read each time it is needed, so you
- * can replace it while the service is running. It may have up to 1 MB of UTF-8 or UTF-16.
+ * can replace it while the service is running. It may have up to 1 MB of UTF-8.
  *
  * ```ts
  * const { data, from } = await secrets.read('app/db', { fallback: fallbackFile('/etc/app/db.json') });

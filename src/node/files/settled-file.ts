@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
+import { decodeText } from '../../core/decode-text.ts';
 import { startTimer } from '../../core/timers.ts';
-import { decodeText } from './decode-text.ts';
 import { readSmallFile, unreadable } from './read-small-file.ts';
 import { redactPath } from './redact-path.ts';
 
@@ -10,11 +10,10 @@ const settledMs = 100;
 const maxRetries = 20;
 
 /**
- * Reads a small text file that another process writes, and waits until it has stopped changing. The file may
- * be UTF-8 or UTF-16, with or without a byte order mark.
+ * Reads a small text file that another process writes, and waits until it has stopped changing.
  *
  * @throws {@link InvalidInputError} naming the path, if the file cannot be read, is larger than `maxBytes` or
- *   has another encoding. For a file system error, `cause.code` is Node's code, such as `ENOENT`.
+ *   is not UTF-8. For a file system error, `cause.code` is Node's code, such as `ENOENT`.
  */
 export async function readSettledFile(path: string, maxBytes: number): Promise<string> {
   const where = redactPath(path);

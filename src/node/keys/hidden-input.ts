@@ -89,9 +89,6 @@ export class HiddenInput {
   };
 
   #take(byte: number): void {
-    // A share is ASCII, so dropping zeros and the byte order mark decodes UTF-16. UTF-8 text has none of
-    // these bytes.
-    if (byte === 0 || byte >= 0xfe) return;
     const afterReturn = this.#afterReturn;
     this.#afterReturn = byte === carriageReturn;
     if (this.#inEscape) {

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
+import { decodeText } from '../../core/decode-text.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { rejectExtra } from '../../core/options/read-options.ts';
 import { Secret } from '../../core/secret.ts';
 import type { HeldShare } from '../../lifecycle/index.ts';
-import { decodeText } from '../files/decode-text.ts';
 import { readSmallFile } from '../files/read-small-file.ts';
 import { redactPath } from '../files/redact-path.ts';
 import { begin } from './age/armor.ts';

@@ -1,13 +1,13 @@
+import { decodeText } from '../../core/decode-text.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { parseJson } from '../../core/json.ts';
-import { encodingOf } from '../../core/text-encoding.ts';
 import type { Fake } from '../api/fake.ts';
 import type { SeedFixture } from '../api/seed-state.ts';
 import { LauncherProblem } from './launcher-io.ts';
 import { readWithinLimit } from './read-within-limit.ts';
 import { type ServerOptions, systemError } from './server-options.ts';
 
-/** Twice the size in UTF-16 of the largest request that servers accept by default. */
+/** Four times the size of the largest request that servers accept by default. */
 const maxMiB: number = 128;
 
 /** Seeds a fake from the JSON file in `VAULT_FAKE_FIXTURE`, if that is set. */
@@ -35,18 +35,13 @@ function readJson(file: string): unknown {
 function readText(file: string): string {
   try {
     const bytes = readWithinLimit(file, maxMiB * 2 ** 20);
-    if (bytes !== undefined) return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    if (bytes !== undefined) return decodeText(bytes, file);
   } catch (error) {
     if (/[{\n]|"\s*:/.test(file))
       throw problem(
         'must be the path of a readable file, but looks like JSON; save it in a file, and name that',
       );
-    const isMisencoded = (error as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA';
-    throw problem(
-      isMisencoded
-        ? `${file}: is neither UTF-8 nor UTF-16; save it as UTF-8`
-        : systemError('open', file, error),
-    );
+    throw problem(isVaultError(error) ? error.message : systemError('open', file, error));
   }
   throw problem(
     `${file}: is larger than ${maxMiB} MiB; check that this is the right file, or write some of its data after the server has started`,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { createFakeVault } from '../../../src/testing/index.ts';
+import { otherEncodings } from '../../support/encodings.ts';
 import { errorsOf } from '../snippets.ts';
 import { blockOf, outputOf, type Place, prepare, textOf } from './migration-pages.ts';
 import { portedPrograms } from './ported-programs.ts';
@@ -29,7 +30,7 @@ test.each(portedPrograms)(
   },
 );
 
-test('the import script of migration.md stores a UTF-16 .env file in KV, and rejects a Latin-1 file', async () => {
+test('the import script of migration.md stores a UTF-8 .env file in KV, and rejects other encodings', async () => {
   await using own = createFakeVault({ rootToken: 'root' });
   const address = (await own.listen()).url;
   const kv = new VaultClient({ address, token: 'root' }).kv('secret');
@@ -41,9 +42,10 @@ test('the import script of migration.md stores a UTF-16 .env file in KV, and rej
     });
   };
   const text = ['JSON="{\\"id\\":1}"', '  # a comment', 'EMPTY= ', 'WORD=Grüße'].join('\r\n');
-  await expect(store(Buffer.from(text, 'latin1'))).rejects.toThrow('not valid for encoding utf-8');
+  for (const [, encode] of otherEncodings) await expect(store(encode(text))).rejects.toThrow(/utf-8/i);
+  await expect(store(Buffer.from('KEY=ascii', 'utf16le'))).rejects.toThrow('save .env as UTF-8');
   expect(await kv.list()).toEqual([]);
-  await store(Buffer.from(`\uFEFF${text}`, 'utf16le'));
+  await store(Buffer.from(`\uFEFF${text}`));
   expect((await kv.get('orders/env')).data).toEqual({ JSON: '{\\"id\\":1}', EMPTY: '', WORD: 'Grüße' });
 });
 

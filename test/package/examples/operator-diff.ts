@@ -44,14 +44,12 @@ export async function checkDrift(id: string, address: string, token: string): Pr
   const { client_token } = await root.auth.token.create({ policies: ['drift'] });
   const operator = operatorIn(folder, { token: client_token });
   const diff = (words: string, more = {}) => {
-    writeFileSync(
-      join(folder, 'plan.json'),
-      `\uFEFF${JSON.stringify({ nodes, ...plan, ...more })}`,
-      'utf16le',
-    );
+    writeFileSync(join(folder, 'plan.json'), `\uFEFF${JSON.stringify({ nodes, ...plan, ...more })}`);
     return operator.run(words);
   };
 
+  writeFileSync(join(folder, 'wide.json'), JSON.stringify(plan), 'utf16le');
+  expect((await operator.run('diff wide.json')).err).toContain('wide.json is not UTF-8; save it as UTF-8');
   await root.sys.policies.write('app', 'path "secret/*" { capabilities = ["read"] }');
   await root.sys.policies.write('debug', '# by hand');
   await root.auth.approle().writeRole('app', { token_ttl: '24h' });

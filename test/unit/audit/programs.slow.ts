@@ -98,7 +98,7 @@ it('the "log" command of the operator example prints alerts and query results', 
 
   await fake.listen();
   const env = { VAULT_ADDR: fake.url, VAULT_TOKEN: token };
-  fs.writeFileSync(join(folder, 'leaked'), `\ufeff${token}\r\n`, 'utf16le');
+  fs.writeFileSync(join(folder, 'leaked'), `\ufeff${token}\r\n`);
   expect(JSON.parse((await run('log audit.log --json --token-from leaked', { env })).out)).toMatchObject(
     ['sys/mounts', 'auth/token/create', 'sys/policies/acl/new'].map(path => ({ path })),
   );

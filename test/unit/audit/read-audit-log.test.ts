@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readAuditLog } from '../../../src/audit/index.ts';
 import { leastPolicy } from '../../../src/policy/index.ts';
+import { notUtf8, otherEncodings } from '../../support/encodings.ts';
 import { failure } from '../../support/failure.ts';
 import { captureWarnings } from '../../support/process-warnings.ts';
 import { patiently } from '../node/loopback.ts';
@@ -13,7 +14,6 @@ const entries = [entryOf(1, 'read ü/😀'), entryOf(2, `read ${'a}'.repeat(9000
 const each = (wrap: (line: string) => string): Buffer =>
   Buffer.from(entries.map(entry => `${wrap(JSON.stringify(entry))}\n`).join(''));
 const plain = each(line => line);
-const utf16 = (): Buffer => Buffer.from(`\ufeff${each(line => `${line}\r`)}`, 'utf16le');
 const time = '2026-01-01T00:00:00.123456789Z';
 /** Container runtimes cut a line after 16 KiB. */
 const inParts = (line: string, wrap: (part: string, isLast: boolean) => string): string =>
@@ -31,10 +31,7 @@ it.each(
     'plain lines': plain,
     'lines without a final newline': plain.subarray(0, -1),
     'BOMs, CRLF and empty lines': each(line => `\ufeff${line}\r\n\r`),
-    'UTF-16': utf16(),
-    'UTF-16BE without a BOM': utf16().swap16().subarray(2),
     gzip: gzipSync(plain),
-    'gzip of UTF-16': gzipSync(utf16()),
     'a prefix with JSON in it': each(line => `@cee:{"type":"vault"}${line}`),
     syslog: each(line => `<38>1 ${time} host vault 7 - [a b="}"] ${line}#012`),
     'Compose with colours': each(line => `\x1b[36mbao-1 |\x1b[0m ${line}`),
@@ -65,15 +62,37 @@ it.each(
 });
 
 it.each([1, 2, 3, 1000])(
-  'readAuditLog reads concatenated UTF-8, gzip and UTF-16 files in %i-byte chunks',
+  'readAuditLog reads concatenated plain and gzip files in %i-byte chunks',
   async size => {
     const line = Buffer.from(`${JSON.stringify(entries[0])}\n`);
-    for (const one of [line, gzipSync(line), Buffer.from(`${line}`, 'utf16le')])
+    for (const one of [line, gzipSync(line)])
       expect(await all(readAuditLog(inPieces(Buffer.concat([one, one, one]), size)))).toEqual(
         Array(3).fill(entries[0]),
       );
   },
 );
+
+it.each(otherEncodings)('readAuditLog rejects a log in %s, also as gzip', async (_, encode) => {
+  const bytes = encode(`${linesOf(1)}${JSON.stringify(entryOf(2, 'read grüße'))}\n${linesOf(3)}`);
+  for (const source of [bytes, gzipSync(bytes), inPieces(bytes, 1)])
+    await expect(all(readAuditLog(source))).rejects.toThrow(`source: ${notUtf8}`);
+});
+
+it.each(otherEncodings)('readAuditLog reports an appended entry in %s as damaged', async (_, encode) => {
+  const bytes = Buffer.concat([plain, encode(JSON.stringify(entryOf(4, 'read grüße'))), Buffer.from('\n')]);
+  const events: unknown[] = [];
+  expect(await all(readAuditLog(bytes, { onEvent: event => events.push(event) }))).toEqual(entries);
+  expect(events).toMatchObject([{ line: 4, reason: 'damaged' }]);
+});
+
+it('readAuditLog reads an entry with a real U+FFFD, and an intact entry after a prefix that is not UTF-8', async () => {
+  const entry = entryOf(1, 'read \ufffd');
+  const bytes = Buffer.concat([
+    Buffer.from(`${JSON.stringify(entry)}\n`),
+    Buffer.from(`Mär ${linesOf(2)}`, 'latin1'),
+  ]);
+  expect(await all(readAuditLog(bytes))).toEqual([entry, entryOf(2)]);
+});
 
 it('readAuditLog reports non-entries, partial entries and a truncated last line with their line numbers', async () => {
   const cut = linesOf(9).slice(0, 80);

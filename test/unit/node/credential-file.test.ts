@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { reveal, type Secret } from '../../../src/core/secret.ts';
 import { secretIdFile, tokenFile } from '../../../src/node/logins/credential-file.ts';
+import { notUtf8, otherEncodings } from '../../support/encodings.ts';
 import { failure } from '../../support/failure.ts';
 import { needsPosix } from '../../support/needs-program.ts';
 import { patiently } from './loopback.ts';
@@ -125,12 +126,17 @@ describe('a login credential file (secretIdFile, tokenFile)', () => {
 
   it.each([
     ['a byte order mark', Buffer.from('\uFEFFhvs.one\r\n')],
-    ['UTF-16', Buffer.from('\uFEFFhvs.one\r\n', 'utf16le')],
     ['white space around it', Buffer.from('\n  hvs.one \n')],
   ])('is decoded correctly if it has %s', async (_what, bytes) => {
     await putSettled(path, bytes);
     expect(await read(secretIdFile(path))).toBe('hvs.one');
     expect(await read(tokenFile(path))).toBe('hvs.one');
+  });
+
+  it.each(otherEncodings)('is rejected if it is in %s', async (_, encode) => {
+    await putSettled(path, encode('grüße\r\n'));
+    for (const source of [secretIdFile(path), tokenFile(path)])
+      await expect(read(source)).rejects.toThrow(`${path}: ${notUtf8}`);
   });
 
   it('whose path is mistakenly the credential itself throws an error that does not show the credential', async () => {

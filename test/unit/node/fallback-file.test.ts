@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { fallbackFile } from '../../../src/node/files/fallback-file.ts';
 import { type CachedKv2, type CacheEvent, secretCache } from '../../../src/secrets/index.ts';
+import { notUtf8, otherEncodings } from '../../support/encodings.ts';
 import { failure } from '../../support/failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ScriptedServer } from '../session/scripted-server.ts';
@@ -88,19 +89,14 @@ describe('the fallbackFile that secretCache reads when Vault is unavailable', ()
     },
   );
 
-  it.each([
-    ['a byte order mark', Buffer.from('\uFEFF{ "password": "Grüße" }')],
-    ['UTF-16', Buffer.from('\uFEFF{ "password": "Grüße" }', 'utf16le')],
-  ])('is decoded correctly if it has %s', async (_what, bytes) => {
-    await putSettled(path, bytes);
+  it('may have a byte order mark', async () => {
+    await putSettled(path, Buffer.from('\uFEFF{ "password": "Grüße" }'));
     expect(await fallbackFile(path)()).toEqual({ password: 'Grüße' });
   });
 
-  it('is rejected rather than misread if it is in a legacy code page', async () => {
-    await putSettled(path, Buffer.from('{ "password": "Grüße" }', 'latin1'));
-    await expect(fallbackFile(path)()).rejects.toThrow(
-      `${path}: is not UTF-8 (perhaps "ANSI"); save it as UTF-8`,
-    );
+  it.each(otherEncodings)('is rejected if it is in %s', async (_, encode) => {
+    await putSettled(path, encode('{ "password": "Grüße" }'));
+    await expect(fallbackFile(path)()).rejects.toThrow(`${path}: ${notUtf8}`);
   });
 
   it("throws an error that does not show the secret if the secret's JSON is passed as its path", async () => {

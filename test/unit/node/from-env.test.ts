@@ -8,8 +8,10 @@ import { reveal, Secret } from '../../../src/core/secret.ts';
 import { VaultClient } from '../../../src/index.ts';
 import { fromEnv } from '../../../src/node/environment/from-env.ts';
 import { createCertificateAuthority } from '../../servers/certificate-authority.ts';
+import { notUtf8, otherEncodings } from '../../support/encodings.ts';
 import { failure } from '../../support/failure.ts';
 import { needsPosix, needsSymlinks } from '../../support/needs-program.ts';
+import { captureWarnings } from '../../support/process-warnings.ts';
 import { loopback } from './loopback.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'env-'));
@@ -167,10 +169,6 @@ test.for<[NodeJS.ProcessEnv, string]>([
     { VAULT_CACERT: file('x.pfx', Buffer.from([0x30, 0x82, 1, 2])) },
     'VAULT_CACERT: names a binary file (.pfx',
   ],
-  [
-    { VAULT_CACERT: file('ansi.pem', Buffer.from([0xfc])) },
-    'VAULT_CACERT: names a file that has no PEM text',
-  ],
   [{ VAULT_CACERT: file('notes.txt', 'CANARY') }, 'VAULT_CACERT: names a file that has no PEM text'],
   [{ VAULT_CACERT: file('empty.pem', '') }, 'VAULT_CACERT: names a file that has no PEM text'],
   [{ BAO_CACERT_BYTES: 'CANARY' }, 'BAO_CACERT_BYTES: must be a PEM string, not a path'],
@@ -226,11 +224,6 @@ test('an empty VAULT_CAPATH trusts nothing, which is an error only if the server
   expect(fromEnv({ ...empty, VAULT_ADDR: 'http://vault.example' }).tls?.ca).toEqual([]);
 });
 
-test('a comment in a VAULT_CACERT file need not be UTF-8', () => {
-  const VAULT_CACERT = file('comment.pem', Buffer.from(`# Zürich\n${caPem}`, 'latin1'));
-  expect(fromEnv({ ...address, VAULT_CACERT }).tls?.ca).toContain(caPem);
-});
-
 test('VAULT_CAPATH loads every certificate in the folder, following Kubernetes symlinks', context => {
   needsSymlinks(context);
   const mount = join(folder, 'mount');
@@ -248,10 +241,25 @@ test('VAULT_CAPATH loads every certificate in the folder, following Kubernetes s
 
 test.each([
   ['with a byte order mark', Buffer.from(`\uFEFF${caPem}`)],
-  ['in UTF-16', Buffer.from(`\uFEFF${caPem}`, 'utf16le')],
   ['in DER', Buffer.from(caPem.replaceAll(/-----.*-----|\s/g, ''), 'base64')],
 ])('fromEnv reads a VAULT_CACERT file %s', (_how, bytes) => {
   expect(fromEnv({ ...address, VAULT_CACERT: file('saved.pem', bytes) }).tls).toEqual({ ca: caPem });
+});
+
+test.each(otherEncodings)('fromEnv rejects PEM in %s, as a file and as a Buffer', (_, encode) => {
+  const bytes = encode(`München\n${caPem}`);
+  const path = file('saved.pem', bytes);
+  for (const variable of ['VAULT_CACERT', 'VAULT_CLIENT_CERT', 'VAULT_CLIENT_KEY'])
+    expect(() => fromEnv({ ...address, [variable]: path })).toThrow(`${variable}: ${path}: ${notUtf8}`);
+  for (const name of ['ca', 'cert', 'key'])
+    expect(() => fromEnv(address, { tls: { [name]: bytes } })).toThrow(`tls.${name}: ${notUtf8}`);
+});
+
+test('fromEnv warns of a certificate in UTF-16 that VAULT_CAPATH names', () => {
+  const warnings = captureWarnings();
+  const VAULT_CAPATH = file('wide.pem', Buffer.from(caPem, 'utf16le'));
+  fromEnv({ ...address, VAULT_CAPATH, VAULT_CACERT_BYTES: caPem });
+  expect(warnings).toEqual([expect.stringMatching(/VAULT_CAPATH: the file: .* save it as UTF-8/)]);
 });
 
 test('fromEnv rejects an oversized CA file without reading it', () => {

@@ -346,12 +346,9 @@ test("clients that share the system's CAs keep their own client certificates", a
 });
 
 test.each([
-  ['UTF-16 LE', Buffer.from(`\ufeff${company.caPem.replaceAll('\n', '\r\n')}`, 'utf16le')],
-  ['UTF-16 BE', Buffer.from(`\ufeff${company.caPem}`, 'utf16le').swap16()],
-  ['Latin-1', Buffer.from(`München\n${company.caPem}`, 'latin1')],
   [
-    'ASCII after UTF-16',
-    Buffer.concat([Buffer.from(`\ufeff${other.caPem}`, 'utf16le'), Buffer.from(company.caPem)]),
+    'UTF-8 with a byte order mark and CRLF',
+    Buffer.from(`\ufeffMünchen\n${company.caPem}`.replaceAll('\n', '\r\n')),
   ],
   ['DER', new X509Certificate(company.caPem).raw],
 ])('a CA in %s works as VAULT_CACERT, as SSL_CERT_FILE and as a Buffer', async (_, ca) => {
@@ -364,6 +361,14 @@ test.each([
     { address, tls: { ca } },
   ])
     expect((await new VaultClient(options).read('a')).data).toEqual({});
+});
+
+test('SSL_CERT_FILE may have comments in any code page, but the handshake error names one in UTF-16', async () => {
+  const [{ environment }, SSL_CERT_FILE] = [await serve(), join(testFolder(), 'ca')];
+  writeFileSync(SSL_CERT_FILE, company.caPem, 'utf16le');
+  await expect(read({ ...environment, SSL_CERT_FILE })).rejects.toThrow(/SSL_CERT_FILE .* UTF-8/);
+  writeFileSync(`${SSL_CERT_FILE}2`, `München\n${company.caPem}`, 'latin1');
+  expect((await read({ ...environment, SSL_CERT_FILE: `${SSL_CERT_FILE}2` })).data).toEqual({});
 });
 
 /** Simulates a Mac whose keychain takes an hour to list the company's CA. */

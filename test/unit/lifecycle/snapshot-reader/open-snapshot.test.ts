@@ -102,11 +102,7 @@ describe('the key shares of openSnapshot', () => {
     const key = kmsKey({ type: 'awskms' }) as Buffer;
     const withKey = (key: Uint8Array | string, shares?: readonly string[]) =>
       openSnapshot(sealed, { seal: { type: 'static', key }, shares });
-    for (const form of [
-      key,
-      key.toString('hex'),
-      Buffer.from(`\ufeff${key.toString('base64')}\r\n`, 'utf16le'),
-    ])
+    for (const form of [key, key.toString('hex'), Buffer.from(`\ufeff${key.toString('base64')}\r\n`)])
       expect((await withKey(form, keys)).mark.seal).toBe('awskms');
     const backup = await openSnapshot(sealed, {
       seal: ({ ciphertext }) => openBytes(key, ciphertext) as Uint8Array,
@@ -120,6 +116,9 @@ describe('the key shares of openSnapshot', () => {
       /^INVALID_INPUT seal: did not return the plaintext/,
     );
     expect(await errorOf(withKey('file://hunter'))).toMatch(/seal.key: must be the key itself/);
+    expect(await errorOf(withKey(Buffer.from(key.toString('hex'), 'utf16le')))).toMatch(
+      /seal.key: .* as UTF-8/,
+    );
     expect(await errorOf(withKey(key, shares))).toMatch(/^SHARES_REJECTED .*recovery shares/);
   });
 });

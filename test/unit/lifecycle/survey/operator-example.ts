@@ -40,7 +40,7 @@ export async function operate({ folder, addresses, token, keys, sealAll }: Opera
     const ignore = findings
       .filter(({ result, severity }) => kinds.includes(result) || kinds.includes(severity))
       .map(({ id }) => ({ id, reason: 'a test', until: '2999-01-01' }));
-    writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`, 'utf16le');
+    writeFileSync(join(folder, 'rules.json'), `\ufeff${JSON.stringify({ ignore })}\r\n`);
     return run('doctor --rules rules.json --tokens --backups backups');
   };
   expect(await ignoring('critical')).toMatchObject({ code: 2, out: expect.stringMatching(/^Verdict: high/) });

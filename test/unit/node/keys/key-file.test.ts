@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { keyFile } from '../../../../src/node/keys/key-file.ts';
+import { notUtf8, otherEncodings } from '../../../support/encodings.ts';
 import { failure } from '../../../support/failure.ts';
 import { needsPosix, needsSymlinks } from '../../../support/needs-program.ts';
 import { withoutLinks } from '../without-links.ts';
@@ -71,13 +72,17 @@ it('keyFile loads the keys in a later run, and does not overwrite them with diff
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(keys);
 });
 
-it('keyFile reads a file that an editor saved with a byte order mark, CRLF or UTF-16', async () => {
+it('keyFile reads a file that an editor saved with a byte order mark and CRLF', async () => {
   const path = join(folder, 'keys.json');
   const text = JSON.stringify(keys, undefined, 2).replaceAll('\n', '\r\n');
-  for (const saved of [`\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le')]) {
-    writeFileSync(path, saved);
-    expect(await (await keyFile(path)).load()).toEqual(keys);
-  }
+  writeFileSync(path, `\ufeff${text}`);
+  expect(await (await keyFile(path)).load()).toEqual(keys);
+});
+
+it.each(otherEncodings)('keyFile rejects a file in %s', async (_, encode) => {
+  const path = join(folder, 'keys.json');
+  writeFileSync(path, encode(JSON.stringify({ ...keys, root_token: 'grüße' })));
+  await expect(keyFile(path).then(store => store.load())).rejects.toThrow(`${path}: ${notUtf8}`);
 });
 
 it("keyFile's error for a damaged file gives the path and the problem, but never the content", async () => {

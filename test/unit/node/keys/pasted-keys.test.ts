@@ -5,17 +5,23 @@ import { readRecipient } from '../../../../src/node/keys/age/x25519.ts';
 import { readPgpKey, writePgpMessage } from '../../../../src/node/keys/pgp-text.ts';
 import { promptShares } from '../../../../src/node/keys/prompt-shares.ts';
 import { parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
+import { notUtf8, otherEncodings } from '../../../support/encodings.ts';
 
 const shares = [1, 2, 3, 4].map(x => Buffer.from(Array.from({ length: 33 }, (_, at) => at * 7 + x)));
 const hex = shares.map(share => share.toString('hex'));
 const [a, b, c, d] = shares.map(share => share.toString('base64'));
 
-it.each(['utf8', 'utf16le'] as const)('promptShares reads labelled, quoted shares in %s', async encoding => {
+it('promptShares reads labelled, quoted shares', async () => {
   const text = `\uFEFFUnseal Key 1: ${a}\r\nRecovery Key 2: ${b}\r\nKey 3: ${c}\r\n  "${d}",\r\n`;
-  const input = Readable.from([Buffer.from(text, encoding)]);
+  const input = Readable.from([Buffer.from(text)]);
   const taken: string[] = [];
   for await (const { share } of promptShares({ threshold: 4, input })) taken.push(reveal(share));
   expect(taken).toEqual(hex);
+});
+
+it.each(otherEncodings)('promptShares rejects piped input in %s', async (_, encode) => {
+  const input = Readable.from([encode(`\r\nSchlüssel 1: ${a}\r\n`)]);
+  await expect(Array.fromAsync(promptShares({ threshold: 1, input }))).rejects.toThrow(`input: ${notUtf8}`);
 });
 
 it('parseClusterKeys reads colored CLI output, and rejects keys from two clusters', () => {

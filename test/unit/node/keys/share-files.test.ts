@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parseClusterKeys } from '../../../../src/lifecycle/index.ts';
 import { readHolderList } from '../../../../src/node/index.ts';
 import { shareFiles } from '../../../../src/node/keys/share-files.ts';
+import { notUtf8, otherEncodings } from '../../../support/encodings.ts';
 import { failure } from '../../../support/failure.ts';
 
 let folder: string;
@@ -19,9 +20,9 @@ const put = (name: string, content: string | Uint8Array): string => {
   return join(folder, name);
 };
 
-it('shareFiles yields one share per file, in UTF-8 or UTF-16', async () => {
+it('shareFiles yields one share per file, with or without a byte order mark', async () => {
   const text = `${'5a'.repeat(32)}01`;
-  const paths = [put('alice', `${text}\r\n`), put('bob', Buffer.from(`\ufeff${text}`, 'utf16le'))];
+  const paths = [put('alice', `${text}\r\n`), put('bob', Buffer.from(`\ufeff${text}`))];
   const shares = [];
   for await (const { holder, share } of shareFiles(paths))
     shares.push([holder, typeof share === 'string' ? share : share.reveal()]);
@@ -65,4 +66,9 @@ it.each<[string, (name: string) => Promise<unknown>]>([
     ])
       expect(await logOf(text)).not.toContain(share);
   expect(await logOf(join(folder, 'share-1'))).toContain('share-1');
+});
+
+it.each(otherEncodings)('shareFiles rejects a file in %s', async (_, encode) => {
+  const path = put('alice', encode('Schlüssel'));
+  await expect(shareFiles([path]).next()).rejects.toThrow(`${path}: ${notUtf8}`);
 });

@@ -201,7 +201,7 @@ describe('the GCP login', () => {
   it('signs a JWT for the Vault role with a service account key file', async () => {
     const key = { private_key: privatePem, private_key_id: 'key-1', client_email: 'app@example.com' };
     const environment = {
-      GOOGLE_APPLICATION_CREDENTIALS: temporaryFile(Buffer.from(`\uFEFF${JSON.stringify(key)}`, 'utf16le')),
+      GOOGLE_APPLICATION_CREDENTIALS: temporaryFile(Buffer.from(`\uFEFF${JSON.stringify(key)}`)),
     };
     const { jwt } = await sentBy(gcp({ ...(await cloud()).at.gcp, environment }));
     const [header, claims] = await verified(jwt, 'RSASSA-PKCS1-v1_5');

@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { VaultClient } from '../../../../src/index.ts';
 import { createFakeVault } from '../../../../src/testing/index.ts';
 import { readWithinLimit } from '../../../../src/testing/launcher/read-within-limit.ts';
+import { notUtf8, otherEncodings } from '../../../support/encodings.ts';
 import { failure } from '../../../support/failure.ts';
 import { needsPosix } from '../../../support/needs-program.ts';
 import fixture from '../api/fixture.json' with { type: 'json' };
@@ -81,12 +82,8 @@ describe('VAULT_FAKE_FIXTURE', () => {
   });
 
   const text = '\ufeff{\r\n"kv": {"secret/a": {"name": "Zoë"}}\r\n}\r\n';
-  test.each([
-    ['UTF-8 with a byte order mark', Buffer.from(text)],
-    ['UTF-16LE', Buffer.from(text, 'utf16le')],
-    ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
-  ])('may be %s', async (_encoding, bytes) => {
-    const vault = await serveWith(bytes);
+  test('may have a byte order mark and CRLF', async () => {
+    const vault = await serveWith(Buffer.from(text));
     expect((await vault.kv('secret').get('a')).data).toEqual({ name: 'Zoë' });
   });
 
@@ -95,7 +92,7 @@ describe('VAULT_FAKE_FIXTURE', () => {
     ['a value without quotes', '{"kv": hunter2}', ': is not valid JSON'],
     ['no content', '', ': is not valid JSON'],
     ['null', 'null', ': seed: must be an object'],
-    ['Latin-1', Buffer.from(text.slice(1), 'latin1'), ': is neither UTF-8 nor UTF-16'],
+    ...otherEncodings.map(([name, encode]) => [name, encode(text.slice(1)), `: ${notUtf8}`] as const),
     [
       'a bad entry',
       '{"writes":[{"path":"secret/data/a","data":{"data":"hunter2"}}]}',
@@ -109,7 +106,7 @@ describe('VAULT_FAKE_FIXTURE', () => {
   });
 
   test.each([
-    ['is read at 128 MiB', 0, '-dev', 'is neither UTF-8'],
+    ['is read at 128 MiB', 0, '-dev', 'is not UTF-8'],
     ['is rejected above 128 MiB', 1, '-dev', 'is larger than 128 MiB; check'],
     ['is rejected above 128 MiB by three nodes', 1, '-dev-three-node', 'is larger than 128 MiB; check'],
   ])('%s', async (_what, excess, flag, problem) => {

@@ -106,7 +106,7 @@ export function keyStoreSuite(newNamespace: () => Promise<Namespace>): void {
   it('kubernetesKeyStore reads a Secret created from the output of "operator init" on Windows', async () => {
     const namespace = await newNamespace();
     const { keys_base64: unseal_keys_b64, root_token } = keysOf(1);
-    const file = Buffer.from(`\ufeff${JSON.stringify({ unseal_keys_b64, root_token })}\r\n`, 'utf16le');
+    const file = Buffer.from(`\ufeff${JSON.stringify({ unseal_keys_b64, root_token })}\r\n`);
     await namespace.create({ 'keys.json': file.toString('base64') });
     expect(await (await storeIn(namespace, 'get')).load()).toEqual(keysOf(1));
   });
