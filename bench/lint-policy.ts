@@ -24,7 +24,7 @@ function cpuMsOf(shape: Shape, length: number): number {
     .map(([path, capability]) => `path "${path}" { capabilities = ["${capability}"] }`)
     .join('\n');
   const before = process.cpuUsage();
-  lintPolicy(text);
+  if (lintPolicy(text).some(({ rule }) => rule === 'incomplete')) throw new Error('the check was incomplete');
   const { user, system } = process.cpuUsage(before);
   return Math.round((user + system) / 1000);
 }

@@ -16,6 +16,7 @@ export interface PolicyFinding {
    * - `missing-sudo`: a root-protected path lacks `sudo`.
    * - `missing-update`: a path on which every write is an update has only `create`.
    * - `literal-star`: a parameter's value `"*"` matches only a star. Write `[]` for any value.
+   * - `incomplete`: the policy is too complex, so some rules were not applied to all blocks. It is always an error.
    */
   readonly rule:
     | 'refused'
@@ -28,6 +29,7 @@ export interface PolicyFinding {
     | 'missing-sudo'
     | 'missing-update'
     | 'literal-star'
+    | 'incomplete'
     | (string & {});
   /** `error` means that the block does not work as written. `warning` means that it may be intended. */
   readonly severity: 'error' | 'warning';

@@ -2,6 +2,7 @@ import { matches, type Wildcards, wildcardsOf } from '../hcl/index.ts';
 import { PatternIndex } from './pattern-index.ts';
 import { canOverlap } from './patterns.ts';
 import type { PolicyBlock } from './read-policy.ts';
+import type { Spend } from './work-budget.ts';
 
 /** The blocks of one path, merged as the servers merge them. */
 export interface Grant {
@@ -18,8 +19,11 @@ export class Grants {
   readonly #patterns: PatternIndex<Grant>;
   /** The grants that could override a `deny`: they have wildcards, and allow an operation. */
   readonly allowingPatterns: PatternIndex<Grant>;
+  /** Charges work that may grow faster than the policy. It throws if the caller's budget is exhausted. */
+  readonly spend: Spend;
 
-  constructor(blocks: readonly PolicyBlock[]) {
+  constructor(blocks: readonly PolicyBlock[], spend: Spend = () => {}) {
+    this.spend = spend;
     for (const block of blocks) {
       const { path, capabilities } = block;
       const all = [...this.of(path), ...capabilities];
@@ -35,9 +39,10 @@ export class Grants {
     const patterns = [...this.#byPath.values()].filter(
       ({ pattern }) => pattern.isPrefix || pattern.wildcards > 0,
     );
-    this.#patterns = new PatternIndex(patterns);
+    this.#patterns = new PatternIndex(patterns, spend);
     this.allowingPatterns = new PatternIndex(
       patterns.filter(({ pattern, capabilities }) => allowsAnything(capabilities) && canOverlap(pattern)),
+      spend,
     );
   }
 
@@ -47,7 +52,9 @@ export class Grants {
   }
 
   blocksOf(path: string): readonly PolicyBlock[] {
-    return this.#byPath.get(path)?.blocks ?? [];
+    const blocks = this.#byPath.get(path)?.blocks ?? [];
+    this.spend(blocks.length);
+    return blocks;
   }
 
   /** The grant that applies to a request. */

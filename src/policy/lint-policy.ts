@@ -3,7 +3,7 @@ import { readOptions } from '../core/options/read-options.ts';
 import type { OptionTable } from '../core/options/table.ts';
 import type { LintContext, LintRule, PolicyFinding, PolicyMount, Problem } from './finding.ts';
 import { Grants } from './grants.ts';
-import { parsePolicy } from './read-policy.ts';
+import { type PolicyBlock, parsePolicy } from './read-policy.ts';
 import { denyOverridden } from './rules/deny-overridden.ts';
 import { escalation } from './rules/escalation.ts';
 import { hiddenList } from './rules/hidden-list.ts';
@@ -14,6 +14,7 @@ import { missingUpdate } from './rules/missing-update.ts';
 import { tooBroad } from './rules/too-broad.ts';
 import { unreachable } from './rules/unreachable.ts';
 import { findRejections } from './validation/find-rejections.ts';
+import { budgetExhausted, workBudget } from './work-budget.ts';
 
 export interface LintOptions {
   /**
@@ -30,16 +31,16 @@ export interface LintOptions {
 
 const lintOptions: OptionTable<LintOptions> = { mounts: 'value', product: 'value' };
 
-const rules: readonly LintRule[] = [
+const rules: Readonly<Record<string, LintRule>> = {
   unreachable,
-  kvPrefix,
-  missingSudo,
-  denyOverridden,
-  hiddenList,
+  'kv-prefix': kvPrefix,
+  'missing-sudo': missingSudo,
+  'deny-overridden': denyOverridden,
+  'hidden-list': hiddenList,
   escalation,
-  tooBroad,
-  missingUpdate,
-];
+  'too-broad': tooBroad,
+  'missing-update': missingUpdate,
+};
 
 /**
  * Checks an ACL policy for mistakes, and returns the findings in the order of the text. It reports what a
@@ -50,7 +51,8 @@ const rules: readonly LintRule[] = [
  *
  * See `docs/reference/limits.md#limits-of-the-policy-linter`.
  *
- * @throws {@link InvalidInputError} if the policy cannot be parsed, or has over 40 million characters.
+ * @throws {@link InvalidInputError} if the policy cannot be parsed, has over 1.1 million characters, or has a path of
+ *   over 1,024.
  *
  * @example
  * ```ts
@@ -65,16 +67,34 @@ export function lintPolicy(text: string, options: LintOptions = {}): readonly Po
   const { product, mounts } = readOptions('lintPolicy', options, lintOptions, arguments[2]);
   if (product !== undefined && product !== 'openbao' && product !== 'vault')
     throw new InvalidInputError('product', 'must be "openbao" or "vault"');
-  const context: LintContext = { product, grants: new Grants(blocks), mounts: readMounts(mounts) };
+  const grants = new Grants(blocks, workBudget(text.length));
+  const context: LintContext = { product, grants, mounts: readMounts(mounts) };
+  const skippedRules = new Set<string>();
+  let firstSkipped: PolicyBlock | undefined;
+  const check = (block: PolicyBlock): Problem[] =>
+    Object.entries(rules).flatMap(([name, rule]) => {
+      try {
+        return rule(block, context) ?? [];
+      } catch (error) {
+        if (error !== budgetExhausted) throw error;
+        skippedRules.add(`"${name}"`);
+        firstSkipped ??= block;
+        return [];
+      }
+    });
   // Concatenated policies repeat blocks, and a rule may visit every block at or below a path.
   const known = new Map<string, readonly Problem[]>();
   const findings = blocks.flatMap(block => {
     const { path, capabilities, line } = block;
     const key = `${capabilities} ${path}`;
-    const problems = known.get(key) ?? rules.flatMap(rule => rule({ path, capabilities }, context) ?? []);
+    const problems = known.get(key) ?? check(block);
     known.set(key, problems);
     return [...problems, ...literalStars(block)].map(problem => ({ ...problem, path, line }));
   });
+  if (firstSkipped !== undefined) {
+    const message = `the policy is too complex, so ${[...skippedRules].join(', ')} did not check the blocks from ${JSON.stringify(firstSkipped.path)} on; use fewer overlapping wildcards or shorter paths, or split the policy`;
+    findings.push({ rule: 'incomplete', severity: 'error', path: '', line: firstSkipped.line, message });
+  }
   const rejections = findRejections(text.replace(/^\uFEFF/, ''), policy, product);
   return [...rejections, ...findings].sort((one, other) => one.line - other.line);
 }

@@ -1,4 +1,5 @@
 import { hasLowerPriority, type Wildcards } from '../hcl/index.ts';
+import type { Spend } from './work-budget.ts';
 
 interface Entry {
   readonly pattern: Wildcards;
@@ -9,8 +10,10 @@ type Query = Pick<Wildcards, 'segments' | 'isPrefix'>;
 /** Finds the patterns that overlap a path or another pattern, without comparing it with all of them. */
 export class PatternIndex<T extends Entry> {
   readonly #root: Branch<T>;
+  readonly #spend: Spend;
 
-  constructor(entries: readonly T[]) {
+  constructor(entries: readonly T[], spend: Spend = () => {}) {
+    this.#spend = spend;
     const sorted = [...entries].sort((a, b) => (hasLowerPriority(a.pattern, b.pattern) ? 1 : -1));
     this.#root = new Branch(sorted, 0);
   }
@@ -25,6 +28,7 @@ export class PatternIndex<T extends Entry> {
     let best: T | undefined;
     for (const { entries } of this.#narrow(query)) {
       for (const entry of entries) {
+        this.#spend(query.segments.length + entry.pattern.segments.length);
         const rival = best?.pattern ?? floor;
         if (rival !== undefined && hasLowerPriority(entry.pattern, rival)) break;
         if (accepts(entry)) best = entry;
@@ -41,7 +45,7 @@ export class PatternIndex<T extends Entry> {
   #narrow(query: Query): Branch<T>[] {
     let branches = [this.#root];
     for (let depth = 0; depth <= query.segments.length; depth++)
-      branches = branches.flatMap(branch => branch.narrow(keyAt(query, depth)));
+      branches = branches.flatMap(branch => branch.narrow(keyAt(query, depth), this.#spend));
     return branches;
   }
 }
@@ -70,11 +74,12 @@ class Branch<T extends Entry> {
   }
 
   /** Returns the branches whose entries can overlap a query that has this key. */
-  narrow(key: string): Branch<T>[] {
+  narrow(key: string, spend: Spend): Branch<T>[] {
+    spend(4 + (this.entries.length <= 1 ? 0 : key.length));
     if (this.entries.length <= 1) return [this];
     // No key extends that of a complete name, so names of all lengths can share one grouping.
     const keyLength = key !== '/' && key.endsWith('/') ? Number.POSITIVE_INFINITY : key.length;
-    const children = this.#childrenByKeyLength.get(keyLength) ?? this.#group(keyLength);
+    const children = this.#childrenByKeyLength.get(keyLength) ?? this.#group(keyLength, spend);
     const found: Branch<T>[] = [];
     for (let length = key.length; length >= 0; length--) {
       const child = children.get(key.slice(0, length));
@@ -83,10 +88,12 @@ class Branch<T extends Entry> {
     return found;
   }
 
-  #group(keyLength: number): ReadonlyMap<string, Branch<T>> {
+  #group(keyLength: number, spend: Spend): ReadonlyMap<string, Branch<T>> {
     const children = new Map<string, Branch<T>>();
     for (const entry of this.entries) {
       const key = keyAt(entry.pattern, this.#depth).slice(0, keyLength);
+      // A new branch is charged for the memory that it keeps.
+      spend(children.has(key) ? 4 : 100);
       const child = children.get(key) ?? new Branch<T>([], this.#depth + 1);
       child.entries.push(entry);
       children.set(key, child);

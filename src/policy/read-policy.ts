@@ -14,7 +14,7 @@ import {
   valuesOf,
 } from '../hcl/index.ts';
 import { blockKeys, capabilityNames, legacyCapabilities } from '../hcl/policy-keywords.ts';
-import { checkPolicySize } from './size-limit.ts';
+import { checkExpandedSize, checkPolicySize, maxPathLength } from './size-limit.ts';
 import { lastValue, parameters } from './validation/values.ts';
 
 /** One `path` block of a policy. */
@@ -61,10 +61,12 @@ export function parsePolicy(text: string): ParsedPolicy {
   checkPolicySize(text);
   try {
     const parsed = parseItems(text.replace(/^\uFEFF/, ''));
+    checkExpandedSize(parsed.items);
     checkKeys(parsed.items, ['path', 'name']);
     return { ...parsed, blocks: parsed.items.filter(item => keyOf(item, 0) === 'path').map(readBlock) };
   } catch (error) {
     if (error instanceof RangeError) throw new InvalidInputError('policy', 'is nested too deeply');
+    if (error instanceof InvalidInputError) throw error;
     // The parser's message quotes the text.
     if (!/\bpath\b/.test(text)) rejectKeyMaterial('policy', text, 'pass the text of a policy');
     throw error instanceof HclError ? new InvalidInputError('policy', error.message) : error;
@@ -84,6 +86,8 @@ function parseItems(text: string): Omit<ParsedPolicy, 'blocks'> {
 function readBlock(item: HclItem): PolicyBlock {
   const pattern = pathPattern(keyOf(item, 1));
   if (pattern === undefined) throw syntaxError(item, '"+*" is not allowed in a path; write "+/*" or "*"');
+  if (pattern.text.length > maxPathLength)
+    throw syntaxError(item, `the path has over ${maxPathLength} characters; shorten it`);
   if (/\{\{|\}\}/.test(pattern.text.replace(/\{\{[^{}]*\}\}/g, '')))
     throw syntaxError(item, 'the braces of a template do not match; write {{…}}');
   if (item.keys.length < 2 || !isObject(item.value))

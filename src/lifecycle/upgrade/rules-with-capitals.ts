@@ -37,7 +37,10 @@ export function findCapitals(
 ): { readonly rules: readonly string[]; readonly templated: ReadonlyMap<string, ReadonlySet<string>> } {
   const [rules, templated] = [new Set<string>(), new Map<string, Set<string>>()];
   const depth = namespace.split('/').length - 1;
-  for (const [policy, { blocks }] of policies) {
+  for (const [policy, { blocks, policy: text = '' }] of policies) {
+    // A policy that cannot be parsed is one block, with all of its text as the path.
+    if (folders.length > 0 && blocks[0]?.path === text && /[A-Z]/.test(text))
+      rules.add(`any in policy ${namespace}${policy} (which could not be checked)`);
     let grants: Grants | undefined;
     for (const { path, capabilities } of blocks.filter(block => /[A-Z{]/.test(block.path))) {
       const rule = `${path} in policy ${namespace}${policy}`;

@@ -7,8 +7,6 @@ import type { BlockAccess } from '../read-policy.ts';
 /**
  * Reports a `deny` that a pattern with higher priority overrides. A pattern that lies entirely inside the
  * denied one is an intended exception.
- *
- * The time is quadratic if many denies each overlap many such patterns, which yet other blocks override.
  */
 export function denyOverridden(
   { path, capabilities }: BlockAccess,
@@ -18,6 +16,7 @@ export function denyOverridden(
   const denied = wildcardsOf(path);
   if (!canOverlap(denied)) return undefined;
   const overrides = (grant: Grant): boolean => {
+    grants.spend(4 * (denied.segments.length + grant.pattern.segments.length));
     const both = overlap(denied, grant.pattern);
     return both !== undefined && !covers(path, exampleOf(grant.path)) && grants.at(both) === grant;
   };

@@ -2,7 +2,6 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { lintPolicy } from '../../../src/policy/index.ts';
-import { checkPolicySize } from '../../../src/policy/size-limit.ts';
 import { policyOf } from './policy-helpers.ts';
 
 const mounts = { secret: 'kv-v2', '/team/kv/': 'kv-v2' };
@@ -137,14 +136,49 @@ it('lintPolicy throws no error other than InvalidInputError for a randomly corru
   );
 });
 
-it('lintPolicy rejects a policy of over 40 million characters before it parses it', () => {
-  const lint = (): unknown => lintPolicy('?'.repeat(40_000_001));
+it('lintPolicy accepts 1.1 million characters, and rejects more before it parses them', () => {
+  expect(lintPolicy('#'.repeat(1_100_000))).toEqual([]);
+  const lint = (): unknown => lintPolicy('?'.repeat(1_100_001));
   expect(lint).toThrow(InvalidInputError);
-  expect(lint).toThrow(/^policy: has 40000001 characters, but the limit is 40000000; .* split it/);
+  expect(lint).toThrow(/^policy: has 1100001 characters, but the limit is 1100000; .* split it/);
 });
 
-it('the size check accepts a policy of exactly 40 million characters', () => {
-  expect(() => checkPolicySize('#'.repeat(40_000_000))).not.toThrow();
+it('lintPolicy accepts a path of 1,024 characters, and rejects a longer one', () => {
+  expect(lintPolicy(policyOf(`${'a'.repeat(1024)} read`))).toEqual([]);
+  expect(() => lintPolicy(policyOf(`${'a'.repeat(1025)} read`))).toThrow('line 1: the path has over 1024');
+});
+
+it('lintPolicy rejects JSON whose lists repeat a key beyond the size limit', () => {
+  const text = JSON.stringify({ path: { ['a'.repeat(1000)]: Array(2000).fill({}) } });
+  expect(() => lintPolicy(text)).toThrow('policy: has too many blocks');
+});
+
+const blocks = (length: number, block: (index: number) => string): string =>
+  Array.from({ length }, (_, index) => policyOf(block(index))).join('\n');
+
+it.each([
+  [
+    'deny-overridden',
+    blocks(200, n => {
+      const path = [...n.toString(2).padStart(15, '0')].map(bit => (bit === '1' ? '+' : 'a')).join('/');
+      return `${path} ${n % 2 ? 'deny' : 'read'}`;
+    }),
+  ],
+  ['escalation', blocks(3, n => `auth/${n}${'/a'.repeat(500)} update`)],
+])('lintPolicy reports that it gave up on %s, and still applies its other rules', (rule, text) => {
+  const findings = lintPolicy(`${text}\n${policyOf('v1/secret read')}`);
+  expect(findings.filter(finding => finding.rule === 'incomplete')).toMatchObject([
+    { severity: 'error', path: '', message: expect.stringContaining(`"${rule}"`) },
+  ]);
+  expect(findings.at(-1)).toMatchObject({ rule: 'unreachable', path: 'v1/secret' });
+});
+
+it('lintPolicy checks a large policy with wildcards and denies completely', { tags: 'heavy' }, () => {
+  const text = blocks(
+    15_000,
+    n => `secret/data/${n % 3 ? 'team' : '+'}/app${n}/* ${n % 10 ? 'read' : 'deny'}`,
+  );
+  expect(lintPolicy(text)).toEqual([]);
 });
 
 it('lintPolicy counts a character outside the BMP as one column, and keeps it whole', () => {

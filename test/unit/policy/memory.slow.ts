@@ -1,25 +1,67 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
 const policy = new URL('../../../src/policy/index.ts', import.meta.url);
 
-// The heaps have room for tsx, beside what src/policy/size-limit.ts states.
-it.each([
-  ['40 million characters of comments', 128, 40_000_000, '"# ".padEnd(79, "-")'],
-  [
-    '1 million characters of blocks',
-    128,
-    1_000_000,
-    `'path "secret/data/app-' + n + '" { capabilities = ["read", "list"] }'`,
-  ],
-])('lintPolicy reads %s in a heap of %i MB', async (_, heapMb, length, line) => {
+/** Repeats a part up to the size limit. */
+function fill(
+  start: string,
+  part: (index: number) => string,
+  end: string = '',
+  size: number = 1_100_000,
+): string {
+  let text = start;
+  for (let index = 0; text.length + part(index).length + end.length <= size; index++) text += part(index);
+  return text + end;
+}
+
+const block = (path: string, capability: string): string =>
+  `path "${path}"{capabilities=["${capability}"]}\n`;
+const name = (index: number): string => index.toString(36);
+const mixed = (index: number): string =>
+  [...index.toString(2).padStart(15, '0')].join('/').replaceAll('1', '+');
+
+it.each(
+  Object.entries({
+    'ordinary blocks': () => fill('', n => block(`secret/data/app-${n}`, 'read')),
+    'overlapping wildcards': () => fill('', n => block(mixed(n), n % 2 ? 'deny' : 'read')),
+    'globs of every length': () =>
+      fill('', n => block(`${name(n).padEnd(n % 300, 'a')}*`, n % 2 ? 'deny' : 'list')),
+    'deep wildcards': () =>
+      fill('', n => block(`${'+/'.repeat(n % 500)}${name(n)}/*`, n % 2 ? 'deny' : 'list')),
+    'deep auth paths': () => fill('', n => block(`auth/${n}${'/a'.repeat(500)}`, 'update')),
+    'empty blocks': () => fill('', n => `path"${name(n)}*"{}`, '', 745_000),
+    'too many empty blocks': () => fill('', () => 'path""{}'),
+    'too many copies of a key in JSON': () => fill(`{"path":{"${'a'.repeat(1000)}":[{}`, () => ',{}', ']}}'),
+    'a list of objects': () => fill('path "a"{allowed_parameters={a=[', () => '{},', ']}}'),
+    'too many nested blocks': () => fill('path "a"{control_group={', () => 'a{}', '}}'),
+    'too many deep keys in JSON': () => fill(`${'{"a":'.repeat(40)}{"":{}`, () => ',"":{}', '}'.repeat(41)),
+    'rejected blocks': () =>
+      fill('', n => `path"${name(n)}"{policy="read" expiration=1 mfa_methods=1}`, '', 1_000_000),
+    'a list of numbers': () => fill('path "a"{allowed_parameters={a=[', () => '1,', ']}}'),
+    'a list of lists': () => fill('path "a"{allowed_parameters={a=[', () => '[]', ']}}'),
+    'a repeated parameter': () => fill('path "a"{allowed_parameters={', () => 'a=[1]', '}}'),
+    'a repeated key': () => fill('path "a"{denied_parameters={', () => 'a=1 ', '}}', 1_090_000),
+    'nested blocks': () => fill('path "a"{control_group={', () => 'a{}', '}}', 585_000),
+    'control group factors': () =>
+      fill('path "a"{control_group={', n => `factor "${name(n)}"{}`, '}}', 950_000),
+    'many keys': () => fill('path ', () => 'a ', '{}'),
+    'a repeated rejection': () => fill(`path "${'a'.repeat(1000)}"{capabilities=[`, () => '"scan",', ']}'),
+  }),
+)('lintPolicy checks or rejects %s in a heap of 256 MB', (shape, text) => {
   const program = `
+    import { readFileSync } from 'node:fs';
     import { lintPolicy } from '${policy}';
-    const text = Buffer.alloc(${length}, ' ');
-    for (let n = 0, at = 0; at + 80 < text.length; n++) at += text.write(${line} + '\\n', at);
-    console.log(lintPolicy(text.toString()).length);`;
-  const flags = [`--max-old-space-size=${heapMb}`, '--import=tsx', '--input-type=module', '--eval'];
-  const { stdout } = await promisify(execFile)(process.execPath, [...flags, program]);
-  expect(stdout).toBe('0\n');
+    try {
+      console.log(lintPolicy(readFileSync(0, 'utf8')).length);
+    } catch (error) {
+      if (error.code !== 'INVALID_INPUT') throw error;
+      console.log(error.message);
+    }`;
+  const flags = ['--max-old-space-size=256', '--import=tsx', '--input-type=module', '--eval'];
+  const { status, stdout } = spawnSync(process.execPath, [...flags, program], {
+    input: text(),
+  });
+  expect(status).toBe(0);
+  expect(String(stdout)).toMatch(shape.startsWith('too many') ? /has too many blocks/ : /^\d+\n$/);
 });

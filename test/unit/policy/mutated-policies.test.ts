@@ -24,9 +24,9 @@ it.each([
   );
 });
 
-it('readPolicy collects the values of a parameter that is repeated 150,000 times, in order', () => {
-  const [block] = readPolicy(`path "a" { allowed_parameters = { ${'a=["x"] a=["y"] '.repeat(75_000)} } }`);
-  expect(block?.allowedParameters?.['a']?.join('')).toBe('xy'.repeat(75_000));
+it('readPolicy collects the values of a parameter that is repeated 130,000 times, in order', () => {
+  const [block] = readPolicy(`path "a" { allowed_parameters = { ${'a=["x"] a=["y"] '.repeat(65_000)} } }`);
+  expect(block?.allowedParameters?.['a']?.join('')).toBe('xy'.repeat(65_000));
 });
 
 it('parseHcl does not copy every key of deeply nested JSON to each innermost block', () => {

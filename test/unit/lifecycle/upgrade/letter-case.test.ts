@@ -91,6 +91,12 @@ it('a dry run names a deny rule that restricts another policy, until it has both
   expect(await warningOf(old)).toBeUndefined();
 });
 
+it('a dry run names a policy with capitals that exceeds the limits of the parser', async () => {
+  const old = await withMounts();
+  await old.root.sys.policies.write('long', rule('a'.repeat(2000)) + rule(secretId, 'deny'));
+  expect(await warningOf(old)).toContain('any in policy long (which could not be checked)');
+});
+
 it('a dry run names the rules for a namespace, in its own policies and in those of its parent', async () => {
   const old = await oldFake();
   await old.root.write('sys/namespaces/team');
