@@ -11,7 +11,7 @@ test.each([
   expect(decodeText(bytes, 'file')).toBe(text);
 });
 
-test.each([
+test.each<readonly [string, Buffer]>([
   ...otherEncodings.map(([name, encode]) => [name, encode('Grüße')] as const),
   ['UTF-16 of ASCII, which is also valid UTF-8', Buffer.from('hvs.one', 'utf16le')],
   ['a truncated UTF-8 character', Buffer.from('ü').subarray(0, 1)],

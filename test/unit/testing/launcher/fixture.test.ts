@@ -87,7 +87,7 @@ describe('VAULT_FAKE_FIXTURE', () => {
     expect((await vault.kv('secret').get('a')).data).toEqual({ name: 'Zoë' });
   });
 
-  test.each([
+  test.each<readonly [string, string | Buffer, string]>([
     ['a trailing comma', '{\n"kv": "hunter2",\n}', ':3: is not valid JSON'],
     ['a value without quotes', '{"kv": hunter2}', ': is not valid JSON'],
     ['no content', '', ': is not valid JSON'],
