@@ -20,7 +20,7 @@ const ip = '127.0.0.2';
 const [ours, system] = [createCertificateAuthority(), createCertificateAuthority('system CA')];
 
 function issue(commonName: string, issuer = ours): Job['pairs'][0] {
-  const { certificatePem, keyPem } = issuer.issue({ commonName, ipAddresses: [ip] });
+  const { certificatePem, keyPem } = issuer.issue({ commonName, ipAddresses: [ip], dnsNames: ['vault.test'] });
   return { cert: certificatePem, key: keyPem };
 }
 
@@ -65,14 +65,17 @@ describe.each(['openbao-2.7.2', 'vault-2.0.1'] as const)('on %s', flavor => {
     proxy.server.on('connect', ({ url = '' }, socket) => {
       tunnels.add(`https://${url}`);
       socket.write('HTTP/1.1 200 OK\r\n\r\n');
-      pipeline(socket, connect(Number(url.split(':')[1]), ip), socket, () => {});
+      // Under these agents, Node fails any request whose server responds to the handshake within the same tick.
+      setTimeout(() => pipeline(socket, connect(Number(url.split(':')[1]), ip), socket, () => {}), 100);
     });
+    // global-agent 3 sends its proxy's target as the server name, and Node rejects an IP address there.
+    const name = host === 'global-agent-3' && route !== 'directly' ? 'vault.test' : ip;
     const job: Job = {
       libraries: import.meta.url,
       host,
       proxy: route === 'directly' ? undefined : proxy.origin,
-      address: `https://${ip}:${new URL(cluster.first.address).port}`,
-      outsider: `https://${ip}:${(outsider.address() as AddressInfo).port}`,
+      address: `https://${name}:${new URL(cluster.first.address).port}`,
+      outsider: `https://${name}:${(outsider.address() as AddressInfo).port}`,
       socket: (await loopback(respond, { path: join(folder, 'socket') })).origin,
       ca: ours.caPem,
       hostCa: system.caPem,
