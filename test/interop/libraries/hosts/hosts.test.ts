@@ -102,7 +102,9 @@ describe.each(['openbao-2.7.2', 'vault-2.0.1'] as const)('on %s', flavor => {
     expect(stdout.includes('PRIVATE KEY')).toBe(false);
     expect(JSON.parse(/^\{"names".*/m.exec(stdout)?.[0] ?? '')).toEqual({
       names: ['alice', 'bob'],
-      brokenUpload: expect.stringContaining('the disk failed'),
+      brokenUpload: expect.stringContaining(
+        /-fetch/.test(host) ? 'cannot upload a stream' : 'the disk failed',
+      ),
       restore: 'ok',
       withoutTls: 'ok',
       withoutCa: 'ok',
