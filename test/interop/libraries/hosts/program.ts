@@ -45,6 +45,7 @@ if (host.startsWith('global-agent')) {
     getLogLevel: () => vscode.LogLevel.Off,
     proxyResolveTelemetry: ignore,
     isUseHostProxyEnabled: () => false,
+    loadSystemCertificatesFromNode: () => false,
     env: {},
   };
   const { resolveProxyWithRequest } = vscode.createProxyResolver(params);
