@@ -17,7 +17,7 @@ import {
   startCluster,
   waitUntil,
 } from '../test/servers/index.ts';
-import { contestants as all, type Contestant, type Place, startReader } from './http/contestants.ts';
+import { contestants as all, type Contestant, type Place, peers, startReader } from './http/contestants.ts';
 import { inTurns, medians, printRow } from './http/table.ts';
 
 const { values: options } = parseArgs({
@@ -31,9 +31,8 @@ const { values: options } = parseArgs({
 });
 const [flavor, rounds, forMs] = [flavorIdOf(options.server), Number(options.rounds), Number(options.ms)];
 const contestants = [
-  ...all.slice(0, 1),
-  ...all.slice(1, 2),
-  ...(options.standby ? [] : all.slice(-1)),
+  ...all.slice(0, 2),
+  ...(options.standby ? [] : peers.slice(-1)),
   ...(options.beside === undefined ? [] : [checkout(resolve(options.beside))]),
 ];
 

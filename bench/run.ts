@@ -21,7 +21,7 @@ const quick = [
   'prune',
   'lint-policy',
 ];
-const slow = ['snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover', 'restore'];
+const slow = ['calls', 'snapshot-cli', 'bucket', 'open-snapshot', 'audit-log', 'failover', 'restore'];
 
 const requested = process.argv.slice(2);
 const unknown = requested.filter(name => ![...quick, ...slow].includes(name));

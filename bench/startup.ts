@@ -1,6 +1,6 @@
-// The time from the start of a process to its first secret from a real server, against bare node:http.
+// The time from the start of a process to its first secret from a real server, against bare node:http and npm peers.
 //
-//   npm run servers && npm run build && npx tsx bench/startup.ts
+//   npm run servers && npm run build && npm ci --prefix bench/http && npx tsx bench/startup.ts
 //     --rounds 41     how often each program runs; the table has the medians
 //     --beside FOLDER another checkout of this package, built: it is measured in the same rounds
 import { spawn } from 'node:child_process';
@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { VaultClient } from '../src/index.ts';
 import { initAndUnseal, startCluster } from '../test/servers/index.ts';
+import { peers } from './http/contestants.ts';
 import { inTurns, printRow } from './http/table.ts';
 import { median } from './shamir/measure.ts';
 
@@ -23,9 +24,13 @@ await using cluster = await startCluster({ tls: false });
 const env = await prepare();
 const programs = [
   ...install(fileURLToPath(new URL('..', import.meta.url))),
+  ...peers.map(({ name, file }) => ({
+    name,
+    args: [fileURLToPath(new URL('startup/peer.mjs', import.meta.url)), file],
+  })),
   ...(options.beside === undefined ? [] : install(resolve(options.beside), ` in ${options.beside}`).slice(1)),
 ];
-const times = (await inTurns(Number(options.rounds), programs, ({ file }) => firstSecretMs(file))).map(
+const times = (await inTurns(Number(options.rounds), programs, ({ args }) => firstSecretMs(args))).map(
   median,
 );
 
@@ -53,24 +58,24 @@ async function prepare(): Promise<Record<string, string>> {
 }
 
 /** Copies the programs into a project that depends on this checkout. */
-function install(checkout: string, label = ''): { name: string; file: string }[] {
+function install(checkout: string, label = ''): { name: string; args: string[] }[] {
   const project = mkdtempSync(join(cluster.folder, 'project-'));
   mkdirSync(join(project, 'node_modules/@org'), { recursive: true });
   symlinkSync(checkout, join(project, 'node_modules/@org/vault-lifecycle'), 'junction');
   cpSync(fileURLToPath(new URL('startup', import.meta.url)), project, { recursive: true });
   return ['bare', 'client', 'from-env', 'session'].map(name => ({
     name: name + label,
-    file: join(project, `${name}.mjs`),
+    args: [join(project, `${name}.mjs`)],
   }));
 }
 
-async function firstSecretMs(file: string): Promise<number> {
+async function firstSecretMs(args: string[]): Promise<number> {
   const startMs = performance.now();
-  const child = spawn(process.execPath, [file], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const closed = once(child, 'close');
   const [output] = await Promise.race([once(child.stdout, 'data'), closed]);
   const ms = performance.now() - startMs;
   await closed;
-  if (String(output).trim() !== password) throw new Error(`${file} did not print the secret`);
+  if (String(output).trim() !== password) throw new Error(`${args.at(-1)} did not print the secret`);
   return ms;
 }

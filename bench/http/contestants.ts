@@ -18,6 +18,9 @@ export const contestants: readonly Contestant[] = Object.entries({
   'node-vault-client': 'node-vault-client',
 }).map(([name, file]) => ({ name, file: new URL(`clients/${file}.mjs`, import.meta.url).href }));
 
+/** The Vault clients on npm. The last is the fastest. */
+export const peers: readonly Contestant[] = contestants.slice(3);
+
 export interface Load {
   readonly atOnce: number;
   readonly forMs: number;
