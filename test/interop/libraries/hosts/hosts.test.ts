@@ -20,7 +20,11 @@ const ip = '127.0.0.2';
 const [ours, system] = [createCertificateAuthority(), createCertificateAuthority('system CA')];
 
 function issue(commonName: string, issuer = ours): Job['pairs'][0] {
-  const { certificatePem, keyPem } = issuer.issue({ commonName, ipAddresses: [ip], dnsNames: ['vault.test'] });
+  const { certificatePem, keyPem } = issuer.issue({
+    commonName,
+    ipAddresses: [ip],
+    dnsNames: ['vault.test'],
+  });
   return { cert: certificatePem, key: keyPem };
 }
 
