@@ -1,4 +1,4 @@
-import { Digits } from '../../core/json.ts';
+import { digitsOf } from '../../core/json.ts';
 import type { Json, JsonObject } from './json.ts';
 
 /**
@@ -31,7 +31,8 @@ export function writeGoJson(value: Json): string {
       return value ? 'true' : 'false';
   }
   if (value === null) return 'null';
-  if (value instanceof Digits) return value.text;
+  const digits = digitsOf(value);
+  if (digits !== undefined) return digits;
   if (Array.isArray(value)) {
     let text = '';
     for (const item of value as readonly Json[])
