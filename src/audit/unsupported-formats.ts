@@ -1,4 +1,3 @@
-import { toHex } from '../core/bytes.ts';
 import { notUtf8 } from '../core/decode-text.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
@@ -21,7 +20,7 @@ const formats: readonly (readonly [RegExp, string, string])[] = [
  * look like a short log.
  */
 export function rejectUnsupportedFormat(head: Uint8Array, where: string): void {
-  const hex = toHex(head.subarray(0, magicBytes));
+  const hex = head.subarray(0, magicBytes).toHex();
   // A log may contain NUL bytes, but only in UTF-16 is every second byte one.
   if (/^(?:fffe|feff|(?:(?!00)..00){2}|(?:00(?!00)..){2})/.test(hex)) throw notUtf8(where);
   const [, name, command] = formats.find(([magic]) => magic.test(hex)) ?? [];

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../core/bytes.ts';
 import { InvalidInputError, VaultError } from '../core/errors.ts';
 import { readIfAllowed } from '../http/ignore-failure.ts';
 import { productOfServer } from '../http/response/unsupported-fields.ts';
@@ -64,7 +63,7 @@ function lacksPrincipals(certificate: string): boolean {
   const [, count] = keyFields.find(([start]) => type.startsWith(start)) ?? [];
   if (count === undefined) return false;
   try {
-    const bytes = fromBase64(encoded);
+    const bytes = Uint8Array.fromBase64(encoded);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     const skip = (at: number, fields: number): number =>
       fields === 0 ? at : skip(at + 4 + view.getUint32(at), fields - 1);

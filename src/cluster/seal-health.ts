@@ -1,6 +1,5 @@
 /** A cluster with auto-unseal keeps serving while it cannot use its KMS, but none of its nodes could unseal again. */
 import type { VaultClient } from '../client.ts';
-import { toHex } from '../core/bytes.ts';
 import { isVaultError, VaultError } from '../core/errors.ts';
 import { ResponseError } from '../http/errors/error-from-response.ts';
 import { addedCheck } from '../http/request/added-check.ts';
@@ -39,7 +38,7 @@ export type SealHealth =
 /** Lets the leader encrypt a join challenge with its seal. That needs no permission, and costs one request to the KMS. */
 export async function probeSeal(leader: VaultClient, signal: AbortSignal | undefined): Promise<SealHealth> {
   // Vault returns the same challenge for an ID that it knows, without the KMS.
-  const server_id = `seal-check-${toHex(crypto.getRandomValues(new Uint8Array(8)))}`;
+  const server_id = `seal-check-${crypto.getRandomValues(new Uint8Array(8)).toHex()}`;
   const request = {
     route: 'POST /sys/storage/raft/bootstrap/challenge',
     body: { server_id },

@@ -1,5 +1,5 @@
 /** Shared utilities that depend on no protocol: errors, secrets, time, durations, JSON and bytes. */
-export { concatBytes, fromBase64, toBase64, toHex } from './bytes.ts';
+export { concatBytes } from './bytes.ts';
 export { checkInteger, checkNumber, checkTimeLimit, type NumberRange } from './check-number.ts';
 export { type Clock, clockJumps, dateOf, maxTimerMs, type Random, systemClock } from './clock.ts';
 export { type Duration, durationMs } from './duration.ts';

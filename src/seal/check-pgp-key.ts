@@ -1,4 +1,3 @@
-import { fromBase64 } from '../core/bytes.ts';
 import { InvalidInputError } from '../core/errors.ts';
 
 /** The IDs of the OpenPGP algorithms that can encrypt: RSA, Elgamal, ECDH, X25519 and X448. */
@@ -39,7 +38,7 @@ export function checkPgpKey(key: unknown, where: string, nowMs: number = Date.no
     throw invalid('is armored; pass the base64 of the binary key (gpg --export ID | base64 -w0)');
   let bytes: Uint8Array;
   try {
-    bytes = fromBase64(key);
+    bytes = Uint8Array.fromBase64(key);
   } catch {
     throw invalid('is not base64');
   }

@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import { type DerValue, readDer, readDocument } from './read-der.ts';
 
 /** The fields that are needed to build a chain. Signatures are not verified here, because peers do that. */
@@ -40,7 +39,8 @@ export function readAltNames(text: string): string[] {
   const names = (document && extension(document, oids.altNames)?.parts) ?? [];
   return names.flatMap(name => {
     const { tag, bytes } = name;
-    if (tag === tags.ip) return bytes.length === 4 ? bytes.join('.') : toHex(bytes).replace(/.{4}\B/g, '$&:');
+    if (tag === tags.ip)
+      return bytes.length === 4 ? bytes.join('.') : bytes.toHex().replace(/.{4}\B/g, '$&:');
     return tag === tags.dns || tag === tags.email || tag === tags.uri ? textOf(name) : [];
   });
 }
@@ -68,5 +68,5 @@ function textOf(value: DerValue | undefined): string {
 }
 
 function hexOf(value: DerValue | undefined): string {
-  return value === undefined ? '' : toHex(value.bytes);
+  return value === undefined ? '' : value.bytes.toHex();
 }

@@ -1,5 +1,3 @@
-import { fromBase64 } from '../../core/bytes.ts';
-
 export interface DerValue {
   readonly tag: number;
   readonly bytes: Uint8Array;
@@ -13,7 +11,9 @@ export interface DerValue {
  */
 export function readDocument(text: string): DerValue | undefined {
   try {
-    return readDer(fromBase64(/-BEGIN [A-Z ]*CERTIFICATE[A-Z ]*-+([^-]+)/.exec(text)?.[1] ?? text))[0];
+    return readDer(
+      Uint8Array.fromBase64(/-BEGIN [A-Z ]*CERTIFICATE[A-Z ]*-+([^-]+)/.exec(text)?.[1] ?? text),
+    )[0];
   } catch {
     return undefined;
   }

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
 import type { OptionTable } from '../../core/options/table.ts';
 import type { CallOptions } from '../../routes.ts';
@@ -44,7 +43,7 @@ function text(result: unknown): string {
 /** Returns the bytes of a result in base64. */
 export function bytesOf(result: unknown): Uint8Array {
   try {
-    return fromBase64(text(result));
+    return Uint8Array.fromBase64(text(result));
   } catch {
     throw new VaultError(
       'PROTOCOL',

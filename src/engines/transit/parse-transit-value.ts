@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
 /**
@@ -18,7 +17,7 @@ export function parseTransitValue(value: string): {
   try {
     if (prefix === undefined) throw new SyntaxError();
     // Signatures for JWS use the URL-safe alphabet.
-    const bytes = fromBase64(value.slice(prefix.length).replaceAll('-', '+').replaceAll('_', '/'));
+    const bytes = Uint8Array.fromBase64(value.slice(prefix.length).replaceAll('-', '+').replaceAll('_', '/'));
     return { keyVersion: Number(version), bytes };
   } catch {
     throw new InvalidInputError('value', 'must be a prefix such as "vault:v1:" followed by base64');

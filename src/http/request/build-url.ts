@@ -2,7 +2,9 @@ import { InvalidInputError } from '../../core/errors.ts';
 import { strayProblem } from '../../core/stray-characters.ts';
 import type { ParsedRoute } from './route.ts';
 
-const plain = /^[A-Za-z0-9_~!$&'()*+,;=:@-][A-Za-z0-9._~!$&'()*+,;=:@-]*$/;
+/** A segment that needs no encoding, and a path of them. */
+const plain = /^[\w~!$&'()*+,;=:@-][\w.~!$&'()*+,;=:@-]*$/;
+const plainPath = /^(?![./])(?:[\w.~!$&'()*+,;=:@-]|\/(?![./]|$))+$/;
 
 /** Servers reject any other character with a 400 that gives no reason. */
 const unprintable = '[^\\p{L}\\p{M}\\p{N}\\p{P}\\p{S}\\p{Cs} ]';
@@ -37,7 +39,7 @@ export function buildPath(
 
 function encodeParameter(name: string, value: unknown, many: boolean): string {
   if (typeof value !== 'string') throw new InvalidInputError(name, 'must be a string');
-  if (plain.test(value)) return value;
+  if ((many ? plainPath : plain).test(value)) return value;
   // Vault prints the paths of mounts with a slash at the end, and users copy them.
   const text = many ? value.replace(/^\/|\/$/g, '') : value;
   if (text === '') throw new InvalidInputError(name, 'must not be empty');

@@ -1,5 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
-
 type Headers = Readonly<Record<string, string>>;
 
 /**
@@ -14,6 +12,6 @@ export function uncached<const Options extends object>(
   prefix: string = '',
 ): Options & { headers: Headers } {
   const { headers } = options as { readonly headers?: Headers };
-  const unique = toHex(crypto.getRandomValues(new Uint8Array(12)));
+  const unique = crypto.getRandomValues(new Uint8Array(12)).toHex();
   return { ...options, headers: { 'X-Requested-With': `vault-lifecycle/${prefix}${unique}`, ...headers } };
 }

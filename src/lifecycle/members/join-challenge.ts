@@ -9,7 +9,6 @@ import { discardChallenge } from '../../cluster/discard-challenge.ts';
 import { leaderAmong } from '../../cluster/find-leader.ts';
 import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { queryCheck } from '../../cluster/run-check.ts';
-import { fromBase64 } from '../../core/bytes.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import type { VaultError } from '../../core/errors.ts';
 import { pollAtMost, type RecordFailure } from '../../core/poll.ts';
@@ -53,7 +52,7 @@ export async function currentChallenge(
     if (response === undefined) return { error, mayRetry: isTransient(error, isBlocked) };
     await discardChallenge(leader, server_id, signal);
     const { challenge } = (response.body as Envelope<{ readonly challenge: string }>).data;
-    return base64.test(challenge) ? { challenge: fromBase64(challenge) } : {};
+    return base64.test(challenge) ? { challenge: Uint8Array.fromBase64(challenge) } : {};
   };
   return await pollAtMost(poll, seen => !seen.mayRetry, { ...call, clock, intervalMs: 500 });
 }

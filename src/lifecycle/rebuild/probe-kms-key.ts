@@ -1,5 +1,4 @@
 import type { VaultClient } from '../../client.ts';
-import { toHex } from '../../core/bytes.ts';
 import { isVaultError } from '../../core/errors.ts';
 import { gzipChunks } from '../../raft/archive/gzip-writer.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
@@ -33,7 +32,7 @@ async function* emptyArchive(sealedSums: Uint8Array): AsyncGenerator<Uint8Array,
   const sums = files.map(([name, bytes]) => {
     const hash = sha256();
     hash.update(bytes);
-    return [name, toHex(hash.digest())] as const;
+    return [name, hash.digest().toHex()] as const;
   });
   for (const [name, bytes] of [
     ...files,

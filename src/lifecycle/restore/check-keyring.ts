@@ -1,6 +1,5 @@
 import type { VaultClient } from '../../client.ts';
 import { optionalRequest } from '../../cluster/query-nodes.ts';
-import { toHex } from '../../core/bytes.ts';
 import { VaultError } from '../../core/errors.ts';
 import { leaderPrefix, rootKeyCopies } from '../../seal/key-generation/key-records.ts';
 import { forceWarning } from './key-change.ts';
@@ -75,7 +74,7 @@ function isKeyFromOtherLeadership(term: number, cluster: Records, snapshot: Reco
   const leaders = [...cluster].filter(([name]) => name.startsWith(leaderPrefix));
   return (
     leaders.every(([, record]) => (termOf(record) ?? term) < term) &&
-    leaders.some(([name, record]) => toHex(record) !== toHex(snapshot.get(name) ?? new Uint8Array()))
+    leaders.some(([name, record]) => record.toHex() !== (snapshot.get(name) ?? new Uint8Array()).toHex())
   );
 }
 

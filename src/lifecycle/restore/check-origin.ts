@@ -4,7 +4,6 @@ import type { VaultClient } from '../../client.ts';
 import { queryNode, slowNodeTimeoutMs } from '../../cluster/query-nodes.ts';
 import { kmsAdvice } from '../../cluster/seal-health.ts';
 import { withFailure } from '../../core/amend-error.ts';
-import { toHex } from '../../core/bytes.ts';
 import { tagError } from '../../core/error-tag.ts';
 import { VaultError } from '../../core/errors.ts';
 import { addedCheck } from '../../http/request/added-check.ts';
@@ -107,7 +106,7 @@ function haveCommonRecord(snapshot: Records, cluster: Records): boolean {
   return [...snapshot].some(([key, record]) => {
     const isEncrypted = isIdentityRecord(key) || /^core\/(?:keyring|shamir-kek|recovery-key)$/.test(key);
     const current = isEncrypted ? cluster.get(key) : undefined;
-    return current !== undefined && toHex(current) === toHex(record);
+    return current !== undefined && current.toHex() === record.toHex();
   });
 }
 

@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import {
   coreKeyRecords,
   isPast,
@@ -54,7 +53,7 @@ export function findReplacedKeys(snapshot: Records, cluster: Records | undefined
   // After an earlier restore, the cluster's records may not be the keys in memory either.
   const inMemory = cluster && !isRestoredSinceElection(cluster) ? cluster : undefined;
   const isReplaced = (key: string): boolean =>
-    snapshot.has(key) && hexOf(snapshot.get(key)) !== hexOf(inMemory?.get(key));
+    snapshot.has(key) && snapshot.get(key)?.toHex() !== inMemory?.get(key)?.toHex();
   const keyrings = [...snapshot.keys()].filter(isNamespaceKeyring);
   return {
     raftTls: isReplaced(raftTlsRecord),
@@ -68,17 +67,13 @@ export function findReplacedKeys(snapshot: Records, cluster: Records | undefined
 export function namespacesWithOtherKeys(snapshot: Records, cluster: Records | undefined): readonly string[] {
   return [...snapshot]
     .filter(([key]) => isNamespaceKeyring(key) && cluster?.has(key))
-    .filter(([key, record]) => toHex(record) !== hexOf(cluster?.get(key)))
+    .filter(([key, record]) => record.toHex() !== cluster?.get(key)?.toHex())
     .map(([key]) => key.split('/')[1] as string);
 }
 
 /** A restore adds the record of the snapshot's leader to the current leader's, and only an election deletes it. */
 export function isRestoredSinceElection(cluster: Records): boolean {
   return [...cluster.keys()].filter(key => key.startsWith(leaderPrefix)).length > 1;
-}
-
-function hexOf(record: Uint8Array | undefined): string | undefined {
-  return record && toHex(record);
 }
 
 export const clusterIdRecord = 'core/cluster/local/info';

@@ -1,5 +1,4 @@
 /** Reads the audit and mount tables from the records that a restore collects, so it needs no further pass or permission. */
-import { toHex } from '../../core/bytes.ts';
 import { isVaultError, VaultError } from '../../core/errors.ts';
 import type { ShareSource } from '../../seal/shares/share-source.ts';
 import type { AuditDevice } from '../../sys/routes.ts';
@@ -41,7 +40,7 @@ const auditRecords = ['core/audit', 'core/local-audit'];
 export function mayHaveOtherDevices(snapshot: Records, cluster: Records | undefined): boolean {
   return auditRecords.some(name => {
     const [stored, current] = [snapshot.get(name), cluster?.get(name)];
-    return stored !== undefined && (current === undefined || toHex(stored) !== toHex(current));
+    return stored !== undefined && (current === undefined || stored.toHex() !== current.toHex());
   });
 }
 

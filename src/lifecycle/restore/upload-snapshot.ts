@@ -1,7 +1,6 @@
 import { nativeChecksums } from '#platform';
 import type { VaultClient } from '../../client.ts';
 import { kmsAdvice } from '../../cluster/seal-health.ts';
-import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
 import type { ResponseErrorFields } from '../../http/errors/error-from-response.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
@@ -129,7 +128,7 @@ async function* verifiedChunks(
     // The chunk is copied, because the source may read the next one into the same buffer.
     held = new Uint8Array(chunk);
   }
-  if (bytes !== verified.archiveBytes || toHex(hash.digest()) !== verified.sha256) {
+  if (bytes !== verified.archiveBytes || hash.digest().toHex() !== verified.sha256) {
     throw new InvalidInputError(
       'source',
       'returned other bytes for the upload than for the verification; the upload was aborted and nothing was restored',

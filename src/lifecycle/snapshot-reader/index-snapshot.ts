@@ -1,5 +1,4 @@
 import { nativeChecksums } from '#platform';
-import { toHex } from '../../core/bytes.ts';
 import { type Sha256, sha256 } from '../../raft/archive/sha256.ts';
 import { archiveReader } from '../../raft/archive/snapshot-verifier.ts';
 import { blockIndexer, type StateBlock } from '../../raft/archive/state-blocks.ts';
@@ -41,7 +40,7 @@ const hasher = (): Sha256 => (nativeChecksums.hasher ?? sha256)();
 export function sha256Hex(bytes: Uint8Array): string {
   const hash = hasher();
   hash.update(bytes);
-  return toHex(hash.digest());
+  return hash.digest().toHex();
 }
 
 /** Returns the namespace prefix of a record: `namespaces/<uuid>/`, or `''` in the root namespace. */

@@ -1,4 +1,4 @@
-import { concatBytes, toBase64, toHex } from '../../core/bytes.ts';
+import { concatBytes } from '../../core/bytes.ts';
 import { sha256Hex } from './index-snapshot.ts';
 import { importKey } from './keyring.ts';
 import { bytesOf } from './record-parsers.ts';
@@ -41,7 +41,7 @@ export async function metadataName(key: CryptoKey, backendUuid: string, path: st
       aes,
       bytesOf(segment) as BufferSource,
     );
-    name += `/${base62(bytesOf(`1:${toBase64(concatBytes([iv, new Uint8Array(sealed)]))}`))}`;
+    name += `/${base62(bytesOf(`1:${concatBytes([iv, new Uint8Array(sealed)]).toBase64()}`))}`;
     context += `/${segment}`;
   }
   return name;
@@ -63,7 +63,7 @@ async function hmac(key: CryptoKey, message: Uint8Array): Promise<Uint8Array> {
 function base62(bytes: Uint8Array): string {
   const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
   let text = '';
-  for (let left = BigInt(`0x${toHex(bytes)}`); left > 0n; left /= 62n)
+  for (let left = BigInt(`0x${bytes.toHex()}`); left > 0n; left /= 62n)
     text = digits[Number(left % 62n)] + text;
   return text;
 }

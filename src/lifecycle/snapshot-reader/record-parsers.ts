@@ -1,5 +1,5 @@
 import { nativeChecksums } from '#platform';
-import { concatBytes, fromBase64 } from '../../core/bytes.ts';
+import { concatBytes } from '../../core/bytes.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { gzipReader } from '../../raft/archive/gzip-reader.ts';
 import { DamagedArchiveError } from '../../raft/archive/problem.ts';
@@ -41,7 +41,7 @@ export const base64Key: RegExp = /^[A-Za-z0-9+/]{43}=$/;
 export function readKey(record: string, value: unknown): Uint8Array {
   const text = readString(record, value);
   if (!base64Key.test(text)) throw unknownLayout(record, 'holds no key of 32 bytes');
-  return fromBase64(text);
+  return Uint8Array.fromBase64(text);
 }
 
 /** Servers store at most 1 MiB in a record by default. */

@@ -1,4 +1,4 @@
-import { concatBytes, fromBase64 } from '../../core/bytes.ts';
+import { concatBytes } from '../../core/bytes.ts';
 import { type ClientOrSession, clientOf } from '../../core/client-of.ts';
 import type { Envelope } from '../../core/envelope.ts';
 import { InvalidInputError, isVaultError, VaultError } from '../../core/errors.ts';
@@ -99,9 +99,8 @@ function staticKey({ key }: StaticSeal): Uint8Array {
   if (ArrayBuffer.isView(key) && key.length === 32) return new Uint8Array(key);
   const given = ArrayBuffer.isView(key) ? textOf(key) : key instanceof Secret ? key.reveal() : String(key);
   const text = given.trim();
-  if (base64Key.test(text)) return fromBase64(text);
-  if (/^[0-9a-f]{64}$/i.test(text))
-    return Uint8Array.from(text.match(/../g) ?? [], pair => Number.parseInt(pair, 16));
+  if (base64Key.test(text)) return Uint8Array.fromBase64(text);
+  if (/^[0-9a-f]{64}$/i.test(text)) return Uint8Array.fromHex(text);
   throw new InvalidInputError(
     'seal.key',
     'must be the key itself: 32 bytes, or those in hex or base64 as UTF-8',
@@ -124,7 +123,7 @@ function transitDecryptor(seal: TransitSeal, signal: AbortSignal | undefined): B
         repeat: 'safe',
         signal,
       });
-      return fromBase64((body as Envelope<{ readonly plaintext: string }>).data.plaintext);
+      return Uint8Array.fromBase64((body as Envelope<{ readonly plaintext: string }>).data.plaintext);
     } catch (cause) {
       if (!isVaultError(cause, 'INVALID_REQUEST')) throw cause;
       const advice = `The snapshot needs the key version ${JSON.stringify(keyId)}; check key_name and min_decryption_version`;

@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import type { Sha256 } from './sha256.ts';
 import { type StateReader, type StateRecord, stateReader } from './state-entries.ts';
 
@@ -36,7 +35,7 @@ export function blockIndexer(
   function closeBlock(end: number): void {
     if (open === undefined) return;
     hashNext(end - hashed);
-    blocks.push({ ...open, end, sha256: toHex(hash.digest()) });
+    blocks.push({ ...open, end, sha256: hash.digest().toHex() });
     hash = options.hasher();
     open = undefined;
   }

@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import { checkNumber } from '../../core/check-number.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { readOptions, rejectExtra } from '../../core/options/read-options.ts';
@@ -131,8 +130,8 @@ async function* tarChunks(
   yield tarPadding(size);
 
   const lines: [ChecksummedMember, string][] = [
-    ['meta.json', toHex(metaSum.digest())],
-    ['state.bin', toHex(stateSum.digest())],
+    ['meta.json', metaSum.digest().toHex()],
+    ['state.bin', stateSum.digest().toHex()],
   ];
   const checksums = encoder.encode(formatSha256Sums(lines));
   const sealFlavor = flavor === 'vault-1.21' ? 'vault' : 'openbao';

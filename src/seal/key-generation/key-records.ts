@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import { propertiesOf } from '../../core/properties-of.ts';
 import { protobufFields } from '../../raft/archive/protobuf.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
@@ -69,7 +68,7 @@ function fingerprint(record: Uint8Array | undefined): string {
   if (record === undefined) return '00000000';
   const hash = sha256();
   hash.update(record);
-  return toHex(hash.digest().subarray(0, 4));
+  return hash.digest().subarray(0, 4).toHex();
 }
 
 /** Returns the KMS key ID of a sealed blob. Protobuf field 5 describes the key, and its field 3 is the ID. */

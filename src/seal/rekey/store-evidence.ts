@@ -1,6 +1,5 @@
 import type { VaultClient } from '../../client.ts';
 import { activeNode } from '../../cluster/active-node.ts';
-import { toHex } from '../../core/bytes.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import { compareKeyGenerations, type KeyMark } from '../key-generation/key-mark.ts';
 import { readKeyGeneration } from '../key-generation/read-key-generation.ts';
@@ -118,5 +117,5 @@ export async function findCopiesOf(
 export function rekeyId(nonce: string): string {
   const hash = sha256();
   hash.update(new TextEncoder().encode(nonce));
-  return toHex(hash.digest()).slice(0, 16);
+  return hash.digest().toHex().slice(0, 16);
 }

@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import type { Clock } from '../../core/clock.ts';
 import { sha256 } from '../../raft/archive/sha256.ts';
 import type { SubmitOutcome } from './find-working-shares.ts';
@@ -23,7 +22,7 @@ export class RejectedSets {
   ): Promise<SubmitOutcome> {
     const hash = sha256();
     for (const { bytes } of shares) hash.update(bytes);
-    const id = toHex(hash.digest());
+    const id = hash.digest().toHex();
     if (this.#rejectedAtMs.has(id)) return 'refused';
     const outcome = await submit();
     if (outcome === 'refused') this.#rejectedAtMs.set(id, this.#clock.monotonicMs());

@@ -1,8 +1,6 @@
-import { fromBase64, toBase64, toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
 import { KeyLines } from './init-output/key-lines.ts';
-import { fromHex } from './init-output/key-text.ts';
 import { parseJson, readJson } from './init-output/read-json.ts';
 import { readText } from './init-output/read-text.ts';
 import { readYaml } from './init-output/read-yaml.ts';
@@ -135,9 +133,9 @@ function readShares(
   const shares: Uint8Array[] = [];
   try {
     for (let at = 0; at < count; at++) {
-      const one = hex && decode(hex[at] as string, fromHex, `${name}[${at}]`, reject);
+      const one = hex && decode(hex[at] as string, 'fromHex', `${name}[${at}]`, reject);
       if (one !== undefined) shares.push(one);
-      const other = base64 && decode(base64[at] as string, fromBase64, `${name}_base64[${at}]`, reject);
+      const other = base64 && decode(base64[at] as string, 'fromBase64', `${name}_base64[${at}]`, reject);
       if (one === undefined) shares.push(other as Uint8Array);
       else if (other !== undefined)
         compare(one, other, `${name}[${at}] and ${name}_base64[${at}]`, problem =>
@@ -145,7 +143,7 @@ function readShares(
         );
     }
     checkTogether(shares, name, (problem, at) => reject(problem, (hex ?? base64)?.[at]));
-    return { hex: shares.map(toHex), base64: shares.map(toBase64) };
+    return { hex: shares.map(bytes => bytes.toHex()), base64: shares.map(bytes => bytes.toBase64()) };
   } finally {
     for (const share of shares) share.fill(0);
   }
@@ -162,15 +160,10 @@ function readList(
   throw reject(`${name} is not a list of key shares`, name);
 }
 
-function decode(
-  text: string,
-  decoder: (text: string) => Uint8Array,
-  name: string,
-  reject: Reject,
-): Uint8Array {
+function decode(text: string, decoder: 'fromHex' | 'fromBase64', name: string, reject: Reject): Uint8Array {
   let bytes: Uint8Array | undefined;
   try {
-    bytes = decoder(text.trim());
+    bytes = Uint8Array[decoder](text.trim());
   } catch {
     // The error is reported below.
   }
@@ -196,7 +189,7 @@ function checkTogether(
     const length = shares[0]?.length;
     if (isPlaintext && share.length !== length)
       throw reject(`${name}[${at}] has ${share.length} bytes and ${name}[0] has ${length}`, at);
-    const hex = toHex(share);
+    const hex = share.toHex();
     const firstIndex = indexes.get(hex) ?? at;
     indexes.set(hex, firstIndex);
     if (firstIndex < at) throw reject(`${name}[${at}] repeats ${name}[${firstIndex}]`, at);

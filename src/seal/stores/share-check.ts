@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 
 /** Check codes are stored, so this text must not change: a different text gives different codes. */
@@ -24,5 +23,5 @@ export async function shareCheck(share: Uint8Array): Promise<string> {
   const key = await crypto.subtle.importKey('raw', bytes, algorithm, false, ['sign']);
   bytes.fill(0);
   const code = await crypto.subtle.sign('HMAC', key, new TextEncoder().encode(purpose));
-  return toHex(new Uint8Array(code, 0, 8));
+  return new Uint8Array(code, 0, 8).toHex();
 }

@@ -1,4 +1,3 @@
-import { toBase64 } from '../../core/bytes.ts';
 import { rootNamespace } from '../server/root-namespace.ts';
 import type { ServerCore } from '../server/server-core.ts';
 import {
@@ -76,7 +75,7 @@ export function changeKeyringKey(node: FakeNode, core: ServerCore): void {
   const { random, clock } = node.world;
   const term = {
     term: newest.term + 1,
-    key: toBase64(random.bytes(32)),
+    key: random.bytes(32).toBase64(),
     installMs: clock.now(),
     // OpenBao counts both writes below against the old key. Vault counts one of them against the new key.
     sinceWrites: writes + (facts.openbao ? 2 : 1),

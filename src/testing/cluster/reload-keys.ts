@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../core/bytes.ts';
 import {
   copyOf,
   type Keyring,
@@ -97,5 +96,5 @@ export function keyringOf(node: FakeNode): Keyring | undefined {
  */
 export function reloadUnsealKey({ state, group, unsealsItself }: FakeNode): void {
   const copy = group?.store.get<UnsealKeyCopy>(keyCopies.unsealKey);
-  if (copy !== undefined && !unsealsItself) state.unsealKey = fromBase64(copyOf(copy).key);
+  if (copy !== undefined && !unsealsItself) state.unsealKey = Uint8Array.fromBase64(copyOf(copy).key);
 }

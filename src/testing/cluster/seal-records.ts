@@ -1,4 +1,3 @@
-import { fromBase64, toBase64 } from '../../core/bytes.ts';
 import { records, type SealConfig, sealConfig, sealType } from '../storage/barrier.ts';
 import { readBlob, writeBlob } from '../storage/protobuf.ts';
 import { openBytes, sealBytes } from '../storage/seal-bytes.ts';
@@ -43,7 +42,10 @@ export function writeSealRecords(
     const sealed = store.get<string>(name);
     const byKms = type !== 'shamir' || name === records.recoveryKey;
     if (sealed === undefined) continue;
-    const bytes = name === records.rootKey ? rootKeyAsJson(fromBase64(sealed), nodes) : fromBase64(sealed);
+    const bytes =
+      name === records.rootKey
+        ? rootKeyAsJson(Uint8Array.fromBase64(sealed), nodes)
+        : Uint8Array.fromBase64(sealed);
     // Vault puts the name of a transit seal before the key version. The recovery key outlives its seal, and must not change.
     const keyId = !openbao && type === 'transit' && name === records.rootKey ? 'transit/v1' : 'v1';
     written.set(name, writeBlob(bytes, { keyId: byKms ? keyId : '' }));
@@ -56,7 +58,7 @@ function rootKeyAsJson(sealed: Uint8Array, nodes: World['nodes']): Uint8Array {
   if (sealed.length !== 12 + 32 + 16) return sealed;
   for (const { unsealKey } of nodes.map(node => node.state)) {
     const bare = unsealKey && openBytes(unsealKey, sealed);
-    if (bare) return sealBytes(unsealKey, Buffer.from(JSON.stringify([toBase64(bare)])));
+    if (bare) return sealBytes(unsealKey, Buffer.from(JSON.stringify([bare.toBase64()])));
   }
   return sealed;
 }
@@ -72,6 +74,6 @@ export function putSealRecords(store: Storage, snapshot: ReadonlyMap<string, Buf
     if (type === undefined) store.put(name, json(name));
     else if (name === records.config)
       store.put(name, { type, shares: scheme.secret_shares, threshold: scheme.secret_threshold });
-    else store.put(name, toBase64(readBlob(value) ?? value.subarray(headBytes)));
+    else store.put(name, (readBlob(value) ?? value.subarray(headBytes)).toBase64());
   }
 }

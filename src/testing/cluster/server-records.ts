@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../core/bytes.ts';
 import { stringifyJson } from '../../core/json.ts';
 import type { AuditDevice } from '../records/audit-device.ts';
 import type { Mount } from '../records/mount.ts';
@@ -62,7 +61,8 @@ export function* serverRecords(
     const tenure = json({ term: raft.term, sinceMs: raft.activeSinceMs });
     const own = leaderPrefix + raft.leadership;
     yield encrypt(root, [own, tenure], raft.activeSinceKeyTerm);
-    for (const [name, value] of raft.restoredLeaders) if (name !== own) yield [name, fromBase64(value)];
+    for (const [name, value] of raft.restoredLeaders)
+      if (name !== own) yield [name, Uint8Array.fromBase64(value)];
   }
   if (raft?.raftTlsKey)
     yield encrypt(root, [raftTlsRecord, encodeRaftTlsKey(raft.raftTlsKey)], raft.raftTlsKey.keyringTerm);
@@ -79,7 +79,7 @@ export function* serverRecords(
       prefix: `namespaces/${namespace.uuid}/`,
     };
     const ownKey = place.store.get<string>(keyCopies.rootKey);
-    if (ownKey !== undefined) place = yield* keyRecords(place, fromBase64(ownKey), world);
+    if (ownKey !== undefined) place = yield* keyRecords(place, Uint8Array.fromBase64(ownKey), world);
     places.set(namespace.path, place);
     for (const entry of contents(place.store, facts.openbao)) yield encrypt(place, entry);
   }
@@ -113,15 +113,17 @@ function* keyRecords(above: Place, rootKey: Uint8Array, world: World): Generator
   for (const [name, value] of writeSealRecords(store, world))
     yield prefix !== '' && name === records.config ? encrypt(above, [name, value]) : [prefix + name, value];
   // Reusing the stored nonce makes a restore reproduce the stored bytes.
-  const nonce = fromBase64(store.get(records.keyring) as string).subarray(0, 12);
+  const nonce = Uint8Array.fromBase64(store.get(records.keyring) as string).subarray(0, 12);
   yield [
     prefix + records.keyring,
     sealRecord(rootKey, 1, prefix + records.keyring, keyringJson(keyring), nonce),
   ];
   const rootCopy = store.get<string>(keyCopies.rootKey);
-  if (rootCopy) yield encrypt(place, [facts.openbao ? keyCopies.rootKey : masterKey, fromBase64(rootCopy)]);
+  if (rootCopy)
+    yield encrypt(place, [facts.openbao ? keyCopies.rootKey : masterKey, Uint8Array.fromBase64(rootCopy)]);
   const copy = store.get<UnsealKeyCopy>(keyCopies.unsealKey);
-  if (copy) yield encrypt(place, [keyCopies.unsealKey, fromBase64(copyOf(copy).key)], copyOf(copy).term);
+  if (copy)
+    yield encrypt(place, [keyCopies.unsealKey, Uint8Array.fromBase64(copyOf(copy).key)], copyOf(copy).term);
   for (const next of keyring.terms.slice(1)) {
     if (clock.now() < next.installMs + upgradeMs)
       yield encrypt(place, [`core/upgrade/${next.term - 1}`, json(next)], next.term - 1);

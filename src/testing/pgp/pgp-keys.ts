@@ -1,4 +1,3 @@
-import { toHex } from '../../core/bytes.ts';
 import type { Random } from '../controls/seeded-random.ts';
 import { decodeBase64 } from '../wire/go-base64.ts';
 import { encryptMessage } from './encrypt-message.ts';
@@ -26,7 +25,7 @@ export function readPgpKeys(keys: readonly string[]): readonly Entity[] {
 
 /** The fingerprints of the keys themselves, not of the subkeys used for encryption. */
 export function pgpFingerprints(keys: readonly string[]): readonly string[] {
-  return readPgpKeys(keys).map(({ key }) => toHex(key.fingerprint));
+  return readPgpKeys(keys).map(({ key }) => key.fingerprint.toHex());
 }
 
 /** Why keys cannot be parsed. `undefined` if they can. */

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../../core/bytes.ts';
 import type { TokenSpec } from '../endpoint/core.ts';
 import type { LogicalRequest } from '../endpoint/logical-request.ts';
 import type { AuthBlock, LogicalResponse } from '../endpoint/logical-response.ts';
@@ -163,7 +162,10 @@ function problemOf(
   if (codes.length > 1) return 'failed to parse MFA factor, found multiple passcodes for the same MFA method';
   const code = String(codes[0] ?? '').replace(/^passcode=/, '');
   if (code === '') return `MFA credentials not supplied${openbao ? ' or incorrect' : ''}`;
-  return problemOfCode(core, method, `${attemptsOf}${entityId}/${method.id}`, { code, key: fromBase64(key) });
+  return problemOfCode(core, method, `${attemptsOf}${entityId}/${method.id}`, {
+    code,
+    key: Uint8Array.fromBase64(key),
+  });
 }
 
 function problemOfCode(

@@ -1,4 +1,3 @@
-import { fromBase64, toBase64 } from '../../core/bytes.ts';
 import { parseJson, stringifyJson } from '../../core/json.ts';
 import { combine, split } from '../../shamir/index.ts';
 import type { Random } from '../controls/seeded-random.ts';
@@ -61,7 +60,7 @@ export function initializeBarrier(
   if (serviceKey) putRecoveryKey(store, serviceKey, sharedKey, random);
   else putUnsealKeyCopy(store, unsealKey, 1);
   putKeyring(store, rootKey, random, {
-    terms: [{ term: 1, key: toBase64(random.bytes(32)), installMs: nowMs }],
+    terms: [{ term: 1, key: random.bytes(32).toBase64(), installMs: nowMs }],
     rotation: defaultRotation,
   });
   return { shares: splitKey(sharedKey, config, random), unsealKey, rootKey };
@@ -80,8 +79,8 @@ export function putSealConfig(store: Storage, config: SealConfig): void {
 }
 
 export function putRootKey(store: Storage, unsealKey: Uint8Array, rootKey: Uint8Array, random: Random): void {
-  const plain = Buffer.from(JSON.stringify([toBase64(rootKey)]));
-  store.put(records.rootKey, toBase64(sealBytes(unsealKey, plain, random.bytes(12))));
+  const plain = Buffer.from(JSON.stringify([rootKey.toBase64()]));
+  store.put(records.rootKey, sealBytes(unsealKey, plain, random.bytes(12)).toBase64());
 }
 
 /** The root key, or `undefined` if this is not the unseal key. */
@@ -91,11 +90,11 @@ export function openRootKey(store: Readable, unsealKey: Uint8Array): Uint8Array 
   const plain = openRecord(store, records.rootKey, unsealKey);
   // Snapshots of earlier releases hold the bare key.
   if (plain === undefined || plain.length === 32) return plain;
-  return fromBase64(JSON.parse(Buffer.from(plain).toString())[0]);
+  return Uint8Array.fromBase64(JSON.parse(Buffer.from(plain).toString())[0]);
 }
 
 export function putUnsealKeyCopy(store: Storage, unsealKey: Uint8Array, term: number): void {
-  store.put(keyCopies.unsealKey, { key: toBase64(unsealKey), term } satisfies UnsealKeyCopy);
+  store.put(keyCopies.unsealKey, { key: unsealKey.toBase64(), term } satisfies UnsealKeyCopy);
 }
 
 export function copyOf(copy: UnsealKeyCopy): Exclude<UnsealKeyCopy, string> {
@@ -108,7 +107,7 @@ export function putRecoveryKey(
   key: Uint8Array,
   random: Random,
 ): void {
-  store.put(records.recoveryKey, toBase64(sealBytes(serviceKey, key, random.bytes(12))));
+  store.put(records.recoveryKey, sealBytes(serviceKey, key, random.bytes(12)).toBase64());
 }
 
 export function openRecoveryKey(store: Readable, serviceKey: Uint8Array): Uint8Array | undefined {
@@ -122,7 +121,9 @@ export function isRecoveryKey(store: Readable, serviceKey: Uint8Array, key: Uint
 
 function openRecord(store: Readable, name: string, key: Uint8Array, boundTo = ''): Uint8Array | undefined {
   const sealed = store.get<string>(name);
-  return sealed === undefined || key.length !== 32 ? undefined : openBytes(key, fromBase64(sealed), boundTo);
+  return sealed === undefined || key.length !== 32
+    ? undefined
+    : openBytes(key, Uint8Array.fromBase64(sealed), boundTo);
 }
 
 /** `Keys` is included for tools that read a snapshot in a real server's format. */
@@ -135,9 +136,9 @@ export function keyringJson({ terms, rotation }: Keyring): Buffer {
 export function putKeyring(store: Storage, rootKey: Uint8Array, random: Random, keyring: Keyring): void {
   store.put(
     records.keyring,
-    toBase64(sealBytes(rootKey, keyringJson(keyring), random.bytes(12), records.keyring)),
+    sealBytes(rootKey, keyringJson(keyring), random.bytes(12), records.keyring).toBase64(),
   );
-  store.put(keyCopies.rootKey, toBase64(rootKey));
+  store.put(keyCopies.rootKey, rootKey.toBase64());
 }
 
 export function openKeyring(store: Readable, rootKey: Uint8Array): Keyring | undefined {

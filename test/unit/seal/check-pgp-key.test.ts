@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { concatBytes, fromBase64, toBase64 } from '../../../src/core/bytes.ts';
+import { concatBytes } from '../../../src/core/bytes.ts';
 import { InvalidInputError } from '../../../src/core/errors.ts';
 import { checkPgpKey } from '../../../src/seal/check-pgp-key.ts';
 import fixtures from './fixtures/pgp-keys.json' with { type: 'json' };
@@ -29,7 +29,8 @@ describe('checkPgpKey', () => {
 
   it('checks only the first key of an export with several, as the server does', () => {
     const signer = fixtures.keys['rsa that only signs'].key;
-    const join = (...texts: string[]): string => toBase64(concatBytes(texts.map(fromBase64)));
+    const join = (...texts: string[]): string =>
+      concatBytes(texts.map(text => Uint8Array.fromBase64(text))).toBase64();
     expect(problemOf(join(signer, good))).toContain('pgp_keys[0]: cannot encrypt');
     expect(problemOf(join(good, signer))).toBeUndefined();
   });
@@ -39,7 +40,7 @@ describe('checkPgpKey', () => {
     const signed = (second: number, flags: number): number[] =>
       packet(2, 4, 0x13, 1, 8, 0, 9, 5, 2, 0, 0, 0, second, 2, 27, flags);
     const keyWith = (...signatures: number[][]): string =>
-      toBase64(Uint8Array.from([...packet(6, 4, 0, 0, 0, 0, 1), ...signatures.flat()]));
+      Uint8Array.from([...packet(6, 4, 0, 0, 0, 0, 1), ...signatures.flat()]).toBase64();
     const [signs, encrypts] = [0x03, 0x04];
     expect(problemOf(keyWith(signed(1, signs), signed(2, encrypts)))).toBeUndefined();
     expect(problemOf(keyWith(signed(2, encrypts), signed(1, signs)))).toBeUndefined();
@@ -56,7 +57,7 @@ describe('checkPgpKey', () => {
       packet(2, version, type, 1, 8, ...(version === 4 ? [0] : [0, 0, 0]), subpackets.length, ...subpackets);
     const signer = [...key(6), ...signature(0x13, flags(0x03))];
     const binding = signature(0x18, flags(0x04));
-    const problemOfPackets = (packets: number[][]) => problemOf(toBase64(Uint8Array.from(packets.flat())));
+    const problemOfPackets = (packets: number[][]) => problemOf(Uint8Array.from(packets.flat()).toBase64());
 
     it.each(
       Object.entries({
@@ -98,7 +99,7 @@ describe('checkPgpKey', () => {
 
   it('accepts a five-byte packet length, and rejects partial and indeterminate lengths', () => {
     const withPacket = (...bytes: number[]): string =>
-      toBase64(Uint8Array.from([...fromBase64(good), ...bytes]));
+      Uint8Array.from([...Uint8Array.fromBase64(good), ...bytes]).toBase64();
     expect(problemOf(withPacket(0xcd, 255, 0, 0, 0, 1, 65))).toBeUndefined();
     expect(problemOf(withPacket(0xcd, 224, 65))).toContain('is not');
     expect(problemOf(withPacket(0xb7, 65))).toContain('is not');
@@ -115,39 +116,39 @@ describe('checkPgpKey', () => {
 
   it.each([
     ['an empty string', '', 'must be the base64 text of a binary PGP public key'],
-    ['bytes', fromBase64(good), 'must be the base64 text of a binary PGP public key'],
+    ['bytes', Uint8Array.fromBase64(good), 'must be the base64 text of a binary PGP public key'],
     ['text that is not base64', '%%%', 'is not base64'],
     ['a Keybase name', 'keybase:someone', 'is a Keybase name'],
     ['an armored key', '-----BEGIN PGP PUBLIC KEY BLOCK-----', 'is armored'],
     [
       'base64 of something else',
-      toBase64(new TextEncoder().encode('hello, this is no key')),
+      new TextEncoder().encode('hello, this is no key').toBase64(),
       'is not a PGP key, or is truncated',
     ],
     [
       'a signature without a key',
-      toBase64(Uint8Array.of(0x88, 3, 4, 0, 1)),
+      Uint8Array.of(0x88, 3, 4, 0, 1).toBase64(),
       'does not begin with a public key',
     ],
-    ['a secret key', toBase64(Uint8Array.of(0x94, 3, 4, 0, 0)), 'is a secret key'],
+    ['a secret key', Uint8Array.of(0x94, 3, 4, 0, 0).toBase64(), 'is a secret key'],
   ])('rejects %s', (_name, key, problem) => {
     expect(problemOf(key)).toContain(problem);
   });
 
   it('rejects a key that is truncated at any byte with InvalidInputError', () => {
-    const bytes = fromBase64(good);
+    const bytes = Uint8Array.fromBase64(good);
     for (let length = 1; length < bytes.length; length++) {
-      const problem = problemOf(toBase64(bytes.subarray(0, length)));
+      const problem = problemOf(bytes.subarray(0, length).toBase64());
       expect(problem, `cut at ${length}`).toBeDefined();
     }
   });
 
   it('throws nothing but InvalidInputError for any single changed byte', () => {
-    const bytes = fromBase64(good);
+    const bytes = Uint8Array.fromBase64(good);
     const rejected = [...bytes.keys()].filter(at => {
       const changed = bytes.slice();
       changed[at] = (changed[at] as number) ^ 0xff;
-      return problemOf(toBase64(changed)) !== undefined;
+      return problemOf(changed.toBase64()) !== undefined;
     });
     expect(rejected.length).toBeGreaterThan(0);
   });

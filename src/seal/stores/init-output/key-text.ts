@@ -1,5 +1,3 @@
-import { fromBase64, toBase64 } from '../../../core/bytes.ts';
-
 /**
  * An upper bound on the length of a key. It exceeds a hex share that is encrypted for a 16,384-bit RSA key.
  */
@@ -8,13 +6,6 @@ const hexShareLength = 66;
 
 /** Only tokens and PGP messages, in base64 or hex, are longer than a share in hex. */
 const longKeyStart = /^(?:(?:hv)?s\.|w[Q-Za-f]|[cC]1)/;
-
-export function fromHex(text: string): Uint8Array {
-  if (!/^(?:[0-9a-f]{2})+$/i.test(text)) throw new TypeError('not hex');
-  return Uint8Array.from({ length: text.length / 2 }, (_, at) =>
-    Number.parseInt(text.slice(2 * at, 2 * at + 2), 16),
-  );
-}
 
 /** Splits a line at everything that cannot be part of a share or a token, such as quotes and a final full stop. */
 export function wordsOf(line: string): string[] {
@@ -70,7 +61,9 @@ export function isUuid(text: string): boolean {
  */
 export function statedLength(token: string): number | undefined {
   const [, field] = /^hvs\.CAES[\w-]{44}(G[a-z][A-Za-z\d]K)/.exec(token) ?? [];
-  return field === undefined ? undefined : 4 + Math.ceil(((38 + (fromBase64(field)[1] as number)) * 4) / 3);
+  return field === undefined
+    ? undefined
+    : 4 + Math.ceil(((38 + (Uint8Array.fromBase64(field)[1] as number)) * 4) / 3);
 }
 
 /** Returns whether this is a complete token as servers issue them, or one that is encrypted with PGP. */
@@ -118,7 +111,7 @@ function* candidatesOf(words: Iterable<string>): Generator<string, void> {
 }
 
 export function asBase64(share: string): string {
-  return isHex(share) ? toBase64(fromHex(share)) : share;
+  return isHex(share) ? Uint8Array.fromHex(share).toBase64() : share;
 }
 
 function isHex(text: string): boolean {
@@ -126,9 +119,11 @@ function isHex(text: string): boolean {
 }
 
 function bytesOf(text: string): Uint8Array | undefined {
-  if (isHex(text)) return text.length % 2 === 0 ? fromHex(text) : undefined;
+  if (isHex(text)) return text.length % 2 === 0 ? Uint8Array.fromHex(text) : undefined;
   // Without its padding, the 32 bytes of a single share look like a longer share that lost its last character.
-  return text.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(text) ? fromBase64(text) : undefined;
+  return text.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(text)
+    ? Uint8Array.fromBase64(text)
+    : undefined;
 }
 
 /** Servers begin a message with a session key packet of version 3, for RSA, Elgamal, ECDH or X25519 (RFC 9580, 5.1). */

@@ -1,4 +1,3 @@
-import { fromBase64, toBase64 } from '../../../core/bytes.ts';
 import type { Core } from '../../endpoint/core.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
@@ -192,12 +191,12 @@ function generate(
   if (keys[method.id] !== undefined) {
     return { data: null, warnings: [`Entity already has a secret for MFA method "${method.name}"`] };
   }
-  const key = toBase64(core.random.bytes(method.key_size));
+  const key = core.random.bytes(method.key_size).toBase64();
   putMfaKeys(core.root, entityId, { ...keys, [method.id]: key });
   const { algorithm, digits, period } = method;
   const issuer = encodeURIComponent(method.issuer);
   const inQuery = core.facts.openbao ? issuer : issuer.replaceAll('%20', '+');
-  const secret = toBase32(fromBase64(key));
+  const secret = toBase32(Uint8Array.fromBase64(key));
   const query = `algorithm=${algorithm}&digits=${digits}&issuer=${inQuery}&period=${period}&secret=${secret}`;
   return { data: { barcode: '', url: `otpauth://totp/${issuer}:${entityId}?${query}` } };
 }

@@ -1,4 +1,3 @@
-import { toBase64 } from '../../../core/bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
@@ -28,7 +27,7 @@ function backup(call: Call<unknown, { readonly name: string }>): LogicalResponse
   const saved = { ...key, backupInfo, unlisted: false };
   putKey(storage, saved);
   const text = `${writeGoJson(toBackup(saved, core.facts))}\n`;
-  return { data: { backup: toBase64(new TextEncoder().encode(text)) } };
+  return { data: { backup: new TextEncoder().encode(text).toBase64() } };
 }
 
 interface RestoreInput {

@@ -1,5 +1,4 @@
 import { constants, createCipheriv, createPrivateKey, publicEncrypt } from 'node:crypto';
-import { fromBase64, toBase64 } from '../../../core/bytes.ts';
 import type { Call } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import { ed25519Pkcs8 } from '../../engine-parts/ed25519.ts';
@@ -38,13 +37,11 @@ export function byokExport(
     const ephemeral = core.random.bytes(32);
     const padding = constants.RSA_PKCS1_OAEP_PADDING;
     const cipher = createCipheriv('id-aes256-wrap-pad', ephemeral, Buffer.from('a65959a6', 'hex'));
-    return toBase64(
-      Buffer.concat([
-        publicEncrypt({ key: publicKey, padding, oaepHash }, ephemeral),
-        cipher.update(plainKey(source, version)),
-        cipher.final(),
-      ]),
-    );
+    return Buffer.concat([
+      publicEncrypt({ key: publicKey, padding, oaepHash }, ephemeral),
+      cipher.update(plainKey(source, version)),
+      cipher.final(),
+    ]).toBase64();
   };
   const keys = Object.fromEntries(versions.map(([number, version]) => [number, wrap(version)]));
   return { data: { name: source.name, type: source.type, keys } };
@@ -65,7 +62,7 @@ function wrappingKeyOf({ type, versions, latest }: TransitKey, is27: boolean): s
 
 /** The bytes of a symmetric key, or PKCS #8. */
 function plainKey({ type }: TransitKey, { key }: KeyVersion): Uint8Array {
-  if (type === 'ed25519') return ed25519Pkcs8(fromBase64(key));
-  if (!keyType(type).signing) return fromBase64(key);
+  if (type === 'ed25519') return ed25519Pkcs8(Uint8Array.fromBase64(key));
+  if (!keyType(type).signing) return Uint8Array.fromBase64(key);
   return createPrivateKey(key).export({ type: 'pkcs8', format: 'der' });
 }

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { toBase64 } from '../../../core/bytes.ts';
 import { checkRandomBytes } from '../../endpoint/check-random-bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
@@ -37,7 +36,7 @@ function random(call: Call<RandomInput>, first: string, second: string): Logical
   const warnings =
     source === 'seal' ? ['no seal/entropy augmentation available, using platform entropy source'] : [];
   return {
-    data: { random_bytes: format === 'hex' ? Buffer.from(generated).toString('hex') : toBase64(generated) },
+    data: { random_bytes: format === 'hex' ? Buffer.from(generated).toString('hex') : generated.toBase64() },
     warnings: [...warnings, ...replacedByPath(call, 'source', 'urlbytes')],
   };
 }

@@ -1,5 +1,4 @@
 import { createHmac, createPrivateKey, createPublicKey } from 'node:crypto';
-import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
 import { nonceBytes, open, seal } from './aead.ts';
@@ -42,7 +41,7 @@ export function encryptWithKey(
   const sealed = aead
     ? sealWith(key, aead, version, bytes, options, random)
     : rsaEncrypt(key, version, bytes, options.pkcs1, random);
-  return { ciphertext: `vault:v${version}:${toBase64(sealed)}`, version };
+  return { ciphertext: `vault:v${version}:${sealed.toBase64()}`, version };
 }
 
 /** Decrypts to a plaintext in base64. */
@@ -51,9 +50,9 @@ export function decryptWithKey(key: TransitKey, ciphertext: string, options: Cip
   const { encryption, aead } = keyType(key.type);
   if (!encryption) throw new KeyFailure(`message decryption not supported for key type ${key.type}`);
   const { version, body } = readCiphertext(key, ciphertext);
-  return toBase64(
-    aead ? openWith(key, aead, version, body, options) : rsaDecrypt(key, version, body, options.pkcs1),
-  );
+  return (
+    aead ? openWith(key, aead, version, body, options) : rsaDecrypt(key, version, body, options.pkcs1)
+  ).toBase64();
 }
 
 function encryptionVersion(key: TransitKey, requested: number): number {

@@ -1,5 +1,4 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { toBase64 } from '../../../core/bytes.ts';
 import { type HashAlgorithm, hashAlgorithm } from '../../endpoint/hash-algorithms.ts';
 import type { Facts } from '../../wire/flavor.ts';
 import { UnsupportedByFake } from '../../wire/unsupported.ts';
@@ -40,7 +39,7 @@ export function hmacWithKey(
   algorithm: HashAlgorithm,
   input: Uint8Array,
 ): string {
-  return `vault:v${version}:${toBase64(digest(key, version, algorithm, input))}`;
+  return `vault:v${version}:${digest(key, version, algorithm, input).toBase64()}`;
 }
 
 export function isHmacOfKey(

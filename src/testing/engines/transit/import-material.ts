@@ -1,5 +1,4 @@
 import { constants, createDecipheriv, createPrivateKey, type KeyObject, privateDecrypt } from 'node:crypto';
-import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
 import { decodeBase64 } from '../../wire/go-base64.ts';
@@ -60,17 +59,17 @@ export function importedVersion(
   const wrongSize = type === 'hmac' ? bytes.length < 32 || bytes.length > 512 : bytes.length !== keyBytes;
   if (type === 'hmac' || keyBytes !== undefined) {
     if (wrongSize) throw new KeyFailure(`invalid key size ${bytes.length} bytes for key type ${type}`, true);
-    const key = toBase64(bytes);
-    const hmacKey = type === 'hmac' ? key : toBase64(random.bytes(32));
+    const key = bytes.toBase64();
+    const hmacKey = type === 'hmac' ? key : random.bytes(32).toBase64();
     return { createdMs, key, hmacKey, publicKey: '' };
   }
   const key = readPkcs8(bytes);
   checkAsymmetric(type, key);
-  const hmacKey = toBase64(random.bytes(32));
+  const hmacKey = random.bytes(32).toBase64();
   if (type === 'ed25519') {
     const seed = Buffer.from(String(key.export({ format: 'jwk' }).d), 'base64url');
     const pair = ed25519Key(seed);
-    return { createdMs, key: toBase64(pair.privateKey), hmacKey, publicKey: toBase64(pair.publicKey) };
+    return { createdMs, key: pair.privateKey.toBase64(), hmacKey, publicKey: pair.publicKey.toBase64() };
   }
   const pem = keyType(type).curve
     ? key.export({ type: 'sec1', format: 'pem' }).toString().trim()

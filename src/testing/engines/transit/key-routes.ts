@@ -1,4 +1,3 @@
-import { toBase64 } from '../../../core/bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
@@ -149,7 +148,7 @@ function read(call: Call<{ readonly context?: string }, Named>): LogicalResponse
     );
   }
   const publicKey = (text: string) => ed25519Key(bytesForContext(text, context, 32)).publicKey;
-  return { data: keyView(call, key, version => toBase64(publicKey(version.key))) };
+  return { data: keyView(call, key, version => publicKey(version.key).toBase64()) };
 }
 
 function remove({ storage, params }: Call<Record<never, never>, Named>): undefined {

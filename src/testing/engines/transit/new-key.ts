@@ -1,5 +1,4 @@
 import { createPublicKey } from 'node:crypto';
-import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import { type CurveName, curvePem, newScalar } from '../../engine-parts/ecdsa.ts';
 import { ed25519Key } from '../../engine-parts/ed25519.ts';
@@ -66,16 +65,16 @@ function newVersion(type: KeyTypeName, keySize: number, createdMs: number, rando
     if (keySize < 32 || keySize > 512) {
       throw new KeyFailure('invalid key size for HMAC key, must be between 32 and 512 bytes', true);
     }
-    const key = toBase64(random.bytes(keySize));
+    const key = random.bytes(keySize).toBase64();
     return { createdMs, key, hmacKey: key, publicKey: '' };
   }
-  const hmacKey = toBase64(random.bytes(hmacKeyBytes));
+  const hmacKey = random.bytes(hmacKeyBytes).toBase64();
   if (keyBytes !== undefined) {
-    return { createdMs, key: toBase64(random.bytes(keyBytes)), hmacKey, publicKey: '' };
+    return { createdMs, key: random.bytes(keyBytes).toBase64(), hmacKey, publicKey: '' };
   }
   if (type === 'ed25519') {
     const { privateKey, publicKey } = ed25519Key(random.bytes(32));
-    return { createdMs, key: toBase64(privateKey), hmacKey, publicKey: toBase64(publicKey) };
+    return { createdMs, key: privateKey.toBase64(), hmacKey, publicKey: publicKey.toBase64() };
   }
   const pem = curve ? newCurveKey(curve, random) : newRsaKey(rsaBits as number, random);
   return { createdMs, key: pem, hmacKey, publicKey: publicPem(pem) };

@@ -1,4 +1,3 @@
-import { toBase64 } from '../../../core/bytes.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
 import type { Call, RouteTable } from '../../endpoint/engine.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
@@ -123,7 +122,7 @@ function dataKey(call: Call<DataKeyInput, Named & { readonly plaintext: string }
   if (input.associated_data && !keyType(key.type).aead) {
     throw errorResponse(`'associated_data' provided for non-AEAD cipher suite ${key.type}`);
   }
-  const plaintext = toBase64(core.random.bytes(bits / 8));
+  const plaintext = core.random.bytes(bits / 8).toBase64();
   const encrypted = orErrorResponse(() =>
     encryptWithKey(
       key,

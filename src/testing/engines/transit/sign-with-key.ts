@@ -1,5 +1,4 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
-import { toBase64 } from '../../../core/bytes.ts';
 import type { Random } from '../../controls/seeded-random.ts';
 import type { HashAlgorithm } from '../../endpoint/hash-algorithms.ts';
 import { fromBase64Url } from '../../engine-parts/big-integers.ts';
@@ -49,7 +48,7 @@ export function signWithKey(
   const version = signingVersion(key, requested);
   const { signature, publicKey } = rawSignature(key, version, input, options, random);
   const text =
-    options.marshaling === 'jws' ? Buffer.from(signature).toString('base64url') : toBase64(signature);
+    options.marshaling === 'jws' ? Buffer.from(signature).toString('base64url') : signature.toBase64();
   return { signature: `vault:v${version}:${text}`, version, publicKey };
 }
 
@@ -81,7 +80,7 @@ function rawSignature(
     const pair = ed25519Pair(key, version, options.context);
     return {
       signature: ed25519Sign(pair.privateKey, input),
-      ...(key.derived && { publicKey: toBase64(pair.publicKey) }),
+      ...(key.derived && { publicKey: pair.publicKey.toBase64() }),
     };
   }
   const hashed = hashOf(input, options);

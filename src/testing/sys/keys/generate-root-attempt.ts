@@ -1,4 +1,3 @@
-import { toBase64 } from '../../../core/bytes.ts';
 import { type GenerateRootAttempt, sameBytes } from '../../cluster/key-ceremony.ts';
 import { expectRecoveryKey } from '../../cluster/kms-outage.ts';
 import { kmsKeyOfData } from '../../cluster/seal-migration.ts';
@@ -115,9 +114,9 @@ function issueRootToken(node: FakeNode, { otp, pgp: keys }: GenerateRootAttempt)
     const encrypted = encryptTexts(node, [entry.id], keys);
     // The servers crash on an empty list of messages, so the token is lost.
     if ('problem' in encrypted) throw new DroppedConnection(encrypted.problem);
-    return toBase64(encrypted.shares[0] as Uint8Array);
+    return (encrypted.shares[0] as Uint8Array).toBase64();
   }
-  return toBase64(exclusiveOr(Buffer.from(entry.id), Buffer.from(otp))).replace(/=+$/, '');
+  return exclusiveOr(Buffer.from(entry.id), Buffer.from(otp)).toBase64().replace(/=+$/, '');
 }
 
 export function exclusiveOr(a: Uint8Array, b: Uint8Array): Uint8Array {

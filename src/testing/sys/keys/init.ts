@@ -1,4 +1,3 @@
-import { toBase64, toHex } from '../../../core/bytes.ts';
 import { initialize } from '../../cluster/initialize.ts';
 import { unsealItself } from '../../cluster/unseal.ts';
 import type { FakeNode } from '../../cluster/world.ts';
@@ -68,7 +67,7 @@ export function putInit(node: FakeNode, wire: WireRequest): WireResponse {
   const out = encodeShares(node, shares, readPgpKeys(config.pgpKeys));
   if ('problem' in out) throw errorResponse(out.problem);
   unsealItself(node);
-  const [hex, base64] = [out.shares.map(toHex), out.shares.map(toBase64)];
+  const [hex, base64] = [out.shares.map(bytes => bytes.toHex()), out.shares.map(bytes => bytes.toBase64())];
   return jsonReply(
     200,
     struct({
@@ -101,7 +100,7 @@ function encryptedToken(node: FakeNode, token: string, key: string): string {
   if (problem !== undefined) throw errorResponse(problem);
   const encrypted = encryptTexts(node, [token], { keys: [key], fingerprints: [] });
   if ('problem' in encrypted) throw errorResponse(encrypted.problem);
-  return toBase64(encrypted.shares[0] as Uint8Array);
+  return (encrypted.shares[0] as Uint8Array).toBase64();
 }
 
 function given(value: unknown): boolean {

@@ -1,4 +1,3 @@
-import { toHex } from '../../../core/bytes.ts';
 import type { PgpKeys } from '../../cluster/key-ceremony.ts';
 import type { FakeNode } from '../../cluster/world.ts';
 import { pgp } from '../../pgp/pgp.ts';
@@ -14,7 +13,13 @@ export function encodeShares(
   shares: readonly Uint8Array[],
   keys: PgpKeys | undefined,
 ): { readonly shares: readonly Uint8Array[] } | { readonly problem: string } {
-  return keys === undefined ? { shares } : encryptTexts(node, shares.map(toHex), keys);
+  return keys === undefined
+    ? { shares }
+    : encryptTexts(
+        node,
+        shares.map(bytes => bytes.toHex()),
+        keys,
+      );
 }
 
 export function encryptTexts(

@@ -1,4 +1,3 @@
-import { toBase64, toHex } from '../../../core/bytes.ts';
 import type { PgpKeys } from '../../cluster/key-ceremony.ts';
 import type { LogicalResponse } from '../../endpoint/logical-response.ts';
 import type { Storage } from '../../storage/storage.ts';
@@ -25,7 +24,7 @@ export function putBackup(
 ): void {
   const keys: Record<string, string[]> = {};
   for (const [index, fingerprint] of fingerprints.entries()) {
-    keys[fingerprint] = [...(keys[fingerprint] ?? []), toHex(messages[index] as Uint8Array)];
+    keys[fingerprint] = [...(keys[fingerprint] ?? []), (messages[index] as Uint8Array).toHex()];
   }
   store.put(backupKey(kind), { nonce, keys } satisfies Backup);
 }
@@ -36,7 +35,7 @@ export function readBackup(store: Storage, kind: Kind = 'unseal'): LogicalRespon
   const { nonce, keys } = backup;
   const inBase64 = Object.entries(keys).map(([name, own]) => [
     name,
-    own.map(hex => toBase64(Buffer.from(hex, 'hex'))),
+    own.map(hex => Buffer.from(hex, 'hex').toBase64()),
   ]);
   return { data: { nonce, keys, keys_base64: Object.fromEntries(inBase64) as JsonObject }, onTop: true };
 }

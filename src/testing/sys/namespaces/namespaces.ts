@@ -1,4 +1,3 @@
-import { toHex } from '../../../core/bytes.ts';
 import { sealNewNamespace } from '../../cluster/namespace-seals.ts';
 import { coreOf, nodeOf } from '../../cluster/node-of.ts';
 import { endpoints } from '../../endpoint/endpoints.ts';
@@ -65,7 +64,11 @@ export const namespaceRoutes: RouteTable = {
             );
           }
           return {
-            data: { ...shown(created), key_shares: given.shares.map(toHex), key_threshold: config.threshold },
+            data: {
+              ...shown(created),
+              key_shares: given.shares.map(bytes => bytes.toHex()),
+              key_threshold: config.threshold,
+            },
           };
         }
         if (config !== undefined) throw errorResponse('cannot modify existing namespace seal config');
