@@ -47,6 +47,8 @@ export function parseJson(text: string, keepsDigits?: (digits: string) => boolea
  * `bigint` is written as a plain integer. Throws `TypeError` for values that JSON cannot represent.
  */
 export function stringifyJson(value: unknown): string {
+  // A replacer makes V8 write long strings several times slower.
+  if (needsNoReplacer(value)) return JSON.stringify(value);
   return JSON.stringify(value, function (this: Record<string, unknown>, key, serialized: unknown) {
     const value = serialized instanceof Secret ? serialized : this[key];
     const item = value instanceof Secret ? value.reveal() : serialized;
@@ -57,6 +59,15 @@ export function stringifyJson(value: unknown): string {
 /** Returns a copy of JSON data in which each `Secret` is replaced by its value. */
 export function revealAll<Data extends object>(data: Data): Data {
   return parseJson(stringifyJson(data)) as Data;
+}
+
+/** Returns whether a value has no `bigint` and no `toJSON`, which a `Secret` has. The limit of the depth ends a cycle. */
+function needsNoReplacer(value: unknown, depth = 0): boolean {
+  if (typeof value !== 'object' || value === null)
+    return typeof value !== 'bigint' && typeof value !== 'function';
+  return (
+    depth < 16 && !('toJSON' in value) && Object.values(value).every(item => needsNoReplacer(item, depth + 1))
+  );
 }
 
 /**

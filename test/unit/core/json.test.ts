@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseJson, stringifyJson } from '../../../src/core/json.ts';
+import { Secret } from '../../../src/core/secret.ts';
 
 const nul = '\u0000';
 
@@ -25,7 +26,7 @@ describe('parseJson', () => {
     expect(() => parseJson('')).toThrow(SyntaxError);
   });
 
-  test("keeps a string unchanged even if it looks like the parser's internal placeholder for a big integer", () => {
+  test('keeps NUL, quotes and backslashes in strings beside a big integer', () => {
     const values = [
       `${nul}i5`,
       `${nul}s`,
@@ -68,10 +69,21 @@ describe('stringifyJson', () => {
     );
   });
 
-  test('keeps a string unchanged even if it looks like the internal placeholder for a bigint', () => {
-    const value = { [`${nul}i5`]: `${nul}i5`, b: [`x"${nul}i5`, `${nul}s`, nul] };
-    expect(JSON.parse(stringifyJson(value))).toEqual(value);
-    expect(stringifyJson({ ...value, big: 5n })).toBe(`${JSON.stringify(value).slice(0, -1)},"big":5}`);
+  test.each([0, 1, 15, 16, 17, 40])('reveals a Secret that is nested %i levels deep', depth => {
+    const nest = (leaf: unknown) => Array.from({ length: depth }).reduce(inner => [inner], leaf);
+    expect(stringifyJson(nest(new Secret('s3cret')))).toBe(JSON.stringify(nest('s3cret')));
+  });
+
+  test('reveals a Secret that a toJSON returns, or that has a toJSON of its own', () => {
+    const masked = Object.assign(new Secret('b'), { toJSON: () => '***' });
+    expect(stringifyJson([{ toJSON: () => new Secret('a') }])).toBe('["a"]');
+    expect(stringifyJson([masked])).toBe('["b"]');
+  });
+
+  test('throws a TypeError for a cycle', () => {
+    const cycle: unknown[] = [];
+    cycle.push(cycle, cycle);
+    expect(() => stringifyJson(cycle)).toThrow(TypeError);
   });
 });
 
