@@ -32,8 +32,7 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
   }
   switch (typeof value) {
     case 'string':
-      if (/\p{Surrogate}/u.test(value))
-        reject('is not well-formed Unicode; encode it, for example as base64');
+      if (!value.isWellFormed()) reject('is not well-formed Unicode; encode it, for example as base64');
       return;
     case 'number':
       if (!Number.isFinite(value)) reject(`is ${value}, which JSON cannot hold; write null or a string`);
@@ -66,7 +65,7 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
   if (kind === 'Error' || (fields.length === 0 && !serializableKinds.has(kind)))
     reject(`is a ${kind}, which JSON writes as {}; write a plain object or an array`);
   for (const [name, item] of fields) {
-    if (/\p{Surrogate}/u.test(name)) reject('has a field whose name is not well-formed Unicode');
+    if (!name.isWellFormed()) reject('has a field whose name is not well-formed Unicode');
     if (item !== undefined) check(`${where}${fieldOf(name)}`, item, doubles, ancestors);
   }
 }

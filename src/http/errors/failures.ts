@@ -76,7 +76,7 @@ export function failureFromTransport(error: unknown, exchange: Exchange, signal?
   const isTlsError = isTlsFailure(error);
   const advice =
     adviceOfTransport(error) ??
-    // Node 20 may name this TLS alert only in the message of an `EPROTO`.
+    // Node may name this TLS alert only in the message of an `EPROTO`.
     (/no.application.protocol/i.test(reason + cause.message) ? http2Advice : undefined) ??
     (cause.message.endsWith('subtree violation') ? nameConstraintsAdvice : undefined) ??
     (isTlsError ? adviceOnTls(reason) : adviceOnConnection(reason, unsent, isRead));

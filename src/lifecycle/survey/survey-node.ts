@@ -74,8 +74,7 @@ export async function surveyNode(client: VaultClient, reader: SurveyReader): Pro
     version: said.version || undefined,
     clusterId: said.cluster_id || undefined,
     clockSkewSeconds: skew,
-    // These fields are set later. They are declared here because on Node 20, an object spread that adds
-    // fields is many times slower than one that overwrites them.
+    // These fields are set later.
     id: undefined,
     follows: undefined,
     appliedIndex: undefined,

@@ -96,7 +96,7 @@ export function withTls(tunnel: Connect): Connect {
     tunnel(options, (error, socket: Duplex) => {
       if (error !== null) return created(error, socket);
       const { connect } = process.getBuiltinModule('node:tls');
-      // Since Node 22, a request fails if its socket has unread data when it is attached on the next tick. A
+      // A request fails if its socket has unread data when it is attached on the next tick. A
       // nearby server responds to the handshake sooner, so the socket counts as connecting until then.
       // Deno has no such check, and cannot defer a handshake inside another TLS connection.
       const connecting = process.versions['deno'] === undefined;

@@ -40,7 +40,7 @@ export class LazyPart<T> {
 
   #begin(): void {
     this.#begun = true;
-    // Parts load one at a time, because Jest's ES module loader on Node 20 fails if concurrent imports share a file.
+    // Parts load one at a time, because Jest's ES module loader can fail if concurrent imports share a file.
     const all: Promise<void> = (lazyParts.loading?.then(this.#load) ?? this.#load()).then(part => {
       this.#part = part;
       if (lazyParts.loading === all) lazyParts.loading = undefined;

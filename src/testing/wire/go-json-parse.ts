@@ -52,9 +52,6 @@ const escapes: Readonly<Record<string, string>> = {
   t: '\t',
 };
 
-const loneSurrogate = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/;
-const loneSurrogates = new RegExp(loneSurrogate, 'g');
-
 /**
  * Parses the first JSON value of a string as the server does, with the server's error messages, and checks the
  * rest.
@@ -130,7 +127,7 @@ export function parseGoJson(text: string, dialect: JsonDialect): Json {
     at++;
     checkLength(decoded, dialect);
     countMemory(estimate.string + decoded.length);
-    return loneSurrogate.test(decoded) ? decoded.replaceAll(loneSurrogates, '\ufffd') : decoded;
+    return decoded.toWellFormed();
   };
 
   const digits = (start: number, context: string): void => {
