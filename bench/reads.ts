@@ -45,7 +45,8 @@ for (const tls of [false, true]) {
   // A bare client at the leader shows the most that routing can gain.
   const atLeader = { ...place, address: cluster.first.address };
   const readers = await Promise.all(contestants.map((each, at) => startReader(each, at ? place : atLeader)));
-  for (const reader of readers) await reader.run({ atOnce: 64, forMs: 3 * forMs });
+  // V8 needs over 10,000 reads to optimize a client, and its compiler's threads count as CPU time.
+  for (const reader of readers) await reader.run({ atOnce: 64, forMs: 10 * forMs });
   for (const atOnce of [1, 64]) {
     const measured = await inTurns(rounds, readers, reader => reader.run({ atOnce, forMs }));
     const load = `${atOnce} at once${tls ? ', TLS' : ''}`;
