@@ -125,6 +125,7 @@ function send(
       incoming = message;
       request.onCertificate?.((message.socket as Partial<TLSSocket>).getPeerCertificate?.());
       timer.refresh();
+      if (body !== undefined) message.on('end', () => closeIfStillSending(outgoing));
       const response = nodeResponse(message, timer, request, expiry);
       if (request.streams !== false) return resolve(response);
       // Reading at once frees the connection, also if a wrapper of this transport discards the response.
@@ -133,6 +134,14 @@ function send(
     if (upload !== undefined) upload.writeTo(outgoing, timer);
     else outgoing.end(body);
   });
+}
+
+/**
+ * A server that has responded early may never read the rest of a body, which would block the connection for good. The
+ * write of a small body may only seem pending, because TLS reports it late.
+ */
+function closeIfStillSending(outgoing: ClientRequest): void {
+  if (!outgoing.writableEnded || outgoing.writableLength > 16_384) outgoing.destroy();
 }
 
 /** The headers that the transport sets, by their lower-case names. nock rejects two spellings of one name. */

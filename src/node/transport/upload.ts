@@ -1,4 +1,4 @@
-import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { ClientRequest } from 'node:http';
 import { InvalidInputError } from '../../core/errors.ts';
 import { startTimer, stopTimer } from '../../core/timers.ts';
 import type { RequestTimer } from '../../http/request-timer.ts';
@@ -51,11 +51,7 @@ export class Upload {
       // This also ends a stalled stream, on which the read loop would otherwise wait forever.
       open?.destroy();
     });
-    outgoing.once('response', (incoming: IncomingMessage) => {
-      stopTimer(fallback);
-      // If the server responds early, the rest of the body is not needed.
-      incoming.once('end', () => void (outgoing.writableEnded || outgoing.destroy()));
-    });
+    outgoing.once('response', () => stopTimer(fallback));
     // The header is set here because passing it as a request option would finalize the headers before a
     // tracer can add its own. Servers ignore its case, but with lower case nock 15 would pass a mocked
     // restore on to the real address.

@@ -114,3 +114,21 @@ test('a text response that is never read frees its connection', async () => {
   expect(await send('B')).toBe('to B');
   expect(sockets).toHaveLength(1);
 });
+
+test('a connection is closed if the server responds to a large write without reading it', async () => {
+  const server = createServer(socket =>
+    socket
+      .on('error', () => {})
+      .once('data', bytes => {
+        if (String(bytes).startsWith('GET')) socket.write(responseTo('B'));
+        else socket.pause().write('HTTP/1.1 413 Content Too Large\r\nContent-Length: 0\r\n\r\n');
+      }),
+  );
+  const sockets = await listen(server);
+  const origin = `http://127.0.0.1:${Object(server.address()).port}`;
+  const request = { origin, path: '/', headers: {}, streams: false, timeoutMs: 20_000 };
+  const transport = nodeTransport({ maxSockets: 1 });
+  const rejected = await transport({ ...request, method: 'POST', body: 'x'.repeat(2 ** 25) });
+  const next = await transport({ ...request, method: 'GET' });
+  expect([rejected.status, await next.text(), sockets.length]).toEqual([413, 'to B', 2]);
+});
