@@ -1,3 +1,4 @@
+import { notUtf8 } from '../../core/decode-text.ts';
 import { InvalidInputError } from '../../core/errors.ts';
 import { shownName } from '../../core/key-material.ts';
 import { KeyLines } from './init-output/key-lines.ts';
@@ -58,6 +59,8 @@ export function parseClusterKeys(text: string, where: string): ClusterKeys {
 }
 
 function parseText(text: string, name: string): ClusterKeys {
+  // Keys in UTF-16 that were appended to a file would otherwise pass for notes.
+  if (text.includes('\0')) throw notUtf8(name);
   const file = new KeyLines(text, name);
   const reject: Reject = (problem, near) => {
     const index = near ? file.find(near) : -1;

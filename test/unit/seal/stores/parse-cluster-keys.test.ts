@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { checkClusterKeys, parseClusterKeys } from '../../../../src/seal/stores/parse-cluster-keys.ts';
+import { notUtf8, otherEncodings } from '../../../support/encodings.ts';
 
 const share = (fill: number): Buffer => Buffer.alloc(33, fill);
 const hex = [1, 2, 3].map(fill => share(fill).toString('hex'));
@@ -98,5 +99,14 @@ it.each([
       message: expect.stringContaining(`keys.json: ${problem}`),
     });
     expect(`${error} ${JSON.stringify(error)} ${(error as Error).cause}`).not.toMatch(/canary|0101|AQEB/);
+  },
+);
+
+it.each(otherEncodings.filter(([name]) => name.startsWith('UTF-16')))(
+  'parseClusterKeys rejects text that is %s, or that has such lines appended',
+  (_, encode) => {
+    const [first, rest] = [`Unseal Key 1: ${base64[0]}\n`, `Unseal Key 2: ${base64[1]}\n`];
+    for (const content of [String(encode(first + rest)), first + encode(rest)])
+      expect(() => parseClusterKeys(content, 'init.txt')).toThrow(`init.txt: ${notUtf8}`);
   },
 );
