@@ -15,8 +15,8 @@ export interface Audit {
   readonly cache: {
     /** By the text of the policy. */
     readonly blocks: Map<string, readonly PolicyBlock[]>;
-    /** By the namespace and the names of the policies. */
-    readonly privileges: Map<string, string | undefined>;
+    /** By the namespace and the names of the policies. `null` means that they are too complex to tell. */
+    readonly privileges: Map<string, string | null | undefined>;
   };
 }
 

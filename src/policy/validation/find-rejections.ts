@@ -41,13 +41,17 @@ export function findRejections(
 ): PolicyFinding[] {
   const candidates = servers.filter(server => server.product === (product ?? server.product));
   const found = new Map<string, Rejection & { readonly by: Set<string> }>();
+  // A key with the path itself would copy it for each rejection.
+  const pathIds = new Map<string, number>();
   const rejectingServers = new Set<Server>();
   for (const server of candidates) {
     for (const rejection of [
       ...textRejections(text, policy, server),
       ...policy.blocks.flatMap(block => blockRejections(block, server)),
     ]) {
-      const key = JSON.stringify(rejection);
+      const { path, line, message } = rejection;
+      if (!pathIds.has(path)) pathIds.set(path, pathIds.size);
+      const key = `${pathIds.get(path)} ${line} ${message}`;
       found.set(key, { ...rejection, by: new Set(found.get(key)?.by).add(server.name) });
       rejectingServers.add(server);
     }
@@ -68,7 +72,9 @@ function textRejections(text: string, { items, duplicate }: ParsedPolicy, { prod
   return wrongShapes(items, { name: string }).map(problem => at(1, problem));
 }
 
-function blockRejections({ path, line, items, capabilities }: PolicyBlock, server: Server): Rejection[] {
+function blockRejections(block: PolicyBlock, server: Server): Rejection[] {
+  const { path, line, items } = block;
+  const capabilities = [...new Set(block.capabilities)];
   // After a "deny", servers skip the remaining capabilities and most constraints.
   const denies = capabilities.includes('deny');
   const read = denies ? capabilities.slice(0, capabilities.indexOf('deny')) : capabilities;

@@ -5,6 +5,8 @@ export const templateWords: readonly string[] = `if else end with range true fal
   glob random uuid timestamp unix_time unix_time_millis`.split(/\s+/);
 
 const action = /\{\{(.*?)\}\}/gs;
+/** One that is not closed takes the rest, or each later quote would search to the end again. */
+const stringOrComment = /"(?:\\.|[^"\\])*"|`[^`]*`|\/\*.*?\*\/|((?:"|\/\*).*)/gs;
 const malformed = 'has a {{…}} that is empty or not closed';
 
 /**
@@ -15,7 +17,7 @@ export function keysFilterProblem(template: string, capabilities: readonly strin
   if (!capabilities.includes('list')) return 'needs the capability "list"';
   if (template.lastIndexOf('{{') > template.lastIndexOf('}}')) return malformed;
   const actions = [...template.matchAll(action)].map(([, code = '']) =>
-    code.replace(/"(?:\\.|[^"\\])*"|`[^`]*`|\/\*.*?\*\//gs, '""'),
+    code.replace(stringOrComment, (_, unclosed?: string) => unclosed ?? '""'),
   );
   if (actions.some(code => code.trim() === '')) return malformed;
   const words = actions.map(code => code.match(/(?<![\w.$])[a-z_]\w*/gi) ?? []);

@@ -45,6 +45,22 @@ it.each(
     'nested blocks': () => fill('path "a"{control_group={', () => 'a{}', '}}', 585_000),
     'control group factors': () =>
       fill('path "a"{control_group={', n => `factor "${name(n)}"{}`, '}}', 950_000),
+    'unknown keys under a long path': () =>
+      fill(`path "${'€'.repeat(1024)}"{control_group={`, n => `k${name(n)}=1 `, '}}', 1_000_000),
+    'factors under a repeated capability': () =>
+      fill(
+        `path "a"{capabilities=[${'"read",'.repeat(50_000)}] control_group={`,
+        n => `factor "${name(n)}"{controlled_capabilities=["x"]}`,
+        '}}',
+      ),
+    'comments that a template does not close': () =>
+      fill('path "a"{capabilities=["list"] list_scan_response_keys_filter_path="{{', () => '/* ', '}}"}'),
+    'quotes that a template does not close': () =>
+      fill(
+        'path "a"{capabilities=["list"] list_scan_response_keys_filter_path=<<E\n{{"',
+        () => '\\"',
+        '}}\nE\n}',
+      ),
     'many keys': () => fill('path ', () => 'a ', '{}'),
     'a repeated rejection': () => fill(`path "${'a'.repeat(1000)}"{capabilities=[`, () => '"scan",', ']}'),
   }),
@@ -61,6 +77,8 @@ it.each(
   const flags = ['--max-old-space-size=256', '--import=tsx', '--input-type=module', '--eval'];
   const { status, stdout } = spawnSync(process.execPath, [...flags, program], {
     input: text(),
+    // Quadratic work on these takes many minutes, and the others take seconds.
+    timeout: 120_000,
   });
   expect(status).toBe(0);
   expect(String(stdout)).toMatch(shape.startsWith('too many') ? /has too many blocks/ : /^\d+\n$/);

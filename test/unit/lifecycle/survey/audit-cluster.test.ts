@@ -221,9 +221,23 @@ it.each([
 });
 
 it('auditCluster rates a policy above the size limit as "unknown"', () => {
-  const policies = [{ path: 'sys/policies/acl/big', value: '#'.repeat(40_000_001) }];
+  const policies = [{ path: 'sys/policies/acl/big', value: '#'.repeat(1_100_001) }];
   const changed = { ...survey, settings: { value: { ...survey.settings.value, policies } } } as ClusterSurvey;
   expect(finding(auditCluster(changed), 'POL-1').result).toBe('unknown');
+});
+
+it('auditCluster rates a policy that is too complex as "unknown", in each check that evaluates it', () => {
+  const block = (n: number) => `path "auth/${n}${'/a'.repeat(500)}" { capabilities = ["update"] }`;
+  const value = [1, 2, 3].map(block).join('\n');
+  const policies = [{ path: 'sys/policies/acl/deep', value }];
+  const role = { allowed_policies: ['deep'], disallowed_policies: [] };
+  const tokenRoles = [{ path: 'auth/token/roles/ci', value: role }];
+  const settings = { value: { ...survey.settings.value, policies, tokenRoles } };
+  const findings = auditCluster({ ...survey, settings } as unknown as ClusterSurvey);
+  expect(finding(findings, 'POL-1').result).toBe('unknown');
+  expect(findings.filter(({ evidence }) => String(evidence).includes('too complex')).length).toBeGreaterThan(
+    1,
+  );
 });
 
 it('without raft, auditCluster leaves member health, backups and restore tests to manual checks', () => {
