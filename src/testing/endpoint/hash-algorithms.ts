@@ -12,7 +12,7 @@ const nist = (name: string, digest: string, oid: string, bytes: number): HashAlg
   name,
   digest,
   bytes,
-  prefix: `30${hex(17 + bytes)}300d06096086480165030402${oid}050004${hex(bytes)}`,
+  prefix: `30${Uint8Array.of(17 + bytes).toHex()}300d06096086480165030402${oid}050004${Uint8Array.of(bytes).toHex()}`,
 });
 
 const algorithms: readonly HashAlgorithm[] = [
@@ -32,8 +32,4 @@ const byName = new Map(algorithms.map(algorithm => [algorithm.name, algorithm]))
 
 export function hashAlgorithm(name: string): HashAlgorithm | undefined {
   return byName.get(name);
-}
-
-function hex(byte: number): string {
-  return byte.toString(16).padStart(2, '0');
 }

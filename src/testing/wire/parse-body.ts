@@ -1,3 +1,4 @@
+import { isRecord } from '../../core/json.ts';
 import type { Facts } from './flavor.ts';
 import { GoSyntaxError, parseGoJson, TooComplex } from './go-json-parse.ts';
 import type { Json, JsonObject } from './json.ts';
@@ -145,7 +146,7 @@ export function queryMembers(query: URLSearchParams): JsonObject {
 }
 
 export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isRecord(value);
 }
 
 function kindOf(value: Json): string {
