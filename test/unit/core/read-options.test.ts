@@ -40,13 +40,14 @@ describe('a key that is not in the table', () => {
     ['_planOnly', 'planOnly'],
     ['timeout', 'timeoutMs'],
     ['retyr', 'retry'],
+    ['step', 'onStep'],
   ])('such as %s is rejected with any value, and the error suggests %s', (key, nearest) => {
     for (const value of [true, false, null, 0, ''])
       expect(() => read({ [key]: value })).toThrow(invalid(key, `of prune; did you mean "${nearest}"?`));
   });
 
   it('lists the public options if none is near', () => {
-    for (const key of ['header', 'constructor'])
+    for (const key of ['header', 'constructor', 'currency'])
       expect(() => read({ [key]: 1 })).toThrow(
         invalid(key, 'it takes clusterId, planOnly, onStep, retry, timeoutMs, concurrency here'),
       );
