@@ -1,4 +1,5 @@
 import { InvalidInputError } from './errors.ts';
+import { digitsOf, losesPrecision } from './json.ts';
 import { Secret } from './secret.ts';
 
 const maxDepth = 500;
@@ -53,6 +54,9 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
       reject(`is ${value === undefined ? 'undefined' : `a ${typeof value}`}, which JSON cannot hold`);
   }
   if (typeof value !== 'object' || value === null) return;
+  const digits = doubles ? digitsOf(value) : undefined;
+  if (digits !== undefined && losesPrecision(digits))
+    reject('has over 15 digits, which this engine rounds; write a string');
   if (parents.includes(value)) reject('is an object that contains itself');
   if (parents.length >= maxDepth) reject(`is nested more than ${maxDepth} deep`);
   const ancestors = [...parents, value];

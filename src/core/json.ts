@@ -27,6 +27,11 @@ export function changesText(digits: string): boolean {
   return String(Number(digits)) !== digits;
 }
 
+/** Returns whether a number has more digits than a double keeps. */
+export function losesPrecision(digits: string): boolean {
+  return changesText(digits) && digits.replace(/e.*|\D/gi, '').replace(/^0+|(?<!0)0+$/g, '').length > 15;
+}
+
 /**
  * Parses JSON without losing 64-bit integers: an integer that a double cannot hold becomes a `bigint`. Other
  * values are parsed by `JSON.parse`, at native speed. Throws `SyntaxError`.

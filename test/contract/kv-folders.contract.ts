@@ -267,6 +267,13 @@ it.for([
   },
 );
 
+it('moveFolder writes no rounded copy of a long decimal to KV version 2, and says why', async () => {
+  const [from, to] = [await kvWith(1), await kvWith(2)];
+  await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from('{"rate":1234567890.1234567891}'));
+  expect(await leftBy(moveFolder(root, aToB(from, to)))).toEqual({ 'a/x': 'INVALID_INPUT' });
+  expect(await contentOf(to)).toEqual({});
+});
+
 it('moveFolder takes 1.10 to KV version 2, which stores its value', async () => {
   const [from, to] = [await kvWith(1), await kvWith(2)];
   await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from('{"rate":1.10}'));

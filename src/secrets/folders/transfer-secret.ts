@@ -1,5 +1,5 @@
 import { InvalidInputError } from '../../core/errors.ts';
-import { changesText, isSame } from '../../core/json.ts';
+import { changesText, isSame, losesPrecision } from '../../core/json.ts';
 import type { CallOptions } from '../../routes.ts';
 import type { AnyKvSecret } from '../kv/any-kv.ts';
 import { Kv2 } from '../kv/kv2.ts';
@@ -56,11 +56,6 @@ export async function transferSecret(
     );
   for (const text of differencesOf(original, copy)) onDifference(text);
   return source === 'keep' ? 'done' : await removeOriginal({ ...transfer, call }, path, secret, metadata);
-}
-
-/** KV version 2 rounds such a number, so its copy differs, and the original stays. */
-function losesPrecision(digits: string): boolean {
-  return changesText(digits) && digits.replace(/e.*|\D/gi, '').replace(/^0+|(?<!0)0+$/g, '').length > 15;
 }
 
 async function metadataOf({ kv }: Folder, path: string, call: CallOptions): Promise<Kv2Metadata | undefined> {
