@@ -8,7 +8,11 @@ export function readOptionalText(
   missing: readonly unknown[] = ['ENOENT'],
 ): string | undefined {
   try {
-    return decodeText(readSmallFileSync(path, where, 65_536), where);
+    // A path that could be read is no credential, so an error may show it.
+    return decodeText(
+      readSmallFileSync(path, where, 65_536),
+      where.includes(path) ? where : `${where}: ${path}`,
+    );
   } catch (error) {
     if (missing.includes(((error as Error).cause as { code?: string } | undefined)?.code)) return undefined;
     throw error;

@@ -301,3 +301,10 @@ test('fromEnv() reads process.env by default', () => {
   vi.stubEnv('BAO_ADDR', 'http://127.0.0.1:1');
   expect(fromEnv()).toEqual({ address: 'http://127.0.0.1:1' });
 });
+
+test('fromEnv names the file of VAULT_TOKEN_PATH if it is not UTF-8', () => {
+  const path = file('wide-token', Buffer.from('hvs.token', 'utf16le'));
+  expect(() => fromEnv({ ...address, VAULT_TOKEN_PATH: path })).toThrow(
+    `VAULT_TOKEN_PATH: ${path}: ${notUtf8}`,
+  );
+});

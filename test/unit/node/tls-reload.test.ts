@@ -285,3 +285,12 @@ test('a file never replaces a certificate with which the caller has overridden f
   write(pair('second'));
   expect([await nameOf(copied), await nameOf(assigned)]).toEqual(['own', 'own']);
 });
+
+test('a failed handshake names a renewed CA file that the client has ignored', async () => {
+  const { environment, serve } = await setUp();
+  const vault = new VaultClient(fromEnv(environment));
+  writeFileSync(environment.VAULT_CACERT, oldCa.caPem + newCa.caPem, 'utf16le');
+  await vault.read('secret/app');
+  serve(newCa);
+  await expect(vault.read('secret/app')).rejects.toThrow(`${environment.VAULT_CACERT}: is not UTF-8`);
+});
