@@ -123,7 +123,10 @@ export async function unsealRestarted(
       started.error,
     );
   if (!status.initialized)
-    throw restartError(waits, `${id} came back without its data; check its storage path`);
+    throw restartError(
+      waits,
+      `${id} came back without its data; check its storage path, and that its address is no load balancer`,
+    );
   await check?.(status);
 
   if (unseal) await unseal(status);
