@@ -44,6 +44,9 @@ export class EnvelopeSealer {
   }
 
   async prepare(signal?: AbortSignal): Promise<void> {
+    // A runtime that lacks one of age's algorithms must fail before the server sends the keys.
+    const age = this.#envelopes.find(({ holder }) => holder.age)?.holder.age;
+    if (age !== undefined) await sealAge(new Uint8Array(), age);
     const { output = process.stderr } = this.#streams;
     // The hidden prompt stays open between holders, so that nothing is echoed if the next one starts typing
     // too early.
@@ -70,11 +73,13 @@ export class EnvelopeSealer {
    * Returns the secret as armored text that only its holder can decrypt. With PGP, the server has already
    * encrypted it.
    */
-  seal(envelope: Envelope, secret: string): string {
+  async seal(envelope: Envelope, secret: string): Promise<string> {
     const { age, pgp } = envelope.holder;
     if (pgp !== undefined) return writePgpMessage(Buffer.from(secret, 'hex'));
     const line = Buffer.from(`${secret}\n`);
-    const sealed = age ? sealAge(line, age) : sealWithFileKey(line, this.#fileKeys.get(envelope) as FileKey);
+    const sealed = await (age
+      ? sealAge(line, age)
+      : sealWithFileKey(line, this.#fileKeys.get(envelope) as FileKey));
     line.fill(0);
     return sealed;
   }

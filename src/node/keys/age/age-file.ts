@@ -22,10 +22,10 @@ export interface FileKey {
  *
  * @param recipient - A public key as `readRecipient` returns it.
  */
-export function sealAge(content: Uint8Array, recipient: Uint8Array): string {
+export async function sealAge(content: Uint8Array, recipient: Uint8Array): Promise<string> {
   const key = randomBytes(16);
   try {
-    return sealWithFileKey(content, { key, stanza: wrapFileKey(key, recipient) });
+    return await sealWithFileKey(content, { key, stanza: await wrapFileKey(key, recipient) });
   } finally {
     key.fill(0);
   }
@@ -39,8 +39,9 @@ export async function passphraseFileKey(passphrase: string): Promise<FileKey> {
   return { key, stanza: await wrapWithPassphrase(key, passphrase) };
 }
 
-export function sealWithFileKey(content: Uint8Array, { key, stanza }: FileKey): string {
-  return writeArmor(Buffer.concat([writeHeader([stanza], key), sealPayload(content, key)]));
+/** It reads `key` only before its first `await`, so another save may zero that meanwhile. */
+export async function sealWithFileKey(content: Uint8Array, { key, stanza }: FileKey): Promise<string> {
+  return writeArmor(Buffer.concat([writeHeader([stanza], key), await sealPayload(content, key)]));
 }
 
 /**
@@ -54,7 +55,7 @@ async function wrapWithPassphrase(fileKey: Uint8Array, passphrase: string): Prom
       error === null ? resolve(key) : reject(error),
     );
   });
-  const body = encrypt(wrapKey, zeroNonce, fileKey);
+  const body = await encrypt(wrapKey, zeroNonce, fileKey);
   wrapKey.fill(0);
   return { args: ['scrypt', base64Text(salt), String(workFactor)], body };
 }

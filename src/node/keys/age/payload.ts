@@ -5,13 +5,15 @@ export const nonceBytes = 16;
 export const chunkBytes: number = 1 << 16;
 
 /** Encrypts the content of a file in chunks. The last chunk is flagged, so that truncation is detected. */
-export function sealPayload(content: Uint8Array, fileKey: Uint8Array): Buffer {
+export async function sealPayload(content: Uint8Array, fileKey: Uint8Array): Promise<Buffer> {
   const salt = randomBytes(nonceBytes);
   const key = payloadKey(fileKey, salt);
   const chunks: Buffer[] = [salt];
   for (let at = 0; at === 0 || at < content.length; at += chunkBytes) {
     const isLast = at + chunkBytes >= content.length;
-    chunks.push(encrypt(key, chunkNonce(at / chunkBytes, isLast), content.subarray(at, at + chunkBytes)));
+    chunks.push(
+      await encrypt(key, chunkNonce(at / chunkBytes, isLast), content.subarray(at, at + chunkBytes)),
+    );
   }
   key.fill(0);
   return Buffer.concat(chunks);

@@ -56,14 +56,14 @@ export function isSameRecipient(one: Uint8Array, other: Uint8Array): boolean {
 }
 
 /** Wraps the file key for one recipient. */
-export function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Stanza {
+export async function wrapFileKey(fileKey: Uint8Array, recipient: Uint8Array): Promise<Stanza> {
   const { privateKey, publicKey } = generateKeyPairSync('x25519');
   const share = rawPublicKey(publicKey);
   const secret = sharedSecret(privateKey, recipient);
   if (secret === undefined)
     throw new InvalidInputError('recipient', 'is an insecure public key (a low-order point)');
   const wrapKey = deriveWrapKey(secret, share, recipient);
-  const body = encrypt(wrapKey, zeroNonce, fileKey);
+  const body = await encrypt(wrapKey, zeroNonce, fileKey);
   wrapKey.fill(0);
   return { args: ['X25519', base64Text(share)], body };
 }

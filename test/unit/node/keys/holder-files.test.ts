@@ -13,7 +13,7 @@ import fileSystem from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Secret } from '../../../../src/core/secret.ts';
 import { holderFiles } from '../../../../src/node/keys/holder-files.ts';
 import { readHolderList } from '../../../../src/node/keys/holder-list.ts';
@@ -281,4 +281,9 @@ it('holderFiles encrypts the value of a root token that is a Secret, not its pla
   const store = holderFiles(folder, holders, { ...options, rootTokenTo: 'Alice' });
   await store.save({ ...keys, root_token: new Secret(keys.root_token) as never });
   expect(openWith(0, read('root-token-Alice.age'))).toBe(`${keys.root_token}\n`);
+});
+
+it('holderFiles fails in prepare, before an init, on a runtime that lacks the cipher of age', async () => {
+  vi.spyOn(crypto.subtle, 'importKey').mockRejectedValue(new Error('Unrecognized algorithm name'));
+  await expect(holderFiles(folder, holders, options).prepare?.()).rejects.toThrow('Unrecognized algorithm');
 });

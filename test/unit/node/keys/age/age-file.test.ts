@@ -11,14 +11,14 @@ const secret = 'AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZ
 const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
 const [identity, key] = [readIdentity(secret, 'identity'), readRecipient(recipient, 'recipient')];
 
-it('the age CLI decrypts the files that the package encrypts, and the reverse', context => {
+it('the age CLI decrypts the files that the package encrypts, and the reverse', async context => {
   needsProgram(context, 'age', 'age-keygen');
   const tool = new AgeKey();
   try {
     const mine = readIdentity(tool.secret, 'tool');
     for (const size of [0, 1, 65_535, 65_536, 65_537, 200_000]) {
       const content = randomBytes(size);
-      const sealed = sealAge(content, readRecipient(tool.recipient, 'tool'));
+      const sealed = await sealAge(content, readRecipient(tool.recipient, 'tool'));
       expect(tool.openBytes(sealed).equals(content), `${size} bytes`).toBe(true);
       for (const options of [[], ['-a']])
         expect(openAge(tool.seal(content, ...options), mine).equals(content), `${size} bytes`).toBe(true);
@@ -28,15 +28,15 @@ it('the age CLI decrypts the files that the package encrypts, and the reverse', 
   }
 });
 
-it('sealAge returns a different ciphertext on every call, and it decrypts to the input', () => {
+it('sealAge returns a different ciphertext on every call, and it decrypts to the input', async () => {
   const content = Buffer.from('a key share');
-  const files = [sealAge(content, key), sealAge(content, key)];
+  const files = [await sealAge(content, key), await sealAge(content, key)];
   expect(files[0]).not.toBe(files[1]);
   for (const file of files) expect(openAge(Buffer.from(file), identity).toString()).toBe('a key share');
 });
 
-it('age decryption fails if any byte is changed or the file is truncated', () => {
-  const text = sealAge(Buffer.from('a key share'), key);
+it('age decryption fails if any byte is changed or the file is truncated', async () => {
+  const text = await sealAge(Buffer.from('a key share'), key);
   const file = Buffer.from(text.split('\n').slice(1, -2).join(''), 'base64');
   expect(openAge(file, identity).toString()).toBe('a key share');
   for (let at = 0; at < file.length; at++) {

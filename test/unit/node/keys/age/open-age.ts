@@ -2,7 +2,7 @@ import { createDecipheriv, createPrivateKey, createPublicKey, timingSafeEqual } 
 import { InvalidInputError } from '../../../../../src/core/errors.ts';
 import { begin, end, writeArmor } from '../../../../../src/node/keys/age/armor.ts';
 import { decodeBech32 } from '../../../../../src/node/keys/age/bech32.ts';
-import { algorithm, tagBytes, zeroNonce } from '../../../../../src/node/keys/age/cipher.ts';
+import { zeroNonce } from '../../../../../src/node/keys/age/cipher.ts';
 import {
   base64Text,
   columns,
@@ -12,6 +12,8 @@ import {
 } from '../../../../../src/node/keys/age/header.ts';
 import { chunkBytes, chunkNonce, nonceBytes, payloadKey } from '../../../../../src/node/keys/age/payload.ts';
 import { deriveWrapKey, rawPublicKey, sharedSecret } from '../../../../../src/node/keys/age/x25519.ts';
+
+const tagBytes = 16;
 
 const secretHead = Buffer.from('302e020100300506032b656e04220420', 'hex');
 
@@ -90,7 +92,7 @@ function isArmored(file: Buffer): boolean {
 /** Returns the plaintext, or `undefined` if the key is wrong or a byte was changed. */
 function decrypt(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Buffer | undefined {
   if (sealed.length < tagBytes) return undefined;
-  const decipher = createDecipheriv(algorithm, key, nonce, { authTagLength: tagBytes });
+  const decipher = createDecipheriv('chacha20-poly1305', key, nonce, { authTagLength: tagBytes });
   decipher.setAuthTag(sealed.subarray(-tagBytes));
   const plaintext = decipher.update(sealed.subarray(0, -tagBytes));
   try {
