@@ -52,7 +52,7 @@ async function wrapWithPassphrase(fileKey: Uint8Array, passphrase: string): Prom
   const cost = { N: 2 ** workFactor, r: 8, p: 1, maxmem: 257 << 20 };
   const wrapKey = await new Promise<Buffer>((resolve, reject) => {
     scrypt(passphrase, Buffer.concat([Buffer.from(scryptLabel), salt]), 32, cost, (error, key) =>
-      error === null ? resolve(key) : reject(error),
+      error ? reject(error) : resolve(key),
     );
   });
   const body = await encrypt(wrapKey, zeroNonce, fileKey);

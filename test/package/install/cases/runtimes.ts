@@ -1,6 +1,13 @@
 import type { Cases } from '../project.ts';
 import { runReadmePrograms, writePortablePrograms } from '../readme-programs.ts';
 
+/** The README's holders have age keys. A passphrase also needs the runtime's scrypt. */
+const passphrases = `
+  import { holderFiles } from '@org/vault-lifecycle/node';
+  const holders = ['alice', 'bob'].map(name => ({ name, passphrase: () => \`correct horse battery staple of \${name}\` }));
+  await holderFiles('passphrases', holders, { threshold: 2, rootTokenTo: 'alice' }).prepare();
+  console.log('it works');`;
+
 function onNode(major: 26): Cases[string] {
   return async project => {
     await project.install();
@@ -19,6 +26,8 @@ export const runtimes: Cases = {
     await project.expect('bun --no-install main.js');
     await project.expect('bun --no-install one-copy.cjs');
     await runReadmePrograms(project, 'bun --no-install');
+    project.write({ 'passphrases.js': passphrases });
+    await project.expect('bun --no-install passphrases.js');
   },
 
   async deno(project) {
