@@ -56,7 +56,7 @@ function check(where: string, given: unknown, doubles: boolean, parents: readonl
   if (typeof value !== 'object' || value === null) return;
   const digits = doubles ? digitsOf(value) : undefined;
   if (digits !== undefined && losesPrecision(digits))
-    reject('has over 15 digits, which this engine rounds; write a string');
+    reject('is a number that this engine rounds; write a string');
   if (parents.includes(value)) reject('is an object that contains itself');
   if (parents.length >= maxDepth) reject(`is nested more than ${maxDepth} deep`);
   const ancestors = [...parents, value];

@@ -27,9 +27,10 @@ export function changesText(digits: string): boolean {
   return String(Number(digits)) !== digits;
 }
 
-/** Returns whether a number has more digits than a double keeps. */
+/** Returns whether a number would be written with another value after it was stored as a double. */
 export function losesPrecision(digits: string): boolean {
-  return changesText(digits) && digits.replace(/e.*|\D/gi, '').replace(/^0+|(?<!0)0+$/g, '').length > 15;
+  const significant = (text: string): string => text.replace(/e.*|\D/gi, '').replace(/^0+|(?<!0)0+$/g, '');
+  return significant(digits) !== significant(String(Number(digits)));
 }
 
 /**

@@ -267,16 +267,22 @@ it.for([
   },
 );
 
-it('moveFolder writes no rounded copy of a long decimal to KV version 2, and says why', async () => {
-  const [from, to] = [await kvWith(1), await kvWith(2)];
-  await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from('{"rate":1234567890.1234567891}'));
-  expect(await leftBy(moveFolder(root, aToB(from, to)))).toEqual({ 'a/x': 'INVALID_INPUT' });
-  expect(await contentOf(to)).toEqual({});
-});
+it.for(['1234567890.1234567891', '0.10000000000000001', '1e-400'])(
+  'moveFolder writes no rounded copy of %s to KV version 2, and says why',
+  async digits => {
+    const [from, to] = [await kvWith(1), await kvWith(2)];
+    await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from(`{"rate":${digits}}`));
+    expect(await leftBy(moveFolder(root, aToB(from, to)))).toEqual({ 'a/x': 'INVALID_INPUT' });
+    expect(await contentOf(to)).toEqual({});
+  },
+);
 
-it('moveFolder takes 1.10 to KV version 2, which stores its value', async () => {
-  const [from, to] = [await kvWith(1), await kvWith(2)];
-  await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from('{"rate":1.10}'));
-  await moveFolder(root, aToB(from, to));
-  expect(await contentOf(to)).toEqual({ 'b/x': { rate: 1.1 } });
-});
+it.for(['1.10', '1.2345678901234568e-05', '0.300000000000000040'])(
+  'moveFolder takes %s to KV version 2, which stores its value',
+  async digits => {
+    const [from, to] = [await kvWith(1), await kvWith(2)];
+    await new RawClient(await sharedNode()).write(`${from}/a/x`, Buffer.from(`{"rate":${digits}}`));
+    await moveFolder(root, aToB(from, to));
+    expect(await contentOf(to)).toEqual({ 'b/x': { rate: Number(digits) } });
+  },
+);
