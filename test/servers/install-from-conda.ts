@@ -36,21 +36,11 @@ export async function condaPrograms(name: string, version: string): Promise<stri
   return join(prefix, 'bin');
 }
 
-/**
- * Installs one package of conda-forge, without its dependencies, into the folder `prefix`.
- *
- * @param platform - Such as `win-64`. Default: that of this machine.
- */
-export async function condaCreate(
-  prefix: string,
-  name: string,
-  version: string,
-  platform?: string,
-): Promise<void> {
+/** Installs one package of conda-forge, without its dependencies, into the folder `prefix`. */
+export async function condaCreate(prefix: string, name: string, version: string): Promise<void> {
   const create = ['create', '--yes', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
   const { code, output, missing } = await run('micromamba', [
     ...create,
-    ...(platform === undefined ? [] : ['--platform', platform]),
     '--prefix',
     prefix,
     `${name}==${version}`,

@@ -43,7 +43,7 @@ export const packages: Readonly<Record<Tool, readonly string[]>> = {
   pnpm: ['pnpm@10.34.9'],
   'yarn-1': ['yarn@1.22.22'],
   yarn: ['@yarnpkg/cli-dist@4.18.1'],
-  typescript: ['typescript@5.9.3', '@types/node@20.19.43'],
+  typescript: ['typescript@5.9.3', '@types/node@26.6.13'],
   'typescript-oldest': ['typescript@5.4.2', '@types/node@20.19.43'],
   esbuild: ['esbuild@0.28.2'],
   vite: ['vite@8.4.2'],

@@ -1,5 +1,5 @@
 /**
- * Runs the packed package on Windows' Node under Wine, against real servers. It needs wine, micromamba and age.
+ * Runs the packed package on Windows' Node under Wine, against real servers. It needs Wine 10 and age.
  *
  *   npm run test:wine                 every test
  *   npm run test:wine -- reader       the tests whose title contains this text

@@ -40,8 +40,13 @@ const checks: Readonly<Record<string, Check>> = {
       await project.run(`age-keygen -o ${name}.key && age-keygen -y -o ${name}.pub ${name}.key`);
     await project.runSource(program);
     const token = (await project.run('age -d -i alice.key envelopes/root-token-alice.age')).trim();
-    const { body } = await plainRequest(cluster.first, 'GET', 'sys/storage/raft/autopilot/state', { token });
-    deepEqual(Object(body?.['data']).voters.sort(), ['node1', 'node2', 'node3']);
+    const { body } = await plainRequest(cluster.first, 'GET', 'sys/storage/raft/configuration', { token });
+    const servers: { node_id: string; voter: boolean }[] = Object(body?.['data']).config.servers;
+    deepEqual(servers.flatMap(server => (server.voter ? server.node_id : [])).sort(), [
+      'node1',
+      'node2',
+      'node3',
+    ]);
   },
 
   async 'Split a key into Shamir shares'(source, project) {
