@@ -6,7 +6,7 @@ import { allowWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadyOptions, type ReadySubject, startReady } from './shared.ts';
-import type { SubjectNode } from './target.ts';
+import { type SubjectNode, target } from './target.ts';
 
 allowWarnings(/reaches a standby of OpenBao 2\.6/);
 
@@ -242,8 +242,15 @@ it('recoverSecrets writes back every deleted secret, and reports no conflict, wh
     async () => !('gone/' in (await standby.sys.mounts.list())),
   );
 
+  const forwards = target().line !== 'openbao-2.6';
+  if (!forwards) {
+    await expect(recoverSecrets(standby, backup, { mount: 'one', path: 'app/' })).rejects.toThrow(
+      /0 done.*List every node in "nodes"/,
+    );
+  }
+  const client = forwards ? standby : standby.withNodes(subject.nodes.map(node => node.address));
   for (const mount of Object.keys(mounts)) {
-    const { secrets, nextSteps } = await recoverSecrets(standby, backup, { mount, path: 'app/' });
+    const { secrets, nextSteps } = await recoverSecrets(client, backup, { mount, path: 'app/' });
     expect(secrets.map(({ action }) => action)).toEqual(names.map(() => 'write'));
     expect(nextSteps).toEqual([]);
   }

@@ -6,7 +6,6 @@ import type { HttpEvent } from '../../src/http/request/call.ts';
 import { RedirectRefusedError } from '../../src/http/routing/redirects.ts';
 import { rotateSecretId } from '../../src/lifecycle/credentials/rotate-secret-id.ts';
 import { saveSnapshot } from '../../src/lifecycle/snapshots/save-snapshot.ts';
-import { captureWarnings } from '../support/process-warnings.ts';
 import { MemoryStore } from '../unit/lifecycle/memory-store.ts';
 import { failure, messageLike, responseError } from './errors.ts';
 import { fact } from './facts.ts';
@@ -241,8 +240,7 @@ describe('a redirect', () => {
   });
 });
 
-it("a client whose only address is a standby's warns once if that cannot be made to forward", async () => {
-  const warnings = captureWarnings();
+it("a client whose only address is a standby's refuses a read from the leader if that cannot be made to forward", async () => {
   const read = (options: object, address = standby.address) =>
     subject
       .connect({ address, nodes: [], token: subject.rootToken, reads: 'leader', ...options })
@@ -250,7 +248,7 @@ it("a client whose only address is a standby's warns once if that cannot be made
   await read({ nodes: [active.address] });
   await read({}, active.address);
   await throughStandby.withReads('leader').sys.mounts.list();
-  expect(warnings).toEqual([]);
-  for (const _ of [1, 2]) await read({});
-  expect(warnings).toEqual(target().line === 'openbao-2.6' ? [expect.stringContaining('"nodes"')] : []);
+  if (target().line === 'openbao-2.6')
+    expect(await failure(read({}))).toMatchObject({ code: 'UNSUPPORTED_BY_SERVER', unsent: true });
+  else expect(await read({})).toHaveProperty([`${mount}/`]);
 });

@@ -160,8 +160,8 @@ export const calls: Readonly<Record<CallName, Call>> = {
   restoreSnapshot: {
     changes: true,
     async run(scene) {
-      const { vault, snapshot, shares, addresses } = scene;
-      const options = { restart: restartOf(scene), shares, addresses, timeoutMs };
+      const { vault, snapshot, shares, addresses, rejectOtherCluster } = scene;
+      const options = { restart: restartOf(scene), shares, addresses, rejectOtherCluster, timeoutMs };
       return troubleIn((await restoreSnapshot(vault, snapshot, options)).nextSteps);
     },
   },

@@ -13,6 +13,8 @@ export class Scene {
   standby = 'node2';
   shares: readonly string[];
   snapshot: Uint8Array = new Uint8Array();
+  /** False if the operator means to restore another cluster's snapshot. */
+  rejectOtherCluster: false | undefined;
   /** Nobody writes while the cluster is watched. */
   isQuiet = false;
   /** The leader serves no requests. */

@@ -541,6 +541,7 @@ export const states: readonly State[] = [
     async enter(scene, start) {
       const other = new Scene(await start({ kmsKey: 'other' }), {});
       scene.snapshot = await other.backUp().finally(() => other.bed.close());
+      scene.rejectOtherCluster = false;
     },
     sign: () => /needs another KMS key/,
     never: /cannot use/,

@@ -7,7 +7,7 @@ const maxSockets = 256;
 class Pool {
   readonly expiry = new ConnectionExpiry();
   /** Each function says whether its connection has expired. */
-  readonly idle: (() => boolean)[] = [];
+  readonly idle: ((nowMs: number) => boolean)[] = [];
   readonly #waiting: (() => void)[] = [];
   #busy = 0;
 
@@ -41,7 +41,7 @@ export function withPools(
       signal.throwIfAborted();
       // The process closed its connections before its address went silent.
       if (dropsPackets(origin)) expiry.expireAll();
-      while (idle.at(-1)?.()) idle.pop();
+      while (idle.at(-1)?.(performance.now())) idle.pop();
       if (idle.length === 0) onConnection?.();
       const connection = idle.pop() ?? expiry.track();
       if (dropsPackets(origin)) await untilAborted(signal);
