@@ -29,20 +29,29 @@ describeOnServers('migrating from another client', ({ id: flavor }) => {
     await using empty = await startCluster({ flavor, storage: 'inmem' });
     await runEdited(0, { folder: empty.folder, env: { VAULT_ADDR: empty.first.address } });
 
+    await using sealed = await startCluster({ flavor, storage: 'inmem' });
+    const { keys } = await new VaultClient({ address: sealed.first.address }).sys.init({
+      secret_shares: 3,
+      secret_threshold: 3,
+    });
+    const env = Object.fromEntries(keys.map((key, at) => [`KEY_${at + 1}`, key]));
+    for (const index of [1, 2])
+      await runEdited(index, { folder: sealed.folder, env: { ...env, VAULT_ADDR: sealed.first.address } });
+
     await using server = await startCluster({ flavor, storage: 'inmem' });
     const { address } = server.first;
     const { rootToken: token } = await initAndUnseal(server);
     const vault = new VaultClient({ address, token });
-    // The second program expects KV 1 at `secret/`, and the later ones expect KV 2.
+    // The next program expects KV 1 at `secret/`, and the later ones expect KV 2.
     await vault.sys.mounts.enable('secret', { type: 'kv' });
-    await runEdited(1, { folder: server.folder, env: { VAULT_ADDR: address, VAULT_TOKEN: token } });
+    await runEdited(3, { folder: server.folder, env: { VAULT_ADDR: address, VAULT_TOKEN: token } });
 
     const place = await prepare(address, token, server.folder);
     await vault.kv('secret').write('hello', { value: 'world' });
     await vault.sys.mounts.enable('my-custom', { type: 'kv' });
     await vault.write('my-custom/endpoint/abc123', { found: true });
     writeFileSync(join(place.folder, 'jwt'), await trustedJwt(vault));
-    for (let index = 2; index < editedPrograms.length; index++) await runEdited(index, place);
+    for (let index = 4; index < editedPrograms.length; index++) await runEdited(index, place);
   });
 });
 

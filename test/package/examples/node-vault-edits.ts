@@ -23,6 +23,26 @@ export const editedPrograms: readonly EditedProgram[] = [
     prints: /^false$/,
   },
   {
+    name: 'unseal with one key',
+    edits: [
+      [/const vault = require.*/, 'const vault = new VaultClient({'],
+      [/apiVersion.*/, ''],
+      [/endpoint.*/, 'address: process.env.VAULT_ADDR,'],
+      ['vault.unseal', 'vault.sys.unseal'],
+      [`'my-unseal-key'`, 'process.env.KEY_1'],
+    ],
+    prints: /\bprogress: 1,/,
+  },
+  {
+    name: 'unseal with several keys',
+    edits: [
+      ['vault.unseal', 'vault.sys.unseal'],
+      [`'first-unseal-key'`, 'process.env.KEY_2'],
+      [`'second-unseal-key'`, 'process.env.KEY_3'],
+    ],
+    prints: /^Sealed: true\nProgress: 2\/3\nSealed: false$/,
+  },
+  {
     name: 'write, read, delete',
     edits: [],
     probe: `(await vault.list('secret')).data.keys`,
