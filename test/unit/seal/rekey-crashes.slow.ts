@@ -26,7 +26,7 @@ const disasters = [
   'nothing',
 ] as const;
 /** The longest undisturbed run sends fewer requests than this. */
-const lastRequest = 90;
+const lastRequest = 120;
 
 describe.each(['openbao-2.7', 'vault-1.21'] as const)(
   'a rekey of %s that is interrupted at any request',

@@ -5,7 +5,7 @@ const given = `
   import { appRole, openSession, type Session, tokenMethod, type VaultClient } from '@org/vault-lifecycle';
   import { vi } from 'vitest';
   declare const vault: VaultClient;
-  declare const mock: Omit<Session, 'currentToken'>;
+  declare const mock: Session;
   const login = tokenMethod('example');`;
 
 const mistakes = {
@@ -20,7 +20,7 @@ const programs = [
   'const session = await openSession(vault, login); await session.currentToken();',
   'const session = await openSession<VaultClient>(await openSession(vault, login), login); session.vault.kv;',
   'vi.mocked(openSession).mockResolvedValue(mock).mockImplementation(async (_vault, _login, _options) => mock);',
-  'const session = await openSession(vault, login); const stub: typeof openSession = async (_vault, _login) => session;',
+  'const stub: typeof openSession = (client, method) => openSession(client, method, { waitMs: 1 });',
   'const open = (...all: Parameters<typeof openSession>): ReturnType<typeof openSession> => openSession(...all);',
   'const all: Parameters<typeof openSession<VaultClient>> = [vault, login];',
   'const opening: ReturnType<typeof openSession<VaultClient>> = Promise.resolve(mock);',
@@ -46,9 +46,9 @@ it.each(['method', 'client', 'option', 'roleId'])(
   },
 );
 
-it('the compiler names OpenedSession<VaultClient> in its error for an unknown method of a session', () => {
+it('the compiler names Session<VaultClient> in its error for an unknown method of a session', () => {
   expect(errorsAt('session:')).toEqual([
-    "session: Property 'kv' does not exist on type 'OpenedSession<VaultClient>'.",
+    "session: Property 'kv' does not exist on type 'Session<VaultClient>'.",
   ]);
 });
 

@@ -81,7 +81,12 @@ export const bootstrapSteps: readonly Step[] = [
     async run(model, { keys, kill }) {
       await startStopped(model);
       const set = pick(model.sets, keys);
-      reportOf(await bootstrap(model, set, kill));
+      const mark = await (await keyStoreAt(model, set)).loadMark?.();
+      const ending = await bootstrap(model, set, kill);
+      // A killed script may leave no cluster ID, and outdated keys then look like another cluster's.
+      if (set !== model.valid && !mark?.clusterId && 'code' in ending && ending.code === 'CLUSTER_MISMATCH')
+        return;
+      reportOf(ending);
       if (set === model.valid) return;
       model.met('bootstrap with outdated keys');
       const sameScheme = JSON.stringify(set.scheme) === JSON.stringify(model.valid.scheme);

@@ -100,13 +100,15 @@ it('a snapshot with any one record mutated is either read or rejected with a Vau
     editor.records.set(name, stored);
     await outcomeOf(async () => {
       const backup = await openSnapshot(file, { shares });
-      const reads = ['secret', 'one'].map(backup.secrets).flatMap(kv => [
-        () => kv.list('app'),
-        async () => {
-          const { data } = await kv.get('app/db');
-          if (!inClear) expect(data).toEqual({ word: 'hunter2' });
-        },
-      ]);
+      const reads = ['secret', 'one']
+        .map(mount => backup.secrets(mount))
+        .flatMap(kv => [
+          () => kv.list('app'),
+          async () => {
+            const { data } = await kv.get('app/db');
+            if (!inClear) expect(data).toEqual({ word: 'hunter2' });
+          },
+        ]);
       for (const work of [
         ...reads,
         backup.prove,
