@@ -29,7 +29,8 @@ it.each(['service', 'batch'] as const)(
 );
 
 it("ready({ verify: true }) replaces a lease that has ended with its creator's token, as its caller", async () => {
-  const { root } = await sharedNode();
+  const subject = await sharedNode();
+  const { root } = subject;
   const mount = unique('pki');
   await root.sys.mounts.enable(mount, { type: 'pki' });
   await root.write(`${mount}/root/generate/internal`, { common_name: 'CA', key_type: 'ec' });
@@ -57,6 +58,10 @@ it("ready({ verify: true }) replaces a lease that has ended with its creator's t
   expect(lease.leaseId).toBe(first);
 
   await root.write('auth/token/revoke', { token: creator });
+  await subject.eventually(
+    'the server has revoked the lease in the background',
+    async () => (await root.list(`sys/leases/lookup/${mount}/issue/app`)).data.keys.length === 0,
+  );
   await job.run(caller, () => lease.ready({ verify: true }));
   expect(lease.leaseId).not.toBe(first);
   expect((await root.sys.leases.lookup(lease.leaseId)).ttl).toBeGreaterThan(500);

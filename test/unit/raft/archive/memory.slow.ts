@@ -1,9 +1,21 @@
 import { createHash } from 'node:crypto';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../../src/raft/archive/index.ts';
 import { fixture, tarHeaderOf } from './archives.ts';
 
 const vault = fixture('vault-1.21');
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
+
+/** Garbage does not count, because a busy machine frees it late. */
+function retainedBytes(): number {
+  collect();
+  collect(); // It waits until the buffers of the first one are freed.
+  return process.memoryUsage().arrayBuffers;
+}
 
 describe('the memory of verifySnapshot', () => {
   it.each([
@@ -19,14 +31,14 @@ describe('the memory of verifySnapshot', () => {
         if (at === 0) {
           stored.set(tarHeaderOf({ name: 'state.bin', data: stored, size: '77777777777\u0000' }), 5);
         }
-        most = Math.max(most, process.memoryUsage().arrayBuffers);
+        if (at % 512 === 511) most = Math.max(most, retainedBytes());
         yield stored;
       }
     }
-    const before = process.memoryUsage().arrayBuffers;
+    const before = retainedBytes();
     const verdict = await verifySnapshot(pieces(), { signal, hasher: () => createHash('sha256') });
     expect(verdict.problems).toMatchObject([{ code: 'truncated', member: 'state.bin' }]);
     expect(verdict.archiveBytes).toBeGreaterThan(256 << 20);
-    expect(most - before).toBeLessThan(80 << 20);
+    expect(most - before).toBeLessThan(16 << 20);
   });
 });
