@@ -349,15 +349,20 @@ describe('backups', () => {
     onTestFinished(() => servers.stop());
     const nodes = restartable(servers);
     const rebuild = () =>
-      rebuildCluster(nodes, source, {
-        shares,
-        restart: ({ id }) => nodes.find(node => node.id === id)?.restart(),
-      });
+      rebuildCluster(
+        nodes,
+        source,
+        {
+          shares,
+          restart: ({ id }) => nodes.find(node => node.id === id)?.restart(),
+        },
+        { probe: node => probe(node.withToken(token)) },
+      );
     await whileTimePasses(servers, rebuild());
     expect((await failure(rebuild())).code).toBe('ALREADY_INITIALIZED');
     const root = servers.vault.withToken(token);
     expect((await root.raft.configuration()).servers.map(({ voter }) => voter)).toEqual([true, true, true]);
-    for (const { vault } of nodes) expect(await probe(vault.withToken(token))).toBe(true);
+    for (const { address } of servers.nodes) expect(await probe(root.withNode(address))).toBe(true);
   });
 
   it('are not restored by restoreDrill on an initialized server or with shares of another cluster', async () => {
@@ -400,10 +405,11 @@ async function lostCluster() {
   }
 }
 
+/** These clients want to see their own writes, as new ones do. One from `withNode` would accept a standby's data. */
 function restartable({ nodes, vault }: Subject): DrillNode[] {
   return nodes.map(node => ({
     id: node.id,
-    vault: vault.withNode(node.address),
+    vault: vault.withNodes([node.address]),
     async restart() {
       await node.kill();
       await node.start();

@@ -11,7 +11,8 @@ export interface ProbeOptions {
 }
 
 /**
- * Calls `probe` for a node until it returns true. A failed request counts as false.
+ * Calls `probe` for a node until it returns true. A failed request counts as false. The probe reads the node's own
+ * data, because the restore has replaced whatever its client wrote.
  *
  * @throws {@link VaultError} `NOT_CONVERGED` after the time limit, `ABORTED`, and `INVALID_INPUT` from the
  *   probe.
@@ -23,7 +24,7 @@ export async function untilProbed(
 ): Promise<void> {
   const poll = async (_: AbortSignal, failed: RecordFailure): Promise<boolean> => {
     try {
-      return await probe(node);
+      return await probe(node.withReads('any'));
     } catch (error) {
       if (!isVaultError(error) || error.code === 'ABORTED' || error.code === 'INVALID_INPUT') throw error;
       failed(error);

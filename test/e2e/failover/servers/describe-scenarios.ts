@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, it } from 'vitest';
 import { describeOnServers, showLogsIfThisTestFails } from '../../../servers/vitest/index.ts';
 import { needsProgram } from '../../../support/needs-program.ts';
@@ -6,7 +7,7 @@ import { runScenario } from '../scenario.ts';
 import { type Scenario, titleOf } from '../table.ts';
 import type { Product } from '../testbed.ts';
 import type { Schedule } from '../timeline.ts';
-import { type ServerTestbed, startServerTestbed } from './server-testbed.ts';
+import { type ServerTestbed, type ServerTestbedOptions, startServerTestbed } from './server-testbed.ts';
 
 /** Declares a test for each scenario on each real server. Consecutive tests share a cluster. */
 export function describeScenarios(
@@ -17,6 +18,7 @@ export function describeScenarios(
   describeOnServers(name, flavor => {
     let testbed: ServerTestbed | undefined;
     let credentials: Credentials;
+    let running: ServerTestbedOptions | undefined;
     const dispose = async (): Promise<void> => {
       await testbed?.[Symbol.asyncDispose]();
       testbed = undefined;
@@ -27,12 +29,20 @@ export function describeScenarios(
       it(titleOf(scenario), { timeout: 300_000 }, async context => {
         needsProgram(context, 'haproxy');
         const withLinks = scenario.failure === 'a broken forwarding link';
-        if (withLinks !== (testbed?.links !== undefined)) await dispose();
+        const options: ServerTestbedOptions = {
+          withLinks,
+          // The links carry raft's heartbeats too. With `quick`, half a second of delay in this process deposes the leader.
+          timing: withLinks ? 'product' : 'quick',
+          // The manual requires this.
+          disableStandbyReads:
+            flavor.id.startsWith('openbao-2.6') && scenario.deployments.includes('a balancer over all nodes'),
+        };
+        if (!isDeepStrictEqual(options, running)) await dispose();
+        running = options;
         // A failed test may leave the cluster in any state.
         context.onTestFailed(dispose);
         if (testbed === undefined) {
-          // The links carry raft's heartbeats too. With `quick`, half a second of delay in this process deposes the leader.
-          testbed = await startServerTestbed(flavor, { withLinks, timing: withLinks ? 'product' : 'quick' });
+          testbed = await startServerTestbed(flavor, options);
           credentials = await provision(testbed, schedule.ttlMs);
         }
         showLogsIfThisTestFails(testbed.cluster, 20);

@@ -22,7 +22,7 @@ export interface ServerTestbed extends Testbed {
   readonly cluster: ServerCluster;
 }
 
-export interface ServerTestbedOptions extends Pick<StartOptions, 'timing'> {
+export interface ServerTestbedOptions extends Pick<StartOptions, 'timing' | 'disableStandbyReads'> {
   /** Sends the traffic between the nodes through this process. That slows raft down, so it is off by default. */
   readonly withLinks?: boolean;
   /** Puts proxies that delay responses at both addresses of each node. They outlive a node, so they do not suit failures. */
@@ -32,7 +32,7 @@ export interface ServerTestbedOptions extends Pick<StartOptions, 'timing'> {
 /** Starts three real servers, and two HAProxies with the manual's configuration. */
 export async function startServerTestbed(
   flavor: Flavor,
-  { withLinks = false, timing, delayMsOf }: ServerTestbedOptions = {},
+  { withLinks = false, delayMsOf, ...settings }: ServerTestbedOptions = {},
 ): Promise<ServerTestbed> {
   const started: (() => unknown)[] = [];
   const dispose = async (): Promise<void> => {
@@ -73,7 +73,10 @@ export async function startServerTestbed(
         cluster_address = "127.0.0.1:${otherClusterPorts[index]}"
         tls_disable = true
       }`;
-      return renderServerConfig(flavor, { ...node, address, clusterAddress }, all, false, { timing, extra });
+      return renderServerConfig(flavor, { ...node, address, clusterAddress }, all, false, {
+        ...settings,
+        extra,
+      });
     };
     const cluster = own(await startCluster({ flavor: flavor.id, nodes: 3, config }));
     const { rootToken, keys } = await initAndUnseal(cluster);
