@@ -47,6 +47,7 @@ export function explainFailure(
       ? `The other nodes are fine, and serve the snapshot's data, so ${steps}`
       : withoutLeader;
   if (hasLeader instanceof VaultError) {
+    if (hasLeader.code !== 'NO_ACTIVE_NODE') return { error: hasLeader, outcome };
     const message = `${hasLeader.message}. Read the logs, and ${auditAdvice}`;
     return { error: new VaultError(hasLeader.code, message, { cause: hasLeader }), outcome };
   }

@@ -1,5 +1,6 @@
 /** Brings up the nodes of a rebuild after the upload. They serve nobody yet, so no quorum has to be kept. */
 import { addressOf, type ClusterNode } from '../../cluster/cluster-node.ts';
+import { isNodeUnavailable } from '../../cluster/node-failure.ts';
 import { describeNode, type NodeState, readNode } from '../../cluster/node-state.ts';
 import { graceMs, type NodeWaits, pollNodes, pollSlowNode } from '../../cluster/poll-nodes.ts';
 import { expectPause } from '../../cluster/report-silence.ts';
@@ -99,6 +100,14 @@ export function unsealMember(
   });
 }
 
+interface LeaderPoll {
+  readonly index?: bigint;
+  readonly error?: VaultError;
+  readonly isOld?: true;
+  /** A node that may be the leader, because it runs but cannot be queried. */
+  readonly unseen?: NodeState | undefined;
+}
+
 /**
  * Waits for a leader, and records a failure for each node that does not apply its next entry. Returns whether that
  * leader has the snapshot, or else why there is none, or `undefined` if too many nodes are removed.
@@ -111,10 +120,11 @@ export async function confirmMembers(
   const { signal, where } = call;
   const readNodes = (): Promise<NodeState[]> => readMembers(members, call);
   const isHopeless = (): boolean => members.filter(({ isRemoved }) => isRemoved).length * 2 >= members.length;
-  const poll = async (): Promise<{ readonly index?: bigint; readonly error?: VaultError; isOld?: true }> => {
+  const poll = async (): Promise<LeaderPoll> => {
     const states = await readNodes();
     const leader = members[states.findIndex(({ active }) => active)]?.node.vault;
-    if (leader === undefined) return {};
+    if (leader === undefined)
+      return { unseen: states.find(({ error }) => error && !isNodeUnavailable(error)) };
     try {
       if (await hasSentinel(leader, sentinel, { signal, repeat: 'never' })) return { isOld: true };
       await writeProbeWithoutToken(leader, { signal });
@@ -125,7 +135,7 @@ export async function confirmMembers(
     }
   };
   const waits = waitsFor(members[0] as Member, call);
-  const { index, isOld, error } = await pollSlowNode(
+  const { index, isOld, error, unseen } = await pollSlowNode(
     waits,
     poll,
     seen => seen.index !== undefined || seen.isOld === true || isHopeless(),
@@ -134,6 +144,8 @@ export async function confirmMembers(
   if (isOld) return false;
   if (index === undefined) {
     if (isHopeless()) return undefined;
+    if (unseen)
+      return new VaultError('NOT_CONVERGED', `${where}: ${describeNode(unseen)}`, { cause: unseen.error });
     const problem = error ? `the active node fails (${error.message})` : 'no node becomes active';
     return new VaultError('NO_ACTIVE_NODE', `${where}: ${problem}`, { cause: error });
   }
@@ -151,6 +163,7 @@ export async function confirmMembers(
         throw new VaultError(
           'NOT_CONVERGED',
           `${where}: ${describeNode(state)}, and does not follow the leader`,
+          { cause: state.error },
         );
       member.hasSnapshot = true;
       await expectStandbySetup(waitsFor(member, call), { id: member.node.id, address: state.address });

@@ -52,7 +52,7 @@ export async function initialize(
   if (typeof sentinel !== 'string')
     throw new VaultError(
       'RESTORE_NOT_APPLIED',
-      `${where}: no marker could be stored to confirm the restore. Let requests for sys/wrapping/ reach the servers, and use no load balancer`,
+      `${where}: no marker could be stored to confirm the restore (${sentinel.message}). Let requests for sys/wrapping/ reach the servers, and use no load balancer`,
       { cause: sentinel },
     );
   return { sentinel, member, shares: isShamir ? keys : undefined, leaderApiAddress: apiAddress };
