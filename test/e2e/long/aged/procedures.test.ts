@@ -141,7 +141,10 @@ describeOnServers('an aged cluster', flavor => {
     expect((await kv.get('old/0')).data).toEqual(data);
   });
 
-  besideWriter('passes a drill of its backup on two servers', async () => {
+  // A drill's servers must not reach the original cluster, and Vault's would mark themselves as removed.
+  it('passes a drill of its backup on two servers', slow, async () => {
+    const members = cluster.members.map(id => cluster.servers.node(id));
+    await Promise.all(members.map(server => server.kill()));
     const ids = ['node6', 'node7'];
     const { snapshot } = (await lifecycle.findGoodBackup(backups)).manifest;
     const report = await lifecycle.restoreDrill({
@@ -160,6 +163,9 @@ describeOnServers('an aged cluster', flavor => {
       canary: hasLastSecret,
     });
     expect(report.nodes).toEqual(ids.map(id => cluster.servers.node(id).address));
+    await Promise.all(members.map(server => server.start()));
+    await lifecycle.unsealCluster(cluster.vault, cluster.shares);
+    await expectHealthyVoters();
   });
 
   besideWriter('adds a node over a slow link, and removes it', async vault => {
