@@ -1,6 +1,7 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { findMember } from './find-member.ts';
+import { joiningStatus } from './joining-status.ts';
 
 /**
  * Returns the generated ID under which a node is a member already, or else the ID that the caller gave it. A sealed
@@ -12,7 +13,7 @@ export async function memberIdOf(
   signal: AbortSignal | undefined,
 ): Promise<string> {
   const id = findMember(node, servers)?.node_id ?? node.id;
-  return id === node.id || (await node.vault.sys.sealStatus({ signal })).sealed ? node.id : id;
+  return id !== node.id && (await joiningStatus(node, { signal }))?.sealed === false ? id : node.id;
 }
 
 /** A missing ID proves nothing about a node's data, because the caller may have passed the wrong one. */

@@ -22,6 +22,7 @@ export interface ClusterWithSpare {
   readonly fake: FakeCluster;
   /** A client of all members, with the root token. */
   readonly vault: VaultClient;
+  readonly token: string;
   /** The empty server. */
   readonly node: ClusterNode;
   readonly join: { readonly shares: readonly string[] };
@@ -40,7 +41,7 @@ export interface ClusterWithSpare {
 export function clusterWithSpare(options: FakeClusterOptions = {}): ClusterWithSpare {
   // Short intervals save polls.
   const timing = { autopilotMs: 500, joinUnsealMs: 200, firstReportMs: 200, ...options.timing };
-  const { fake, shares, connect, nodeOf } = unsealedCluster({ ...options, timing });
+  const { fake, token, shares, connect, nodeOf } = unsealedCluster({ ...options, timing });
   const sent: TransportRequest[] = [];
   const edits = new Map<string, (body: never, request: TransportRequest) => unknown>();
   const transport: Transport = async request => {
@@ -56,6 +57,7 @@ export function clusterWithSpare(options: FakeClusterOptions = {}): ClusterWithS
   return {
     fake,
     vault: connect(shared),
+    token,
     node: nodeOf(fake.add().id, shared),
     join: { shares },
     sent,
