@@ -2,13 +2,10 @@ import { afterEach, expect, it } from 'vitest';
 import type { VaultClient } from '../../src/client.ts';
 import { isVaultError } from '../../src/core/errors.ts';
 import { findLeader, openSnapshot, recoverSecrets, restoreSnapshot } from '../../src/lifecycle/index.ts';
-import { allowWarnings } from '../support/process-warnings.ts';
 import { failure } from './errors.ts';
 import { fact } from './facts.ts';
 import { type ReadyOptions, type ReadySubject, startReady } from './shared.ts';
 import { type SubjectNode, target } from './target.ts';
-
-allowWarnings(/reaches a standby of OpenBao 2\.6/);
 
 let subject: ReadySubject;
 afterEach(async () => await subject.stop());

@@ -85,7 +85,7 @@ export const bootstrapSteps: readonly Step[] = [
       const ending = await bootstrap(model, set, kill);
       // A killed script may leave no cluster ID, and outdated keys then look like another cluster's.
       if (set !== model.valid && !mark?.clusterId && 'code' in ending && ending.code === 'CLUSTER_MISMATCH')
-        return;
+        return invariant(4, wasReported(model, /outdated/), 'outdated keys are blamed on another cluster');
       reportOf(ending);
       if (set === model.valid) return;
       model.met('bootstrap with outdated keys');
