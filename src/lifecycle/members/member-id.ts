@@ -1,7 +1,7 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { RaftServer } from '../../raft/routes.ts';
 import { findMember } from './find-member.ts';
-import { joiningStatus } from './joining-status.ts';
+import type { ReadStatus } from './seal-replay.ts';
 
 /**
  * Returns the generated ID under which a node is a member already, or else the ID that the caller gave it. A sealed
@@ -10,10 +10,10 @@ import { joiningStatus } from './joining-status.ts';
 export async function memberIdOf(
   node: ClusterNode,
   servers: readonly RaftServer[],
-  signal: AbortSignal | undefined,
+  readStatus: ReadStatus,
 ): Promise<string> {
   const id = findMember(node, servers)?.node_id ?? node.id;
-  return id !== node.id && (await joiningStatus(node, { signal }))?.sealed === false ? id : node.id;
+  return id === node.id || (await readStatus()).sealed ? node.id : id;
 }
 
 /** A missing ID proves nothing about a node's data, because the caller may have passed the wrong one. */

@@ -81,3 +81,66 @@ it("does not wait for a node that is configured with another seal than the clust
   const error = await failure(joinNode(cluster.node, { ...cluster.join, member: cluster.vault }));
   expect(error.code).toBe('SERVER_ERROR');
 });
+
+it('does not pass a dry run for such a node', async () => {
+  const cluster = clusterWithSpare();
+  const { vault, node, join } = cluster;
+  await addNode(vault, node, join);
+  replay(cluster, mismatch('shamir', 'transit'), 1);
+  const error = await failure(replaceNode(vault, { oldId: 'node3', node, join }, { planOnly: true }));
+  expect(error.code).toBe('SERVER_ERROR');
+});
+
+it('does not blame a replay that has ended', async () => {
+  const cluster = clusterWithSpare({ ...transit, timing: { joinUnsealMs: 100_000 } });
+  await joinInBackground(cluster);
+  replay(cluster, mismatch('shamir', 'transit'), 2);
+  const error = await failure(joinNode(cluster.node, { member: cluster.vault }, { timeoutMs: 10_000 }));
+  expect(error.message).toMatch(/^(?!.*migration).*still sealed/);
+});
+
+it('sends the shares only once if the replay begins right after the last', async () => {
+  const cluster = clusterWithSpare({ timing: { joinUnsealMs: 4000 } });
+  cluster.edit(
+    'sys/unseal',
+    ({ progress }) => progress === 0 && replay(cluster, mismatch('transit', 'shamir'), 4),
+  );
+  const probe = cluster.fake.faults.on({ node: 'node4', path: 'sys/storage/raft/join' });
+  cluster.edit(
+    'sys/seal-status',
+    () => cluster.writes().includes('unseal') && probe.respond(200, { joined: true }),
+  );
+  await joinNode(cluster.node, { ...cluster.join, member: cluster.vault });
+  expect(cluster.writes().filter(path => path === 'unseal')).toHaveLength(3);
+});
+
+describe('replaceNode keeps the old member if a replay hides that the new one cannot lead', () => {
+  const older = () => {
+    const cluster = clusterWithSpare({ ...transit, flavor: 'openbao-2.7' });
+    cluster.fake.restart('node4', { flavor: 'openbao-2.6' });
+    return cluster;
+  };
+  const replace = ({ vault, node }: ClusterWithSpare, planOnly = false) =>
+    failure(replaceNode(vault, { oldId: 'node3', node, join: {} }, { planOnly }));
+
+  it.each([false, true])('from the start (planOnly: %s)', async planOnly => {
+    const cluster = older();
+    await joinInBackground(cluster);
+    replay(cluster, mismatch('shamir', 'transit'));
+    expect((await replace(cluster, planOnly)).message).toContain('could never become the active node');
+    expect(await members(cluster)).toContain('node3');
+  });
+
+  it('after the leader has listed the members without it', async () => {
+    const cluster = older();
+    let hasBegun = false;
+    cluster.edit('raft/configuration', async () => {
+      if (hasBegun) return;
+      hasBegun = true;
+      await joinInBackground(cluster);
+      replay(cluster, mismatch('shamir', 'transit'));
+    });
+    expect((await replace(cluster)).message).toContain('could never become the active node');
+    expect(await members(cluster)).toContain('node3');
+  });
+});
