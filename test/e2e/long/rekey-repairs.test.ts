@@ -55,6 +55,17 @@ async function cutRekey(cluster: CuttableCluster, afterWrites: number, secret_th
   return { vault, backup, plan, outcome, newShares };
 }
 
+/** Cuts after the second write. An unrelated write can shift that, so it aims again unless the logs show a hit. */
+async function cutAtKeyring(flavor: Flavor, clusters: AsyncDisposableStack) {
+  for (let aim = 0; aim < 3; aim++) {
+    const cluster = clusters.use(await startCuttableCluster(flavor));
+    const rekey = await cutRekey(cluster, 2);
+    if (cluster.servers.nodes.some(node => hasLogged(node, 'error reloading keyring')))
+      return { cluster, ...rekey };
+  }
+  throw new Error('no cut fell after the write of the keyring');
+}
+
 async function expectNoSetToWork({ vault, plan, outcome, newShares }: Awaited<ReturnType<typeof cutRekey>>) {
   expect(outcome).toMatchObject(halfway);
   expect(await failure(rekeyCluster(vault, plan))).toMatchObject(halfway);
@@ -199,10 +210,9 @@ describeOnServers('after a rekey has stopped halfway,', (flavor: Flavor) => {
     'the backup restores on an empty server if every elected node seals itself',
     slow,
     async () => {
-      await using cluster = await startCuttableCluster(flavor);
-      const { outcome, backup } = await cutRekey(cluster, 2);
+      await using clusters = new AsyncDisposableStack();
+      const { cluster, outcome, backup } = await cutAtKeyring(flavor, clusters);
       expect(outcome).toMatchObject(halfway);
-      expect(cluster.servers.nodes.some(node => hasLogged(node, 'error reloading keyring'))).toBe(true);
       for (const node of cluster.servers.nodes) await node.kill();
 
       await using empty = await startCluster({ flavor: flavor.id, timing: 'restore' });
