@@ -24,10 +24,13 @@ export async function expectReads(
 ): Promise<void> {
   for (const id of running(model)) {
     let wrong: string[] = [];
+    let polls = 0;
     await until(
       model,
       () => `${what} through ${id}, ${wrong.join('; ')}`,
       async () => {
+        // A busy OpenBao standby can leave a write out of its cache until the next write of any kind.
+        if (++polls % 20 === 0) await request(model, id, 'secret/unrelated', { value: `${polls}` });
         wrong = [];
         for (const [path, wanted] of expected) {
           const { status, data, errors } = await request({ site: model.site, token }, id, path);
