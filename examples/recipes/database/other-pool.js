@@ -24,7 +24,12 @@ setInterval(credentials, 1000).unref();
 
 export const db = knex({
   client: 'pg',
-  pool: { min: 0, maxConnectionLifetimeMillis: 60_000 },
+  pool: {
+    min: 0,
+    maxConnectionLifetimeMillis: 60_000,
+    // After an outage, Vault drops an expired user at once, even if it has connections.
+    validate: connection => connection.user === user.data.username,
+  },
   async connection() {
     const login = await credentials();
     const { usable } = user;

@@ -82,7 +82,7 @@ async function expectNoFailure(program: Program): Promise<void> {
 }
 
 /** Starts the servers, and a service under load for each library. They are stopped after the test. */
-async function startServices(flavor: FlavorId, ttl: number, without?: string) {
+async function startServices(flavor: FlavorId, ttl: number, runs = (_name: string) => true) {
   const postgres = disposeAfterTest(await startPostgres());
   await postgres.sql('ALTER SYSTEM SET max_connections = 300');
   await postgres.restart('fast');
@@ -97,7 +97,7 @@ async function startServices(flavor: FlavorId, ttl: number, without?: string) {
   await project.generatePrismaClient();
   const programs = await Promise.all(
     Object.entries(programsFor(postgres, mariaDb, pgBouncer))
-      .filter(([name]) => name !== without)
+      .filter(([name]) => runs(name))
       .map(([name, code]) => project.start(name, code, env)),
   );
   return {
@@ -185,7 +185,7 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     const { postgres, mariaDb, server, programs, each, existingUsers } = await startServices(
       flavor,
       3600,
-      'knexOwnPool',
+      name => name !== 'knexOwnPool',
     );
     const kysely = programs.find(({ name }) => name === 'kysely') as Program;
     const slowQueries = () => postgres.sql(sleeping('slow_orders'));
@@ -227,6 +227,15 @@ describeOnServer('openbao-2.7.2', 'the recipes for database libraries', ({ id: f
     await each(expectNoFailure);
     await each(program => program.send('close'));
     await expect.poll(existingUsers, patience).toEqual([]);
+  });
+
+  it("close the connections of a replaced user in Knex's own pool", { timeout: 200_000 }, async () => {
+    const { each, existingUsers } = await startServices(flavor, 3600, name => name === 'knexOwnPool');
+    await each(moreQueries);
+    for (let rotation = 0; rotation < 2; rotation++) await each(rotate);
+    // The earlier users are dropped long before the lifetime of a connection ends, as after an outage.
+    await expect.poll(existingUsers, patience).toHaveLength(1);
+    await each(expectNoFailure);
   });
 
   it('run without a failed query while Vault is sealed past the lease TTL, and get new users after the unseal', {
