@@ -6,5 +6,8 @@ import { setFlagsFromString } from 'node:v8';
  */
 for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug']) setFlagsFromString(flag);
 
+// V8 would drop 2 MiB of unused bytecode during a measurement, which can hide a leak.
+setFlagsFromString('--no-flush-bytecode');
+
 // Node also decodes and retains a source map when a stack trace first passes through a module.
 process.setSourceMapsEnabled(false);

@@ -219,7 +219,8 @@ function report(): void {
     Math.min(lifetimes, loginCount('expiring'));
   const beyond = (total - forced) / ranMinutes;
   const slope = heap.slope();
-  const slopeLimit = Math.max(50, 600 / minutes);
+  // V8's internal tables keep the capacity that an outage needed, which is a step of a few hundred KiB.
+  const slopeLimit = Math.max(50, 1200 / minutes);
   const checks: readonly (readonly [what: string, figure: string, holds: boolean])[] = [
     [
       'reads',
