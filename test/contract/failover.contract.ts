@@ -216,3 +216,33 @@ it('a procedure reports a frozen leader through onProgress, and ends at its sign
   }
   await healthy();
 });
+
+describe('after an outage in which only one node responded', () => {
+  it('a client uses the others as soon as they are back, if that node dies', async () => {
+    const [survivor, ...others] = subject.nodes as [SubjectNode, ...SubjectNode[]];
+    const vault = subject.connect({ token: subject.rootToken, retry: { forMs: 300 } });
+    await vault.auth.token.lookupSelf();
+    for (const node of others) await node.kill();
+    for (const node of others) await node.start();
+    await subject.eventually('it has no leader', async () => {
+      const { leader_address } = await subject.at(survivor).sys.leader();
+      return !leader_address;
+    });
+    // The longer no leader is found, the less often the client searches.
+    for (let second = 0; second < 20; second++) {
+      await failure(vault.sys.policies.write(unique('p'), '# empty'));
+      await subject.passTime(1000);
+    }
+
+    await survivor.kill();
+    for (const node of others) await subject.unseal(node);
+    await subject.eventually('both serve requests', () =>
+      Promise.all(
+        others.map(node => subject.root.withNode(node.address).sys.policies.write('back', '# empty')),
+      ),
+    );
+    expect((await vault.auth.token.lookupSelf()).policies).toEqual(['root']);
+    await revive(survivor);
+    await healthy();
+  }, 180_000);
+});
