@@ -26,6 +26,8 @@ interface State {
   isBusy: boolean;
   /** True if its gateway had no route for the last probe. It may still route other paths. */
   isUnrouted?: boolean;
+  /** True if an attempt that began there has failed since its last probe. */
+  hasFailed?: boolean;
   /** Its role was observed after this many writes of the client. If it was active, it keeps those writes. */
   writeCount: number;
   /** The number of its responses, to requests and probes alike. */
@@ -46,6 +48,7 @@ interface State {
 
 export type Observation =
   | { readonly is: 'response'; readonly atMs: number }
+  | { readonly is: 'failure' }
   | { readonly is: 'overdue'; readonly forMs: number }
   | ({ readonly is: 'status' } & Pick<
       State,
@@ -75,12 +78,15 @@ export function observe(node: State, observation: Observation): void {
       node.respondedAtMs = observation.atMs;
       node.overdueMs = 0;
       return;
+    case 'failure':
+      node.hasFailed = true;
+      return;
     case 'overdue':
       node.overdueMs += observation.forMs;
       return;
     case 'status': {
       const { is: _, writeCount, ...status } = observation;
-      Object.assign(node, { isUnrouted: false }, status, {
+      Object.assign(node, { isUnrouted: false, hasFailed: false }, status, {
         overdueMs: 0,
         writeCount: Math.max(node.writeCount, writeCount),
       });

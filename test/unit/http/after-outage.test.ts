@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { VaultClient } from '../../../src/client.ts';
 import { unsealNode } from '../../../src/lifecycle/index.ts';
 import type { FakeCluster } from '../../../src/testing/index.ts';
-import { unsealedCluster } from '../../support/fake-cluster.ts';
+import { type UnsealedCluster, unsealedCluster } from '../../support/fake-cluster.ts';
 
 const calls = {
   read: (vault: VaultClient) => vault.auth.token.lookupSelf(),
@@ -24,24 +24,52 @@ const rows = Object.entries(calls).flatMap(([call, run]) =>
   ),
 );
 
+/** Seals every node but one, and sends writes for a minute. Returns a function that unseals them. */
+async function outage({ fake, shares, nodeOf }: UnsealedCluster, vault: VaultClient, survivor: string) {
+  const others = fake.nodes.map(({ id }) => id).filter(id => id !== survivor);
+  for (const id of others) fake.seal(id);
+  fake.clock.advance('15s');
+  for (const endMs = fake.clock.now() + 60_000; fake.clock.now() < endMs; fake.clock.advance('1s'))
+    await calls.write(vault).catch(() => {});
+  return async () => {
+    for (const id of others) await unsealNode(nodeOf(id).vault, shares);
+    fake.elect(others[0] as string);
+  };
+}
+
+async function expectPrompt(fake: FakeCluster, call: () => Promise<unknown>): Promise<void> {
+  const startMs = fake.clock.now();
+  await call();
+  expect(fake.clock.now() - startMs).toBeLessThan(2000);
+}
+
 describe.each(['vault-2.0', 'openbao-2.7', 'openbao-2.6'] as const)(
   'on %s, after only one node has responded for a minute',
   flavor => {
     it.for(rows)('a $call finds the others once $id is $failure', async ({ run, fail, id }) => {
-      const { fake, vault, shares, nodeOf } = unsealedCluster({ flavor });
+      const cluster = unsealedCluster({ flavor });
+      const { fake, vault } = cluster;
       await run(vault);
-      const others = fake.nodes.map(node => node.id).filter(other => other !== id);
-      for (const other of others) fake.seal(other);
-      fake.clock.advance('15s');
-      for (const endMs = fake.clock.now() + 60_000; fake.clock.now() < endMs; fake.clock.advance('1s'))
-        await calls.write(vault).catch(() => {});
+      const unsealOthers = await outage(cluster, vault, id);
       fail(fake, id);
-      for (const other of others) await unsealNode(nodeOf(other).vault, shares);
-      fake.elect(others[0] as string);
+      await unsealOthers();
+      await expectPrompt(fake, () => run(vault));
+    });
 
-      const startMs = fake.clock.now();
-      await run(vault);
-      expect(fake.clock.now() - startMs).toBeLessThan(2000);
+    it.for([{}, { attempts: 1 }])('writes leave it if it names a dead leader (retry: %o)', async retry => {
+      const cluster = unsealedCluster({ flavor, nodes: 5 });
+      const { fake } = cluster;
+      const vault = cluster.connect({ retry });
+      await calls.write(vault);
+      const unsealOthers = await outage(cluster, vault, 'node5');
+      await unsealOthers();
+      fake.clock.advance(100);
+      fake.partition(['node5']);
+      fake.kill('node1');
+      fake.elect('node2');
+      // Without retries, a call may be lost at each of the two broken nodes.
+      if ('attempts' in retry) for (const _ of [1, 2]) await calls.write(vault).catch(() => {});
+      await expectPrompt(fake, () => calls.write(vault));
     });
   },
 );
