@@ -67,9 +67,14 @@ describe.each(['vault-2.0', 'openbao-2.7', 'openbao-2.6'] as const)(
       fake.partition(['node5']);
       fake.kill('node1');
       fake.elect('node2');
-      // Without retries, a call may be lost at each of the two broken nodes.
-      if ('attempts' in retry) for (const _ of [1, 2]) await calls.write(vault).catch(() => {});
-      await expectPrompt(fake, () => calls.write(vault));
+      await expectPrompt(fake, async () => {
+        // Without retries, calls fail until the search has ended.
+        for (let left = retry.attempts ? 6 : 0; left > 0; left--) {
+          await calls.write(vault).catch(() => {});
+          fake.clock.advance(250);
+        }
+        await calls.write(vault);
+      });
     });
   },
 );
