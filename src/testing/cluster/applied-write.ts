@@ -23,9 +23,10 @@ export function appliedWrite(node: FakeNode): number {
   return state.appliedAt;
 }
 
-/** The raft index of a node. It grows with every write and every election. */
+/** The raft index of a node. It grows with every write and every election, up to the first write that the node lacks. */
 export function raftIndex(node: FakeNode): number {
-  return appliedWrite(node) + (node.group?.state.term ?? 0);
+  const write = appliedWrite(node);
+  return write + (node.group?.changes.termAfter(write) ?? node.group?.state.term ?? 0);
 }
 
 /** Whether a node gets the leader's writes, with at most a lag that autopilot tolerates. */

@@ -9,10 +9,17 @@ export interface Batch {
   atMs: number;
   /** The node that was active. It keeps these changes even after it loses leadership. */
   readonly by: string | undefined;
+  /** The raft term in which they were made. */
+  readonly term: number;
   /** The value of each key before this batch, or `undefined` if the key did not exist. */
   readonly before: Map<string, Json | undefined>;
   /** Whether standbys have already applied the batch, as they do at once if it needed several raft entries. */
   known: boolean;
+}
+
+interface Leadership {
+  readonly activeId?: string | undefined;
+  readonly term: number;
 }
 
 /** Beyond this number, old batches are merged. */
@@ -39,10 +46,16 @@ export class ChangeLog {
     this.#isOpen = false;
   }
 
-  add(write: number, atMs: number, key: string, before: Json | undefined, by?: string): void {
+  add(
+    write: number,
+    atMs: number,
+    key: string,
+    before: Json | undefined,
+    { activeId: by, term }: Leadership,
+  ): void {
     let batch = this.#isOpen ? this.newest : undefined;
     if (batch === undefined) {
-      batch = { from: write - 1, write, atMs, by, before: new Map(), known: false };
+      batch = { from: write - 1, write, atMs, by, term, before: new Map(), known: false };
       this.#batches.push(batch);
       this.#isOpen = true;
     }
@@ -54,6 +67,11 @@ export class ChangeLog {
   /** The last write up to `write` that completes a request, or 0. */
   endedBy(write: number): number {
     return this.#batches.findLast(batch => batch.write <= write)?.write ?? 0;
+  }
+
+  /** The term of the write that follows `write`, if there is one. */
+  termAfter(write: number): number | undefined {
+    return this.#batches.find(batch => batch.write > write)?.term;
   }
 
   /** The last write that had been made at this time, or 0. */

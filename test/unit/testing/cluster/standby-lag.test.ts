@@ -227,3 +227,12 @@ describe('cluster.lag', () => {
     }
   });
 });
+
+it('an election does not bring a lagging standby up to the index of a write that it lacks', async () => {
+  const { fake, send, write } = cluster();
+  fake.lag('node2', Number.POSITIVE_INFINITY);
+  const index = (await write(1)).headers.get('x-vault-index') as string;
+  for (const id of ['node3', 'node1', 'node3']) fake.elect(id);
+  const headers = { 'X-Vault-Index': index, 'X-Vault-Inconsistent': 'forward-active-node' };
+  expect((await send('node2', 'GET kv/a', undefined, headers)).body.data).toEqual({ n: 1 });
+});
