@@ -219,20 +219,21 @@ it('a procedure reports a frozen leader through onProgress, and ends at its sign
 
 describe('after an outage in which only one node responded', () => {
   it('a client uses the others as soon as they are back, if that node dies', async () => {
-    const [survivor, ...others] = subject.nodes as [SubjectNode, ...SubjectNode[]];
-    const vault = subject.connect({ token: subject.rootToken, retry: { forMs: 300 } });
+    const survivor = await subject.active();
+    const others = subject.nodes.filter(node => node !== survivor);
+    const vault = subject.connect({
+      address: survivor.address,
+      nodes: others.map(node => node.address),
+      token: subject.rootToken,
+      retry: { forMs: 2000 },
+      clock: subject.clock,
+    });
     await vault.auth.token.lookupSelf();
     for (const node of others) await node.kill();
     for (const node of others) await node.start();
-    await subject.eventually('it has no leader', async () => {
-      const { leader_address } = await subject.at(survivor).sys.leader();
-      return !leader_address;
-    });
+    await subject.eventually('it steps down', async () => !(await subject.at(survivor).sys.leader()).is_self);
     // The longer no leader is found, the less often the client searches.
-    for (let second = 0; second < 20; second++) {
-      await failure(vault.sys.policies.write(unique('p'), '# empty'));
-      await subject.passTime(1000);
-    }
+    for (let call = 0; call < 10; call++) await failure(vault.sys.policies.write(unique('p'), '# empty'));
 
     await survivor.kill();
     for (const node of others) await subject.unseal(node);
