@@ -232,8 +232,8 @@ describe('after an outage in which only one node responded', () => {
     for (const node of others) await node.kill();
     for (const node of others) await node.start();
     await subject.eventually('it steps down', async () => !(await subject.at(survivor).sys.leader()).is_self);
-    // The longer no leader is found, the less often the client searches.
-    for (let call = 0; call < 10; call++) await failure(vault.sys.policies.write(unique('p'), '# empty'));
+    // After these 36 seconds without a leader, the next regular search is due only after the election.
+    for (let call = 0; call < 18; call++) await failure(vault.sys.policies.write(unique('p'), '# empty'));
 
     await survivor.kill();
     for (const node of others) await subject.unseal(node);
