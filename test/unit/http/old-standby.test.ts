@@ -44,7 +44,8 @@ describe.each([1, 2])('with only lagging standbys, after %i failures of another 
     const client = connect({ address: fake.node('node2').url, nodes: [fake.node('node3').url] });
     for (const id of ['node2', 'node3']) fake.lag(id, Number.POSITIVE_INFINITY);
     await client.kv1('kv').write('a', { n: 2 });
-    const read = () => expect(client.kv1('kv').read('a')).rejects.toThrow();
+    const read = () =>
+      expect(client.kv1('kv').read('a')).rejects.toMatchObject({ code: 'UNSUPPORTED_BY_SERVER' });
     await read();
 
     if (status !== 200) fake.faults.on({ path: 'sys/leader' }).respond(status);
