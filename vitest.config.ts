@@ -211,9 +211,14 @@ function liveProject(id: FlavorId): TestProjectInlineConfiguration {
 
 /**
  * These need the CPU for themselves. One must keep up a rate of requests, with certificates that expire after seconds.
- * The other injects slowness, and its deadlines have no room for that of a busy machine.
+ * One injects slowness, and its deadlines have no room for that of a busy machine. In the last, an election that a busy
+ * machine causes would interrupt a repair.
  */
-const loadTests = ['test/e2e/long/tls-service.test.ts', 'test/e2e/long/failover-load.test.ts'];
+const loadTests = [
+  'test/e2e/long/tls-service.test.ts',
+  'test/e2e/long/failover-load.test.ts',
+  'test/e2e/long/rekey-repairs.test.ts',
+];
 
 function loadProject(id: FlavorId): TestProjectInlineConfiguration {
   return {
