@@ -1,5 +1,6 @@
 import { type Database, type DatabaseConnectionInput, database } from '../../../src/engines/index.ts';
 import { createUserSql, type PostgresConnection } from '../../servers/start-postgres.ts';
+import { ignoreQueueRace } from '../../support/ignore-queue-race.ts';
 import { startUsers, type Users } from '../database-users.ts';
 import type { ReadySubject } from '../shared.ts';
 import { type RoundTrip, roundTrip } from './round-trip.ts';
@@ -113,10 +114,7 @@ export const databaseRows: readonly RoundTrip[] = [
       const db = await connect(subject, name);
       await db
         .writeStaticRole(name, { db_name: name, username: 'legacy', rotation_period: '1h' })
-        .catch((error: Error) => {
-          // A new mount fills its rotation queue in the background. If that finds the role first, Vault stores it and fails.
-          if (!error.message.endsWith('500 duplicate item')) throw error;
-        });
+        .catch(ignoreQueueRace);
       await db.writeRole('app', { db_name: name, creation_statements: [createUserSql] });
       const { username } = (await db.credentials('app')).data;
       // A copy needs a user of its own, because it replaces the password.

@@ -12,6 +12,7 @@ import {
 } from '../../e2e/live/session-setup.ts';
 import { type FlavorId, waitUntil } from '../../servers/index.ts';
 import { createUserSql, type Postgres, startPostgres } from '../../servers/start-postgres.ts';
+import { ignoreQueueRace } from '../../support/ignore-queue-race.ts';
 import { startCachingProxy } from './caching-proxy.ts';
 
 export type Command = 'report' | 'login' | 'rest' | 'queryAll' | 'queryPg' | 'close';
@@ -89,7 +90,7 @@ export async function checkOnePool({
   await until('the first queries', seen => usersSeen(seen) > 0);
   for (let change = 1; change <= changes; change++) {
     await nextUser(`change ${change}`, () => service.send('login'));
-    await database(root).rotateStaticRole('legacy');
+    await database(root).rotateStaticRole('legacy').catch(ignoreQueueRace);
   }
   await nextUser('after the maximum TTL', () =>
     until('the maximum TTL', ({ logins }) => logins.includes('expiring')),
@@ -127,7 +128,9 @@ async function setUp(server: SessionServer, postgres: Postgres, ttl: number): Pr
   await root.sys.mounts.enable('database', { type: 'database' });
   const db = database(root);
   await db.writeConnection('pg', { ...postgres.connection, allowed_roles: ['*'] });
-  await db.writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '1h' });
+  await db
+    .writeStaticRole('legacy', { db_name: 'pg', username: 'legacy', rotation_period: '1h' })
+    .catch(ignoreQueueRace);
   await db.writeRole('app', {
     db_name: 'pg',
     creation_statements: [`${createUserSql} IN ROLE readers`],
