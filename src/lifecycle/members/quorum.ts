@@ -12,7 +12,10 @@ export interface Member {
   readonly leader: boolean;
   /** The health that autopilot reports. Without an autopilot state, the member is assumed to be healthy. */
   readonly healthy: boolean;
-  /** Whether it has not reported to this leader yet, because it is dead or the leader is new. */
+  /**
+   * Whether it has not reported this leader's term yet, because it is dead or the leader is new. Its first heartbeat
+   * after an election can still have the previous term.
+   */
   readonly unheard?: boolean | undefined;
   /** The time since its last contact with the leader, if autopilot reports it. */
   readonly silentMs?: number | undefined;
@@ -56,7 +59,7 @@ export function membersOf(
       voter,
       leader,
       healthy: leader || state === undefined || server?.healthy === true,
-      unheard: !leader && server?.last_term === 0,
+      unheard: server?.last_term !== state?.servers[state.leader]?.last_term,
       silentMs: leader || server === undefined ? undefined : durationMs(server.last_contact, 'last_contact'),
     };
   });

@@ -113,6 +113,31 @@ it("removeNode waits for a voter's first report to the leader before it counts t
   expect((await failure(removeNode(vault, 'node4'))).message).toContain('not healthy (node5) would stay');
 });
 
+describe('a voter whose heartbeat still has the previous term', () => {
+  function withOldTerm(durationMs: number): ClusterWithSpare {
+    const cluster = clusterWithSpare();
+    const { clock } = cluster.fake;
+    const untilMs = clock.now() + durationMs;
+    cluster.edit('autopilot/state', ({ data: { servers } }) => {
+      for (const server of Object.values(servers))
+        Object.assign(server, { last_contact: '0s', last_term: 27 });
+      if (clock.now() < untilMs) Object.assign(servers['node2'] ?? {}, { healthy: false, last_term: 26 });
+    });
+    return cluster;
+  }
+
+  it('does not make removeNode fail if its next heartbeat has the current term', async () => {
+    const { vault } = withOldTerm(6000);
+    expect((await removeNode(vault, 'node3')).plan.after.voters).toEqual(['node1', 'node2']);
+  });
+
+  it('counts as dead if it never reports the current term', async () => {
+    const { vault, writes } = withOldTerm(Infinity);
+    expect((await failure(removeNode(vault, 'node3'))).message).toContain('not healthy (node2) would stay');
+    expect(writes()).toEqual([]);
+  });
+});
+
 it('removeNode changes nothing if the leader never reports the health of the members', async () => {
   const { vault, edit, writes } = clusterWithSpare();
   vi.useFakeTimers();
