@@ -19,7 +19,8 @@ export const removal: Row = {
       return (await vault.raft.configuration()).servers.some(server => server.node_id === leaving.id);
     };
     const cut = cluster.cut({ ...aim, request: /\/remove-peer$/ });
-    const remove = () => settle(cell, removeNode(cluster.client(cut), leaving.id, { timeoutMs }));
+    const remove = (stepDown = false) =>
+      settle(cell, removeNode(cluster.client(cut), leaving.id, { timeoutMs, stepDown }));
     const { error } = await remove();
     await cut.over();
 
@@ -29,7 +30,8 @@ export const removal: Row = {
       `between two writes: no, it is one raft entry; the request got ${cut.outcome}, and the node is ${isStillListed ? 'still' : 'not'} listed`,
     );
     if (error === undefined) expect(isStillListed).toBe(false);
-    else if (isStillListed) expect((await remove()).error).toBeUndefined();
+    // The node may have won the election that the cut has caused.
+    else if (isStillListed) expect((await remove(true)).error).toBeUndefined();
     else
       expect(error.message).toMatch(
         new RegExp(`check the raft configuration.* stop the server ${leaving.id}`),
