@@ -5,7 +5,8 @@ import type { Received } from './intermediary.ts';
 
 /**
  * If the leader panics during a forwarded request, the standby responds with a 200 that has `Cache-Control`, but neither
- * a type nor a body. Only ACME's `HEAD` and the bootstrap of raft succeed in that way.
+ * a type nor a body. Only ACME's `HEAD` and the bootstrap of raft succeed in that way. A listener can replace the value
+ * of that header, and a stub's empty 200 lacks it.
  */
 export function isForwardedPanic({ method, path }: PreparedRequest, received: Received): boolean {
   const { response, text, responder } = received;
@@ -14,7 +15,7 @@ export function isForwardedPanic({ method, path }: PreparedRequest, received: Re
     response.status === 200 &&
     responder === 'vault' &&
     !response.header('content-type') &&
-    response.header('cache-control')?.includes('no-store') === true &&
+    response.header('cache-control') !== undefined &&
     method !== 'HEAD' &&
     !/\/sys\/storage\/raft\/bootstrap(?:\?|$)/.test(path)
   );

@@ -86,7 +86,7 @@ function responderOfSuccess(head: Head, text: string | undefined, body: object |
 
 /** Returns whether a response has the headers that servers send with JSON, and also with a 204. */
 export function hasVaultHeaders(head: Head): boolean {
-  return isJson(head) && head.header('cache-control')?.includes('no-store') === true;
+  return isJson(head) && isNoStore(head);
 }
 
 /** A gateway's own JSON often has a charset, so only the exact headers outweigh a body that is unlike Vault's. */
@@ -96,7 +96,11 @@ export function hasExactVaultHeaders(head: Head): boolean {
 
 /** Returns whether a redirect has the status and the header of a standby's. */
 export function isVaultsRedirect(head: Head): boolean {
-  return head.status === 307 && head.header('cache-control')?.includes('no-store') === true;
+  return head.status === 307 && isNoStore(head);
+}
+
+function isNoStore(head: Head): boolean {
+  return head.header('cache-control')?.includes('no-store') === true;
 }
 
 function isJson(head: Head): boolean {

@@ -46,10 +46,7 @@ export function faultKinds(set: (effect: Effect) => Fault): FaultKinds {
       checkArgument('faults.respond status', status, finalStatus);
       checkArgument('faults.respond body', body, writable);
       checkArgument('faults.respond headers', headers, headerFields);
-      return set({
-        kind: 'respond',
-        response: responseOf(status, body === undefined ? defaultBody(status) : body, headers),
-      });
+      return set({ kind: 'respond', response: responseOf(status, body, headers) });
     },
     delay(by, jitter = 0) {
       rejectExtra('faults.delay', arguments[2]);
@@ -121,7 +118,8 @@ function defaultBody(status: number): unknown {
   return status < 400 ? '' : { errors: [defaultErrors[status] ?? []].flat() };
 }
 
-function responseOf(status: number, body: unknown, headers: Readonly<Record<string, string>>): WireResponse {
+function responseOf(status: number, given: unknown, headers: Readonly<Record<string, string>>): WireResponse {
+  const body = given === undefined ? defaultBody(status) : given;
   const isBytes = body instanceof Uint8Array;
   const isJson = !isBytes && typeof body !== 'string';
   const text = isJson ? `${stringifyJson(body)}\n` : typeof body === 'string' ? body : '';
@@ -129,7 +127,7 @@ function responseOf(status: number, body: unknown, headers: Readonly<Record<stri
     status,
     headers: [
       ['Cache-Control', 'no-store'],
-      ...(isJson && !new Headers(headers).has('Content-Type')
+      ...((isJson || given === undefined) && !new Headers(headers).has('Content-Type')
         ? [['Content-Type', 'application/json'] as const]
         : []),
       ...Object.entries(headers),

@@ -6,8 +6,11 @@ import { describeOnServers, showLogsIfThisTestFails } from '../../servers/vitest
 
 describeOnServers('a request during which the leader panics', flavor => {
   // The Vault that the tests build has no database plugins.
-  it.skipIf(flavor.source === 'go')('fails alike at every node', async () => {
-    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3 });
+  it.skipIf(flavor.source === 'go').each([
+    ['the default headers', ''],
+    ['another Cache-Control', 'custom_response_headers {\n"default" = { "Cache-Control" = ["no-cache"] }\n}'],
+  ])('fails alike at every node, with %s', async (_, extraListener) => {
+    await using cluster = await startCluster({ flavor: flavor.id, nodes: 3, extraListener });
     showLogsIfThisTestFails(cluster);
     const { rootToken: token } = await initAndUnseal(cluster);
     const vault = new VaultClient({ address: cluster.first.address, token });

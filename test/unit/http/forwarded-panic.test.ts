@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { VaultClient } from '../../../src/index.ts';
 import { manualClock } from './manual-clock.ts';
 import { type ScriptedResponse, type Step, scriptedTransport } from './scripted-transport.ts';
@@ -28,6 +28,27 @@ test.each(['json', 'stream'] as const)('a read of %s is retried, and then throws
     code: 'NETWORK',
     attempts: expect.toSatisfy(attempts => attempts > 1),
   });
+});
+
+test('the unread stream is canceled, which frees its connection', async () => {
+  const cancel = vi.fn();
+  const transport = async request => ({
+    ...(await scriptedTransport(panic)(request)),
+    stream: () => new ReadableStream({ cancel }),
+  });
+  const vault = new VaultClient({ address: 'http://standby:8200', transport });
+  await expect(vault.send({ route: 'POST /pki/tidy', expect: 'stream' })).rejects.toThrow('panic');
+  expect(cancel).toHaveBeenCalledOnce();
+});
+
+test('a listener that replaces Cache-Control does not hide the panic', async () => {
+  const { vault } = open({ headers: { 'cache-control': 'no-cache' } });
+  await expect(vault.write('transit/keys/app/rotate', {})).rejects.toMatchObject({ code: 'NETWORK' });
+});
+
+test("a gateway's own empty 200 is blamed on the gateway", async () => {
+  const { vault } = open({ headers: { ...headers, server: 'nginx' } });
+  await expect(vault.write('transit/keys/app/rotate', {})).rejects.toMatchObject({ code: 'PROTOCOL' });
 });
 
 test('a gateway that names itself and omits the length does not hide the panic', async () => {

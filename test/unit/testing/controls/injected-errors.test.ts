@@ -58,6 +58,14 @@ describe('faults.respond', () => {
     expect(await (await fake.fetch('/v1/secret/data/app/db')).text()).toBe('');
   });
 
+  it("with 200 is a success, but with the body '' what a standby sends if the leader panics", async () => {
+    const { fake, vault } = setUp();
+    fake.faults.on({ path: 'old/app' }).respond(200).times(1);
+    await expect(vault.write('old/app', { key: 'value' })).resolves.toMatchObject({ data: null });
+    fake.faults.on({ path: 'old/app' }).respond(200, '');
+    await expect(vault.write('old/app', { key: 'value' })).rejects.toThrow('panic');
+  });
+
   it.each([502, 503, 504])(
     'with %i for six requests in a row makes the client retry until the read succeeds',
     async status => {
