@@ -231,9 +231,10 @@ describeOnServers('auditCluster findings for API settings', flavor => {
   });
 
   it('only QTA-1 reports a missing rate limit, and its fix resolves it', () =>
-    expectOnly('QTA-1', () =>
-      Promise.all(['global', 'global-2'].map(name => root.delete(`sys/quotas/rate-limit/${name}`))),
-    ));
+    expectOnly('QTA-1', async () => {
+      // A request can fail with `500 store is stopped` while another one deletes its quota.
+      for (const name of ['global', 'global-2']) await root.delete(`sys/quotas/rate-limit/${name}`);
+    }));
 
   it('only AUD-2 reports a single audit device', () =>
     expectOnly(
