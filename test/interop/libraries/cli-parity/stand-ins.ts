@@ -31,7 +31,8 @@ export async function startStandIns(
   /** Responds with 503 to the first attempts of each client's request. */
   const unavailable = (attempts: number, error: string): Server => {
     const counts = new Map<string, number>();
-    return createServer((from, to) => {
+    // The command's last retry comes about when Node would close the idle connection.
+    return createServer({ keepAliveTimeout: 0 }, (from, to) => {
       const key = `${from.headers['user-agent']} ${from.url}`;
       const count = counts.get(key) ?? 0;
       counts.set(key, count + 1);
