@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type FlavorId, serverBinary } from './flavors.ts';
 import { plainRequest } from './plain-request.ts';
 import { redactText } from './redact-text.ts';
@@ -109,6 +110,8 @@ export class ServerNode {
   /** Stops the process when it runs and starts it again on the same data, ports and configuration. */
   async restart(): Promise<void> {
     await this.stop();
+    // With auto-unseal, only its closed port shows the restart, and a busy test process can miss a short gap.
+    if (/^\s*seal "/m.test(readFileSync(this.configPath, 'utf8'))) await sleep(500);
     await this.start();
   }
 
