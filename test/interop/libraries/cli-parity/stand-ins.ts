@@ -31,7 +31,7 @@ export async function startStandIns(
   /** Responds with 503 to the first attempts of each client's request. */
   const unavailable = (attempts: number, error: string): Server => {
     const counts = new Map<string, number>();
-    // The command's last retry comes about when Node would close the idle connection.
+    // Node's idle timeout could close the connection just as the command sends its last retry.
     return createServer({ keepAliveTimeout: 0 }, (from, to) => {
       const key = `${from.headers['user-agent']} ${from.url}`;
       const count = counts.get(key) ?? 0;
