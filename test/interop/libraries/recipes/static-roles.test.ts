@@ -6,6 +6,7 @@ import { startMariaDb } from '../../../servers/start-mariadb.ts';
 import { startPgBouncer } from '../../../servers/start-pgbouncer.ts';
 import { startPostgres } from '../../../servers/start-postgres.ts';
 import { describeOnServer } from '../../../servers/vitest/index.ts';
+import { ignoreQueueRace } from '../../../support/ignore-queue-race.ts';
 import { programsFor } from './libraries.ts';
 import { block, createProject, grantOf, moreQueries, type Program, recipeFile, until } from './programs.ts';
 
@@ -121,7 +122,7 @@ for (const flavor of ['openbao-2.7.2', 'vault-2.0.1'] as const) {
         }
 
         await each(moreQueries);
-        await each(({ name }) => engineOf(name).rotateStaticRole(roleOf(name)));
+        await each(({ name }) => engineOf(name).rotateStaticRole(roleOf(name)).catch(ignoreQueueRace));
         await expectRotations('manual', 1, 4);
 
         // The services learn of the shorter period only when their password is rejected.
